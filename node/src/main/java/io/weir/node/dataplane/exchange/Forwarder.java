@@ -7,7 +7,7 @@ import io.weir.node.dataplane.exchange.ResponseHeadWriter.EventStream;
 import io.weir.node.dataplane.exchange.ResponseHeadWriter.RelocatedHead;
 import io.weir.node.dataplane.loop.DirectBuffers;
 import io.weir.node.dataplane.loop.LoopContext;
-import io.weir.node.dataplane.upstream.AnswerSink;
+import io.weir.node.dataplane.upstream.ResponseSink;
 import io.weir.node.dataplane.upstream.UpstreamFailure;
 import io.weir.node.dataplane.upstream.UpstreamPools.ConnectionRequester;
 import io.weir.node.dataplane.upstream.UpstreamStream;
@@ -24,7 +24,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** The upstream half of an exchange: attempts endpoints and streams the request and response. Reused; confined to its loop. */
-final class Forwarder implements ConnectionRequester, AnswerSink {
+final class Forwarder implements ConnectionRequester, ResponseSink {
     private static final long MAX_TRANSLATING_NANOS = 5_000_000_000L;
 
     /** Grace period for responses of unknown length, which may be streams. Most finish much sooner. */
@@ -139,7 +139,7 @@ final class Forwarder implements ConnectionRequester, AnswerSink {
         upload.start();
     }
 
-    private AnswerSink sink(UpstreamStream taken) {
+    private ResponseSink sink(UpstreamStream taken) {
         if (exchange.response.translations.isEmpty()) {
             return this;
         }

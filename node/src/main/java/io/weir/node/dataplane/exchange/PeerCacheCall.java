@@ -3,7 +3,7 @@ package io.weir.node.dataplane.exchange;
 import io.netty.buffer.ByteBuf;
 import io.weir.node.dataplane.body.BodyReader;
 import io.weir.node.dataplane.loop.TimerEntry;
-import io.weir.node.dataplane.upstream.AnswerSink;
+import io.weir.node.dataplane.upstream.ResponseSink;
 import io.weir.node.dataplane.upstream.UpstreamFailure;
 import io.weir.node.dataplane.upstream.UpstreamPools.ConnectionRequester;
 import io.weir.node.dataplane.upstream.UpstreamStream;
@@ -13,7 +13,7 @@ import io.weir.protocol.http.ParsedResponse;
 import org.jspecify.annotations.Nullable;
 
 /** One request to another node's cache, independent of any client. Confined to its loop. */
-final class PeerCacheCall extends TimerEntry implements ConnectionRequester, AnswerSink {
+final class PeerCacheCall extends TimerEntry implements ConnectionRequester, ResponseSink {
     private static final long SILENCE_NANOS = 1_000_000_000L;
 
     private final LoopExchanges traffic;

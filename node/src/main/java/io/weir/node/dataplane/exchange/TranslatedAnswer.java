@@ -4,7 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.weir.node.dataplane.body.BodyReader;
 import io.weir.node.dataplane.loop.Chunks;
-import io.weir.node.dataplane.upstream.AnswerSink;
+import io.weir.node.dataplane.upstream.ResponseSink;
 import io.weir.node.dataplane.upstream.UpstreamFailure;
 import io.weir.node.dataplane.upstream.UpstreamStream;
 import io.weir.policy.api.ResponseTranslation;
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * the cache see what the client sees. Pull-based: translation and upstream reads pause while the client is not
  * writable. One attempt; confined to its loop.
  */
-final class TranslatedAnswer implements AnswerSink, TranslationChain.Outlet {
+final class TranslatedAnswer implements ResponseSink, TranslationChain.Outlet {
     /** Bytes passed on at a time. */
     private static final int PART = 64 * 1024;
 

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Parses successive HTTP/1.1 responses on one upstream connection and passes head and body to the exchange's {@link
- * AnswerSink}.
+ * ResponseSink}.
  */
 final class Http1ResponseReader {
     private static final int USUAL_HEAD = 4096;
@@ -16,7 +16,7 @@ final class Http1ResponseReader {
     private final Http1UpstreamConnection connection;
     private final HeadScratch scratch;
     private final BodyReader body = new BodyReader();
-    private @Nullable AnswerSink sink;
+    private @Nullable ResponseSink sink;
     private @Nullable ByteBuf partial;
     private boolean headRequest;
     private boolean headRead;
@@ -28,7 +28,7 @@ final class Http1ResponseReader {
         this.scratch = scratch;
     }
 
-    void begin(AnswerSink newSink, boolean isHead) {
+    void begin(ResponseSink newSink, boolean isHead) {
         sink = newSink;
         headRequest = isHead;
         headRead = false;
@@ -36,7 +36,7 @@ final class Http1ResponseReader {
 
     /** The current sink, or null if there is none. */
     @Nullable
-    AnswerSink sink() {
+    ResponseSink sink() {
         return sink;
     }
 
@@ -85,7 +85,7 @@ final class Http1ResponseReader {
     }
 
     private void readOn(ByteBuf in) {
-        AnswerSink whose = sink;
+        ResponseSink whose = sink;
         while (whose != null && !headRead) {
             int headEnd = parseHead(in);
             if (headEnd == ParsedResponse.MORE) {
@@ -133,13 +133,13 @@ final class Http1ResponseReader {
         return scratch.head.parse(scratch.bytes, count);
     }
 
-    private boolean becomesTunnel(AnswerSink whose) {
+    private boolean becomesTunnel(ResponseSink whose) {
         tunnel = scratch.head.status() == 101 && whose.acceptsTunnel(scratch.head);
         return tunnel;
     }
 
     /** Returns whether to keep reading. The gateway has already sent 100, and a 101 here is unsolicited. */
-    private boolean interim(AnswerSink whose) {
+    private boolean interim(ResponseSink whose) {
         int status = scratch.head.status();
         if (status == 101) {
             fail();
@@ -151,7 +151,7 @@ final class Http1ResponseReader {
         return true;
     }
 
-    private void takeHead(ByteBuf in, AnswerSink whose) {
+    private void takeHead(ByteBuf in, ResponseSink whose) {
         ParsedResponse head = scratch.head;
         headRead = true;
         if (tunnel) {
@@ -166,7 +166,7 @@ final class Http1ResponseReader {
         }
     }
 
-    private void takeTunnel(ByteBuf in, AnswerSink whose) {
+    private void takeTunnel(ByteBuf in, ResponseSink whose) {
         keeps = false;
         body.beginFrames(-1);
         connection.becomesTunnel();
@@ -176,7 +176,7 @@ final class Http1ResponseReader {
         whose.onHead(scratch.head, BodyReader.Framing.FRAMES, in, start, length, false);
     }
 
-    private void takeBody(ByteBuf in, AnswerSink whose) {
+    private void takeBody(ByteBuf in, ResponseSink whose) {
         int start = in.readerIndex();
         if (readBody(in)) {
             whose.onBody(in, start, in.readerIndex() - start, body.ended());
@@ -199,7 +199,7 @@ final class Http1ResponseReader {
 
     /** Fails on a malformed response. */
     private void fail() {
-        AnswerSink whose = sink;
+        ResponseSink whose = sink;
         sink = null;
         connection.close();
         if (whose != null) {
@@ -209,7 +209,7 @@ final class Http1ResponseReader {
 
     /** The upstream has half-closed the tunnel. */
     void endTunnel() {
-        AnswerSink whose = sink;
+        ResponseSink whose = sink;
         if (tunnel && whose != null) {
             whose.onBody(Unpooled.EMPTY_BUFFER, 0, 0, true);
         }
@@ -217,8 +217,8 @@ final class Http1ResponseReader {
 
     /** Called on close; returns the sink that still needs to be notified. */
     @Nullable
-    AnswerSink end() {
-        AnswerSink whose = sink;
+    ResponseSink end() {
+        ResponseSink whose = sink;
         sink = null;
         if (partial != null) {
             partial.release();

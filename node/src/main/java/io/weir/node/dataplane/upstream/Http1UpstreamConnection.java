@@ -118,7 +118,7 @@ public final class Http1UpstreamConnection extends ChannelInboundHandlerAdapter 
     }
 
     @Override
-    public void begin(AnswerSink newSink, boolean isHead) {
+    public void begin(ResponseSink newSink, boolean isHead) {
         response.begin(newSink, isHead);
         requestSent = false;
     }
@@ -239,7 +239,7 @@ public final class Http1UpstreamConnection extends ChannelInboundHandlerAdapter 
         if (endedInOrder) {
             response.endTunnel();
         }
-        AnswerSink whose = response.end(); // null if both directions have ended
+        ResponseSink whose = response.end(); // null if both directions have ended
         pool.closed(this);
         if (whose == null) {
             return;
@@ -265,7 +265,7 @@ public final class Http1UpstreamConnection extends ChannelInboundHandlerAdapter 
 
     @Override
     public void channelWritabilityChanged(ChannelHandlerContext context) {
-        AnswerSink whose = response.sink();
+        ResponseSink whose = response.sink();
         if (whose != null && context.channel().isWritable()) {
             whose.onUpstreamWritable();
         }

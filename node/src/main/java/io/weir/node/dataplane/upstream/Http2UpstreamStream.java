@@ -26,7 +26,7 @@ final class Http2UpstreamStream implements UpstreamStream {
     private final boolean onUsed;
     private final BodyReader body = new BodyReader();
     private final StreamWindow window = new StreamWindow(Http2UpstreamCodec.STREAM_WINDOW);
-    private @Nullable AnswerSink sink;
+    private @Nullable ResponseSink sink;
     private @Nullable Http2Stream stream;
     private UpstreamFailure reason = UpstreamFailure.RESET;
     private boolean headRequest;
@@ -59,7 +59,7 @@ final class Http2UpstreamStream implements UpstreamStream {
     }
 
     @Override
-    public void begin(AnswerSink newSink, boolean isHead) {
+    public void begin(ResponseSink newSink, boolean isHead) {
         sink = newSink;
         headRequest = isHead;
     }
@@ -110,7 +110,7 @@ final class Http2UpstreamStream implements UpstreamStream {
 
     private void written(int length, ChannelFuture done) {
         queued -= length;
-        AnswerSink whose = sink;
+        ResponseSink whose = sink;
         if (stalled && queued < MAX_QUEUED && whose != null && done.isSuccess()) {
             stalled = false;
             whose.onUpstreamWritable();
@@ -192,7 +192,7 @@ final class Http2UpstreamStream implements UpstreamStream {
 
     /** Receives the response head or trailers. */
     void onFields(HeadScratch scratch, boolean ended) {
-        AnswerSink whose = sink;
+        ResponseSink whose = sink;
         if (whose == null) {
             return;
         }
@@ -212,7 +212,7 @@ final class Http2UpstreamStream implements UpstreamStream {
         }
     }
 
-    private void takeTunnel(HeadScratch scratch, byte[] proof, AnswerSink whose) {
+    private void takeTunnel(HeadScratch scratch, byte[] proof, ResponseSink whose) {
         if (!scratch.readUpgrade(proof) || !whose.acceptsTunnel(scratch.head)) {
             malformed();
             return;
@@ -223,7 +223,7 @@ final class Http2UpstreamStream implements UpstreamStream {
         whose.onHead(scratch.head, Framing.FRAMES, Unpooled.EMPTY_BUFFER, 0, 0, false);
     }
 
-    private void takeHead(ParsedResponse head, boolean ended, AnswerSink whose) {
+    private void takeHead(ParsedResponse head, boolean ended, ResponseSink whose) {
         int status = head.status();
         if (status < 200) {
             if (status > 101) {
@@ -250,7 +250,7 @@ final class Http2UpstreamStream implements UpstreamStream {
     }
 
     /** @param lines null if invalid */
-    private void takeTrailers(byte @Nullable [] lines, AnswerSink whose) {
+    private void takeTrailers(byte @Nullable [] lines, ResponseSink whose) {
         if (lines != null && !bodiless) {
             body.endsAfter(0, lines);
         }
@@ -273,7 +273,7 @@ final class Http2UpstreamStream implements UpstreamStream {
      */
     int onData(ByteBuf data, int padding, boolean ended) {
         int all = data.readableBytes() + padding;
-        AnswerSink whose = sink;
+        ResponseSink whose = sink;
         if (whose == null) {
             return all;
         }
@@ -349,7 +349,7 @@ final class Http2UpstreamStream implements UpstreamStream {
     }
 
     private void fail(UpstreamFailure failure) {
-        AnswerSink whose = sink;
+        ResponseSink whose = sink;
         sink = null;
         if (whose != null) {
             whose.onFailure(failure);

@@ -17,7 +17,7 @@ public interface UpstreamStream {
     boolean isReused();
 
     /** Starts the exchange. A response to HEAD has no body. */
-    void begin(AnswerSink sink, boolean isHead);
+    void begin(ResponseSink sink, boolean isHead);
 
     /**
      * Marks the next head as a tunnel request, whose acceptance is reported as an HTTP/1.1 101. Returns false if the

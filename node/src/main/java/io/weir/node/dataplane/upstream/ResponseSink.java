@@ -5,7 +5,7 @@ import io.weir.node.dataplane.body.BodyReader;
 import io.weir.protocol.http.ParsedResponse;
 
 /** Receives an upstream response. Called on the loop; the caller owns the buffers. */
-public interface AnswerSink {
+public interface ResponseSink {
     /** Receives an interim response (102 to 199). */
     void onInterim(ParsedResponse head);
 
