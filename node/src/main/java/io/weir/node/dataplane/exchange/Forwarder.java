@@ -44,7 +44,7 @@ final class Forwarder implements ConnectionRequester, ResponseSink {
     private final RetryState attempts;
     private @Nullable UpstreamStream connection;
     private long ticket;
-    private @Nullable TranslatedAnswer translated;
+    private @Nullable TranslatedResponse translated;
     /** True until this attempt's response has started. */
     private boolean relocates;
 
@@ -143,7 +143,7 @@ final class Forwarder implements ConnectionRequester, ResponseSink {
         if (exchange.response.translations.isEmpty()) {
             return this;
         }
-        TranslatedAnswer begun = new TranslatedAnswer(exchange, this, taken, exchange.response.translations);
+        TranslatedResponse begun = new TranslatedResponse(exchange, this, taken, exchange.response.translations);
         translated = begun;
         return begun;
     }
@@ -191,7 +191,7 @@ final class Forwarder implements ConnectionRequester, ResponseSink {
     }
 
     private void endTranslation() {
-        TranslatedAnswer ended = translated;
+        TranslatedResponse ended = translated;
         translated = null;
         if (ended != null) {
             ended.close();
@@ -434,7 +434,7 @@ final class Forwarder implements ConnectionRequester, ResponseSink {
 
     void onClientWritable() {
         UpstreamStream taken = connection;
-        TranslatedAnswer translation = translated;
+        TranslatedResponse translation = translated;
         if (translation != null) {
             translation.resume();
         } else if (taken != null) {

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * the cache see what the client sees. Pull-based: translation and upstream reads pause while the client is not
  * writable. One attempt; confined to its loop.
  */
-final class TranslatedAnswer implements ResponseSink, TranslationChain.Outlet {
+final class TranslatedResponse implements ResponseSink, TranslationChain.Outlet {
     /** Bytes passed on at a time. */
     private static final int PART = 64 * 1024;
 
@@ -42,7 +42,7 @@ final class TranslatedAnswer implements ResponseSink, TranslationChain.Outlet {
     private boolean untouched;
     private boolean complete;
 
-    TranslatedAnswer(
+    TranslatedResponse(
             Exchange exchange, Forwarder to, UpstreamStream from, List<Supplier<ResponseTranslation>> translations) {
         this.exchange = exchange;
         this.to = to;
