@@ -474,7 +474,7 @@ public final class Exchange implements CoreContext, FilterContext.Background {
     }
 
     void respondWithProblem(Problem problem) {
-        WatchedAnswer watch = response.watched;
+        WatchedResponse watch = response.watched;
         if (watch != null && problem.status() >= 500 && watch.problem(problem.status(), this)) {
             replyServed();
             return;
@@ -648,7 +648,7 @@ public final class Exchange implements CoreContext, FilterContext.Background {
 
     /** Whether anything besides the client needs the response. */
     boolean isNeededByOthers() {
-        WatchedAnswer watch = response.watched;
+        WatchedResponse watch = response.watched;
         return watch != null && watch.wantsRest();
     }
 

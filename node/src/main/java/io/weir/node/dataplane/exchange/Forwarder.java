@@ -275,7 +275,7 @@ final class Forwarder implements ConnectionRequester, ResponseSink {
             retry();
             return;
         }
-        WatchedAnswer watch = exchange.response.watched;
+        WatchedResponse watch = exchange.response.watched;
         if (watch != null && watch.head(head, framing, exchange)) {
             replaced(head.status(), ended);
             return;
@@ -384,7 +384,7 @@ final class Forwarder implements ConnectionRequester, ResponseSink {
         }
         exchange.record.bytesOut += length;
         exchange.client().sendPart(in, start, length, ended);
-        WatchedAnswer watch = exchange.response.watched;
+        WatchedResponse watch = exchange.response.watched;
         if (watch != null) {
             watch.data(in, start, length, ended);
         }
@@ -397,7 +397,7 @@ final class Forwarder implements ConnectionRequester, ResponseSink {
             exchange.call.ended(lines);
         }
         exchange.client().sendTrailers(lines);
-        WatchedAnswer watch = exchange.response.watched;
+        WatchedResponse watch = exchange.response.watched;
         if (watch != null) {
             watch.end();
         }

@@ -28,7 +28,7 @@ final class ResponseChanges implements ClientResponse {
     LocalResponse local;
 
     @Nullable
-    WatchedAnswer watched;
+    WatchedResponse watched;
 
     @Nullable
     ServedResponse served;
@@ -117,7 +117,7 @@ final class ResponseChanges implements ClientResponse {
         if (exchange.phase() == Phase.DONE) {
             return false;
         }
-        watched = new WatchedAnswer(watch);
+        watched = new WatchedResponse(watch);
         return true;
     }
 

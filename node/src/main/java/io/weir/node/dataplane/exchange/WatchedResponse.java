@@ -9,13 +9,13 @@ import io.weir.protocol.http.ParsedResponse;
 import org.jspecify.annotations.Nullable;
 
 /** Feeds a response to an observer, without transfer framing. One exchange; confined to its loop. */
-final class WatchedAnswer {
+final class WatchedResponse {
     private final ResponseObserver watch;
     private @Nullable BodyReader chunks;
     private boolean silent;
     private boolean over;
 
-    WatchedAnswer(ResponseObserver watch) {
+    WatchedResponse(ResponseObserver watch) {
         this.watch = watch;
     }
 
