@@ -11,7 +11,7 @@ import io.weir.node.state.LimitQuery;
 import io.weir.node.state.Limiter.Limiters;
 import io.weir.node.state.PurgeDesk;
 import io.weir.node.state.RevocationDesk;
-import io.weir.node.state.SessionDesk.SessionQuery;
+import io.weir.node.state.SessionService.SessionQuery;
 import io.weir.node.state.TrafficDesk;
 import io.weir.protocol.admin.NodeReport;
 import java.util.List;

@@ -9,7 +9,7 @@ import io.weir.node.state.Limiter.Limiters;
 import io.weir.node.state.ReplayDetector;
 import io.weir.node.state.Revocations;
 import io.weir.node.state.Secrets;
-import io.weir.node.state.SessionDesk;
+import io.weir.node.state.SessionService;
 import io.weir.policy.api.Caches;
 import io.weir.policy.api.ConfigFiles;
 import java.util.concurrent.Executor;
@@ -25,7 +25,7 @@ import java.util.concurrent.Executor;
 public record CompilerPorts(
         EndpointStatuses statuses,
         Limiters limiters,
-        SessionDesk sessions,
+        SessionService sessions,
         HostResolver resolver,
         Certificates certificates,
         BackendTls.Compiler backendTls,

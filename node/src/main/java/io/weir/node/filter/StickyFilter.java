@@ -3,7 +3,7 @@ package io.weir.node.filter;
 import io.weir.config.model.Upstream.Sticky;
 import io.weir.node.state.CoreContext;
 import io.weir.node.state.EndpointPlan;
-import io.weir.node.state.SessionDesk;
+import io.weir.node.state.SessionService;
 import io.weir.node.state.UpstreamPlan;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
@@ -22,10 +22,10 @@ import org.jspecify.annotations.Nullable;
 final class StickyFilter implements Filter {
     static final int MAX_KEY_BYTES = 512;
 
-    private final SessionDesk desk;
+    private final SessionService desk;
     private final Map<Sticky.Learned, KeyReader> readers = new HashMap<>();
 
-    StickyFilter(SessionDesk desk, UpstreamPlan[] targets, byte[] routeKey) {
+    StickyFilter(SessionService desk, UpstreamPlan[] targets, byte[] routeKey) {
         this.desk = desk;
         for (UpstreamPlan target : targets) {
             Sticky.Learned learned = learned(target);

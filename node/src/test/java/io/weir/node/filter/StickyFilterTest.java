@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.config.model.RequestKey;
 import io.weir.config.model.Upstream.Sticky;
-import io.weir.node.state.SessionDesk;
+import io.weir.node.state.SessionService;
 import io.weir.node.state.UpstreamPlan;
 import io.weir.node.testkit.TestExchange;
 import io.weir.node.testkit.TestUpstream;
@@ -150,7 +150,7 @@ final class StickyFilterTest {
         return TestExchange.to(upstream, head).proposing(upstream.endpoints()[0]);
     }
 
-    private static final class FakeDesk implements SessionDesk {
+    private static final class FakeDesk implements SessionService {
         final List<String> asked = new ArrayList<>();
         final Queue<String> responses = new ArrayDeque<>();
 

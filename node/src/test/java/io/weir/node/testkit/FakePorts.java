@@ -16,7 +16,7 @@ import io.weir.node.state.Revocations;
 import io.weir.node.state.Revocations.SessionRevoker;
 import io.weir.node.state.Sealer;
 import io.weir.node.state.Secrets;
-import io.weir.node.state.SessionDesk;
+import io.weir.node.state.SessionService;
 import io.weir.policy.api.ConfigFiles;
 import io.weir.policy.cache.CacheStores;
 import java.io.IOException;
@@ -39,7 +39,7 @@ public final class FakePorts {
     public static final Limiters NO_OWNER = policy -> new Same(Limiter.Admission.WAIT);
 
     /** Knows no sessions: what is proposed holds. */
-    public static final SessionDesk NO_SESSIONS = new SessionDesk() {
+    public static final SessionService NO_SESSIONS = new SessionService() {
         @Override
         public @Nullable String cached(String upstream, String key) {
             return null;

@@ -5,8 +5,8 @@ import io.weir.node.control.session.SessionPartition.SessionPartitionCommand;
 import io.weir.node.control.shared.PartitionExtractor;
 import io.weir.node.decide.session.SessionTable.SessionKey;
 import io.weir.node.state.EndpointStatus;
-import io.weir.node.state.SessionDesk;
-import io.weir.node.state.SessionDesk.SessionQuery;
+import io.weir.node.state.SessionService;
+import io.weir.node.state.SessionService.SessionQuery;
 import io.weir.protocol.admin.SessionsView;
 import io.weir.protocol.cluster.SessionDeskMessage;
 import io.weir.protocol.cluster.SessionMessage;
@@ -32,7 +32,7 @@ import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
 import org.jspecify.annotations.Nullable;
 
 /** Cluster-wide learned sessions: a local cache in front of authoritative sharded owners. */
-public final class ClusterSessions implements SessionDesk, SessionQuery {
+public final class ClusterSessions implements SessionService, SessionQuery {
     private static final Duration SAVE_EVERY = Duration.ofMinutes(1);
     private static final int MAX_CACHED = 200_000;
     private static final Duration OWNER_BOUND = Duration.ofSeconds(1);

@@ -7,7 +7,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Learned sessions: which endpoint a key belongs to, the same on every node. Thread-safe. */
-public interface SessionDesk {
+public interface SessionService {
     /** The locally cached endpoint for the key, or null. Counts as a use; sends no message. */
     @Nullable
     String cached(String upstream, String key);
