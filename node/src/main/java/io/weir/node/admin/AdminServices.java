@@ -12,7 +12,7 @@ import io.weir.node.state.Limiter.Limiters;
 import io.weir.node.state.PurgeDesk;
 import io.weir.node.state.RevocationDesk;
 import io.weir.node.state.SessionService.SessionQuery;
-import io.weir.node.state.TrafficDesk;
+import io.weir.node.state.TrafficService;
 import io.weir.protocol.admin.NodeReport;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -37,7 +37,7 @@ public record AdminServices(
         AuditLog audit,
         Limiters limiters,
         CertificateDesk certificates,
-        TrafficDesk traffic,
+        TrafficService traffic,
         Supplier<String> metrics) {
     /**
      * Information about this node.

@@ -4,10 +4,10 @@ import io.weir.config.model.Api;
 import io.weir.config.model.Api.Adaptation;
 import io.weir.config.model.EnumNames;
 import io.weir.node.state.ConfigDesk;
-import io.weir.node.state.TrafficDesk;
-import io.weir.node.state.TrafficDesk.NodeTraffic;
-import io.weir.node.state.TrafficDesk.Traffic;
-import io.weir.node.state.TrafficDesk.VersionCallers;
+import io.weir.node.state.TrafficService;
+import io.weir.node.state.TrafficService.NodeTraffic;
+import io.weir.node.state.TrafficService.Traffic;
+import io.weir.node.state.TrafficService.VersionCallers;
 import io.weir.protocol.admin.VersionsReport;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -23,9 +23,9 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 /** {@code /v1/apis/{api}/versions}: the callers of each version, across all nodes. */
 final class VersionResource {
     private final ConfigDesk config;
-    private final TrafficDesk traffic;
+    private final TrafficService traffic;
 
-    VersionResource(ConfigDesk config, TrafficDesk traffic) {
+    VersionResource(ConfigDesk config, TrafficService traffic) {
         this.config = config;
         this.traffic = traffic;
     }

@@ -1,7 +1,7 @@
 package io.weir.node.telemetry;
 
-import io.weir.node.state.TrafficDesk.VersionCallers;
-import io.weir.node.state.TrafficDesk.VersionCallers.Caller;
+import io.weir.node.state.TrafficService.VersionCallers;
+import io.weir.node.state.TrafficService.VersionCallers.Caller;
 import java.time.Instant;
 import java.util.Arrays;
 

@@ -1,6 +1,6 @@
 package io.weir.node.telemetry;
 
-import io.weir.node.state.TrafficDesk.VersionCallers;
+import io.weir.node.state.TrafficService.VersionCallers;
 import io.weir.node.telemetry.VersionCounters.CallerCounter;
 import java.time.Instant;
 import java.time.InstantSource;

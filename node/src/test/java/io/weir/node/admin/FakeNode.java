@@ -11,7 +11,7 @@ import io.weir.node.state.ClusterView;
 import io.weir.node.state.ConfigDesk;
 import io.weir.node.state.HealthDesk;
 import io.weir.node.state.ReplicationResult;
-import io.weir.node.state.TrafficDesk;
+import io.weir.node.state.TrafficService;
 import io.weir.protocol.admin.LimitView;
 import io.weir.protocol.admin.NodeReport;
 import io.weir.protocol.admin.SessionsView;
@@ -62,7 +62,7 @@ final class FakeNode implements ClusterView, ConfigDesk, HealthDesk {
     final FakeAudit audit = new FakeAudit();
     final FakeGuessLimit guessLimit = new FakeGuessLimit();
     final FakeCertificates certificates = new FakeCertificates();
-    volatile TrafficDesk.Traffic traffic = new TrafficDesk.Traffic(List.of(), List.of());
+    volatile TrafficService.Traffic traffic = new TrafficService.Traffic(List.of(), List.of());
     volatile Live live;
     volatile boolean up = true;
     volatile boolean ready = true;

@@ -3,9 +3,9 @@ package io.weir.node.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.weir.node.state.TrafficDesk;
-import io.weir.node.state.TrafficDesk.VersionCallers.Caller;
-import io.weir.node.state.TrafficDesk.VersionCallers.Kind;
+import io.weir.node.state.TrafficService;
+import io.weir.node.state.TrafficService.VersionCallers.Caller;
+import io.weir.node.state.TrafficService.VersionCallers.Kind;
 import java.net.http.HttpResponse;
 import java.time.Instant;
 import java.util.List;
@@ -31,9 +31,9 @@ class VersionResourceTest {
 
     @Test
     void callersAreSummedOverTheNodesThoseThatCameLastFirst() throws Exception {
-        node.traffic = new TrafficDesk.Traffic(
+        node.traffic = new TrafficService.Traffic(
                 List.of(
-                        new TrafficDesk.NodeTraffic(
+                        new TrafficService.NodeTraffic(
                                 "node-1",
                                 NOON,
                                 true,
@@ -42,7 +42,7 @@ class VersionResourceTest {
                                         new Caller(
                                                 "shop/v1", Kind.NETWORK, "10.0.0.0/24", 1, 1, 1, NOON.plusSeconds(9)),
                                         new Caller("gone/v1", Kind.CONSUMER, "acme", 9, 9, 9, NOON))),
-                        new TrafficDesk.NodeTraffic(
+                        new TrafficService.NodeTraffic(
                                 "node-2",
                                 NOON,
                                 false,

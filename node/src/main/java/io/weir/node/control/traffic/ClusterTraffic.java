@@ -3,10 +3,10 @@ package io.weir.node.control.traffic;
 import io.weir.config.model.EnumNames;
 import io.weir.node.control.shared.MessageParts;
 import io.weir.node.control.shared.SystemActors;
-import io.weir.node.state.TrafficDesk;
-import io.weir.node.state.TrafficDesk.VersionCallers;
-import io.weir.node.state.TrafficDesk.VersionCallers.Caller;
-import io.weir.node.state.TrafficDesk.VersionCallers.Kind;
+import io.weir.node.state.TrafficService;
+import io.weir.node.state.TrafficService.VersionCallers;
+import io.weir.node.state.TrafficService.VersionCallers.Caller;
+import io.weir.node.state.TrafficService.VersionCallers.Kind;
 import io.weir.protocol.cluster.TrafficMessage;
 import io.weir.protocol.cluster.TrafficMessage.Told;
 import java.time.Duration;
@@ -32,7 +32,7 @@ import org.apache.pekko.cluster.typed.Cluster;
  * Collects traffic counts from all members. Reports are also fetched and cached every minute, so a dead node loses at
  * most its last minute. Thread-safe.
  */
-public final class ClusterTraffic implements TrafficDesk {
+public final class ClusterTraffic implements TrafficService {
     private static final String WIRE = "weir-traffic-wire";
     private static final Duration BOUND = Duration.ofSeconds(1);
     private static final Duration EVERY = Duration.ofMinutes(1);

@@ -2,9 +2,9 @@ package io.weir.node.control.traffic;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.node.state.TrafficDesk.NodeTraffic;
-import io.weir.node.state.TrafficDesk.Traffic;
-import io.weir.node.state.TrafficDesk.VersionCallers;
+import io.weir.node.state.TrafficService.NodeTraffic;
+import io.weir.node.state.TrafficService.Traffic;
+import io.weir.node.state.TrafficService.VersionCallers;
 import io.weir.node.testkit.InProcessCluster;
 import java.nio.file.Path;
 import java.time.Instant;

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /** The callers of each API version across the cluster. Thread-safe. */
-public interface TrafficDesk {
+public interface TrafficService {
     /** Queries all members, waiting at most a second. */
     CompletionStage<Traffic> traffic();
 
