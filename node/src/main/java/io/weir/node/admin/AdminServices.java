@@ -5,7 +5,7 @@ import io.weir.node.state.AdminTokens;
 import io.weir.node.state.AuditLog;
 import io.weir.node.state.CertificateDesk;
 import io.weir.node.state.ClusterView;
-import io.weir.node.state.ConfigDesk;
+import io.weir.node.state.ConfigService;
 import io.weir.node.state.HealthDesk;
 import io.weir.node.state.LimitQuery;
 import io.weir.node.state.Limiter.Limiters;
@@ -26,7 +26,7 @@ import java.util.function.Supplier;
 public record AdminServices(
         NodeInfo node,
         ClusterView cluster,
-        ConfigDesk config,
+        ConfigService config,
         HealthDesk health,
         SessionQuery sessions,
         LimitQuery limits,

@@ -8,7 +8,7 @@ import io.weir.node.decide.certificate.ExpiryLevel;
 import io.weir.node.state.CertificateDesk;
 import io.weir.node.state.CertificateDesk.Outcome;
 import io.weir.node.state.CertificateDesk.Status;
-import io.weir.node.state.ConfigDesk;
+import io.weir.node.state.ConfigService;
 import io.weir.protocol.admin.CertificatesReport;
 import io.weir.protocol.admin.CertificatesReport.Certificate;
 import io.weir.protocol.admin.ProblemReport;
@@ -29,9 +29,9 @@ import org.jspecify.annotations.Nullable;
 final class CertificateResource {
     private final ActorSystem<?> system;
     private final CertificateDesk desk;
-    private final ConfigDesk config;
+    private final ConfigService config;
 
-    CertificateResource(ActorSystem<?> system, CertificateDesk desk, ConfigDesk config) {
+    CertificateResource(ActorSystem<?> system, CertificateDesk desk, ConfigService config) {
         this.system = system;
         this.desk = desk;
         this.config = config;

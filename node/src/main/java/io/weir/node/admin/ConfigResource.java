@@ -12,8 +12,8 @@ import io.weir.config.size.HeapGuard.HeapFullException;
 import io.weir.node.state.AdminRole;
 import io.weir.node.state.CertificateDesk;
 import io.weir.node.state.ClusterView;
-import io.weir.node.state.ConfigDesk;
-import io.weir.node.state.ConfigDesk.Outcome;
+import io.weir.node.state.ConfigService;
+import io.weir.node.state.ConfigService.Outcome;
 import io.weir.protocol.admin.ConfigReport;
 import io.weir.protocol.admin.ProblemReport;
 import io.weir.protocol.admin.RevisionsReport;
@@ -34,7 +34,7 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 /** {@code /v1/config}: reads and replaces the whole gateway configuration. */
 final class ConfigResource {
     private final ActorSystem<?> system;
-    private final ConfigDesk desk;
+    private final ConfigService desk;
     private final ClusterView cluster;
     private final CertificateDesk certificates;
     private final Executor blocking;
@@ -50,7 +50,7 @@ final class ConfigResource {
 
     CompletionStage<HttpResponse> get(AdminRequest call) {
         call.allowQuery();
-        ConfigDesk.Live live = live(desk);
+        ConfigService.Live live = live(desk);
         ConfigFormat form =
                 ConfigFormat.negotiate(call.request(), live.configuration().text());
         if (EntityTags.has(call.header("If-None-Match"), live.revision())) {
@@ -68,8 +68,8 @@ final class ConfigResource {
     }
 
     /** @throws AdminException while the node is starting and has not received the cluster's configuration */
-    static ConfigDesk.Live live(ConfigDesk desk) {
-        ConfigDesk.Live live = desk.live();
+    static ConfigService.Live live(ConfigService desk) {
+        ConfigService.Live live = desk.live();
         if (live.revision() == 0 && !desk.ready()) {
             String reason = desk.failure().isEmpty()
                     ? "it has not received the configuration of the cluster yet"

@@ -1,6 +1,6 @@
 package io.weir.node.admin;
 
-import io.weir.node.state.ConfigDesk;
+import io.weir.node.state.ConfigService;
 import io.weir.protocol.admin.ProblemReport;
 import io.weir.protocol.admin.ReadyReport;
 import io.weir.protocol.http.Problem;
@@ -123,7 +123,7 @@ final class HealthResource {
     }
 
     private static void addConfiguration(AdminServices opened, List<String> missing) {
-        ConfigDesk config = opened.config();
+        ConfigService config = opened.config();
         long revision = config.live().revision();
         if (config.ready() && revision > 0) {
             // A node that cannot apply a newer revision keeps serving this one.

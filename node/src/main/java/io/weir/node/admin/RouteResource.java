@@ -5,7 +5,7 @@ import io.weir.config.model.EnumNames;
 import io.weir.config.model.Route;
 import io.weir.config.model.Route.Action;
 import io.weir.config.model.Route.Match;
-import io.weir.node.state.ConfigDesk;
+import io.weir.node.state.ConfigService;
 import io.weir.protocol.admin.RoutesReport;
 import java.time.LocalDate;
 import java.util.ArrayList;
@@ -15,15 +15,15 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 
 /** {@code /v1/routes}: the live routes and API versions, in configuration order. */
 final class RouteResource {
-    private final ConfigDesk config;
+    private final ConfigService config;
 
-    RouteResource(ConfigDesk config) {
+    RouteResource(ConfigService config) {
         this.config = config;
     }
 
     CompletionStage<HttpResponse> get(AdminRequest call) {
         call.allowQuery();
-        ConfigDesk.Live live = ConfigResource.live(config);
+        ConfigService.Live live = ConfigResource.live(config);
         List<RoutesReport.Route> routes = new ArrayList<>();
         live.document().routes().forEach(route -> routes.add(ofRoute(route)));
         for (Api api : live.document().apis()) {

@@ -3,7 +3,7 @@ package io.weir.node.admin;
 import io.weir.config.model.EnumNames;
 import io.weir.config.model.Upstream;
 import io.weir.node.decide.health.DrainMode;
-import io.weir.node.state.ConfigDesk;
+import io.weir.node.state.ConfigService;
 import io.weir.node.state.HealthDesk;
 import io.weir.node.state.HealthDesk.EndpointHealth;
 import io.weir.protocol.admin.UpstreamsReport;
@@ -17,10 +17,10 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 final class UpstreamResource {
     private static final String SESSIONS = "sessions";
 
-    private final ConfigDesk config;
+    private final ConfigService config;
     private final HealthDesk health;
 
-    UpstreamResource(ConfigDesk config, HealthDesk health) {
+    UpstreamResource(ConfigService config, HealthDesk health) {
         this.config = config;
         this.health = health;
     }

@@ -3,7 +3,7 @@ package io.weir.node.admin;
 import io.weir.config.model.Api;
 import io.weir.config.model.Api.Adaptation;
 import io.weir.config.model.EnumNames;
-import io.weir.node.state.ConfigDesk;
+import io.weir.node.state.ConfigService;
 import io.weir.node.state.TrafficService;
 import io.weir.node.state.TrafficService.NodeTraffic;
 import io.weir.node.state.TrafficService.Traffic;
@@ -22,17 +22,17 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 
 /** {@code /v1/apis/{api}/versions}: the callers of each version, across all nodes. */
 final class VersionResource {
-    private final ConfigDesk config;
+    private final ConfigService config;
     private final TrafficService traffic;
 
-    VersionResource(ConfigDesk config, TrafficService traffic) {
+    VersionResource(ConfigService config, TrafficService traffic) {
         this.config = config;
         this.traffic = traffic;
     }
 
     CompletionStage<HttpResponse> get(AdminRequest call) {
         call.allowQuery();
-        ConfigDesk.Live live = ConfigResource.live(config);
+        ConfigService.Live live = ConfigResource.live(config);
         String name = call.segment("api");
         Api api = live.document().apis().stream()
                 .filter(one -> one.name().equals(name))

@@ -5,7 +5,7 @@ import com.sun.management.UnixOperatingSystemMXBean;
 import io.weir.config.formation.NodeSettings;
 import io.weir.node.state.CertificateDesk.OrderCounters;
 import io.weir.node.state.ClusterView;
-import io.weir.node.state.ConfigDesk;
+import io.weir.node.state.ConfigService;
 import io.weir.node.state.HealthDesk;
 import io.weir.node.state.LimitQuery.LimitCounters;
 import io.weir.node.state.ProviderCounters;
@@ -79,7 +79,7 @@ public final class Telemetry implements TrafficRecorder.Factory, AutoCloseable {
     }
 
     /** Registers the cluster, configuration and endpoint gauges. Call once. */
-    public void watch(ClusterView cluster, ConfigDesk config, HealthDesk health) {
+    public void watch(ClusterView cluster, ConfigService config, HealthDesk health) {
         sources.add(new NodeSource(cluster, config, health));
     }
 
@@ -252,14 +252,14 @@ public final class Telemetry implements TrafficRecorder.Factory, AutoCloseable {
     /** Cluster, configuration and endpoint metrics, as seen by this node. */
     private static final class NodeSource implements MetricSource {
         private final ClusterView cluster;
-        private final ConfigDesk config;
+        private final ConfigService config;
         private final HealthDesk health;
         private final GaugeSet members = new GaugeSet(Metric.CLUSTER_MEMBERS);
         private final GaugeSet usable = new GaugeSet(Metric.ENDPOINT_USABLE);
         private final GaugeSet draining = new GaugeSet(Metric.ENDPOINT_DRAINING);
         private final GaugeSet inFlight = new GaugeSet(Metric.ENDPOINT_IN_FLIGHT);
 
-        NodeSource(ClusterView cluster, ConfigDesk config, HealthDesk health) {
+        NodeSource(ClusterView cluster, ConfigService config, HealthDesk health) {
             this.cluster = cluster;
             this.config = config;
             this.health = health;

@@ -9,8 +9,8 @@ import com.typesafe.config.ConfigFactory;
 import io.weir.config.model.HostPort;
 import io.weir.config.parse.ConfigReader;
 import io.weir.config.parse.Configuration;
-import io.weir.node.state.ConfigDesk;
-import io.weir.node.state.ConfigDesk.Outcome;
+import io.weir.node.state.ConfigService;
+import io.weir.node.state.ConfigService.Outcome;
 import io.weir.node.state.ReplicationResult;
 import io.weir.node.testkit.WireClient;
 import java.net.BindException;
@@ -197,7 +197,7 @@ class AdminServerTest {
     @ParameterizedTest
     @ValueSource(strings = {"weir: 1 # one\n", "{\n  \"weir\" : 1\n}\n"})
     void aConfigurationComesBackAsItWasSubmitted(String text) throws Exception {
-        node.live = new ConfigDesk.Live(13, "", Configuration.of(text));
+        node.live = new ConfigService.Live(13, "", Configuration.of(text));
         assertThat(send(request("/v1/config")).body()).isEqualTo(text);
         assertThat(send(request("/v1/config").header("Accept", "application/json"))
                         .body())
@@ -206,7 +206,7 @@ class AdminServerTest {
 
     @Test
     void aNodeThatDoesNotKnowTheConfigurationYetReturnsNone() throws Exception {
-        node.live = new ConfigDesk.Live(0, "", Configuration.EMPTY);
+        node.live = new ConfigService.Live(0, "", Configuration.EMPTY);
         node.ready = false;
         for (String path : List.of("/v1/config", "/v1/routes", "/v1/upstreams")) {
             assertThat(send(request(path)).statusCode()).as(path).isEqualTo(503);
@@ -217,7 +217,7 @@ class AdminServerTest {
 
     @Test
     void jsonOnOneLineIsShownAsYamlUnlessJsonIsAskedFor() throws Exception {
-        node.live = new ConfigDesk.Live(13, "", Configuration.of("{\"weir\":1}"));
+        node.live = new ConfigService.Live(13, "", Configuration.of("{\"weir\":1}"));
         assertThat(send(request("/v1/config")).body()).isEqualTo("weir: 1\n");
         assertThat(send(request("/v1/config").header("Accept", "application/json"))
                         .body())
@@ -268,7 +268,7 @@ class AdminServerTest {
         HttpResponse<String> response = send(put(large.toString()));
         assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
 
-        node.live = new ConfigDesk.Live(13, "abc", Configuration.of(large.toString()));
+        node.live = new ConfigService.Live(13, "abc", Configuration.of(large.toString()));
         assertThat(send(request("/v1/config")).body()).isEqualTo(large.toString());
         assertThat(json(send(request("/v1/routes"))).path("routes")).hasSize(10_003);
     }

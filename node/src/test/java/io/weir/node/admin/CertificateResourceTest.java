@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.weir.node.state.CertificateDesk.Outcome;
-import io.weir.node.state.ConfigDesk;
+import io.weir.node.state.ConfigService;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.util.List;
@@ -137,7 +137,7 @@ class CertificateResourceTest {
 
     @Test
     void aChangeOfTheDocumentSaysWhatIsHardlyMeant() throws Exception {
-        node.outcome = CompletableFuture.completedFuture(new ConfigDesk.Outcome.Accepted(13, "h", List.of()));
+        node.outcome = CompletableFuture.completedFuture(new ConfigService.Outcome.Accepted(13, "h", List.of()));
         node.certificates.warnings = List.of("listener secure: no certificate covers a.test");
         HttpResponse<String> response = admin.send(
                 admin.request("/v1/config")

@@ -8,7 +8,7 @@ import io.weir.node.admin.AdminServices.NodeInfo;
 import io.weir.node.decide.health.DrainMode;
 import io.weir.node.state.AdminIssuer;
 import io.weir.node.state.ClusterView;
-import io.weir.node.state.ConfigDesk;
+import io.weir.node.state.ConfigService;
 import io.weir.node.state.HealthDesk;
 import io.weir.node.state.ReplicationResult;
 import io.weir.node.state.TrafficService;
@@ -27,7 +27,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** The ports of a node of a cluster of two, played by values. */
-final class FakeNode implements ClusterView, ConfigDesk, HealthDesk {
+final class FakeNode implements ClusterView, ConfigService, HealthDesk {
     static final String DOCUMENT =
             """
             weir: 1

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.config.model.HostPort;
 import io.weir.config.parse.Configuration;
-import io.weir.node.state.ConfigDesk;
+import io.weir.node.state.ConfigService;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
@@ -87,11 +87,11 @@ class HealthCheckTest {
     @Test
     void aNodeWithoutAConfigurationIsNotReady() throws IOException {
         start();
-        node.live = new ConfigDesk.Live(0, "", Configuration.EMPTY);
+        node.live = new ConfigService.Live(0, "", Configuration.EMPTY);
         assertThat(send(server.address(), "GET /health/ready HTTP/1.0"))
                 .startsWith("HTTP/1.1 503")
                 .contains("send one with PUT /v1/config");
-        node.live = new ConfigDesk.Live(3, "", Configuration.EMPTY);
+        node.live = new ConfigService.Live(3, "", Configuration.EMPTY);
         assertThat(send(server.address(), "GET /health/ready HTTP/1.0"))
                 .startsWith("HTTP/1.1 503")
                 .contains("a listener: revision 3 has none");

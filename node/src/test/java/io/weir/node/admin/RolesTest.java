@@ -6,7 +6,7 @@ import io.weir.config.parse.ConfigReader;
 import io.weir.config.parse.ConfigText;
 import io.weir.config.parse.Configuration;
 import io.weir.node.state.AdminRole;
-import io.weir.node.state.ConfigDesk;
+import io.weir.node.state.ConfigService;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.util.Arrays;
@@ -135,7 +135,7 @@ class RolesTest {
         Configuration configuration =
                 Configuration.of("weir: 1\nconsumers: [{name: acme, groups: [gold], basic: {username: bob, password: \""
                         + hash + "\"}}]");
-        node.live = new ConfigDesk.Live(13, "", configuration);
+        node.live = new ConfigService.Live(13, "", configuration);
         for (AdminRole role : AdminRole.values()) {
             for (String form : List.of("application/yaml", "application/json")) {
                 HttpResponse<String> response = admin.send(admin.anonymous("/v1/config")
@@ -150,7 +150,7 @@ class RolesTest {
 
     @Test
     void onlyWhoMayChangeThemSeesComments() throws Exception {
-        node.live = new ConfigDesk.Live(13, "", Configuration.of("weir: 1 # the key is k-123\n"));
+        node.live = new ConfigService.Live(13, "", Configuration.of("weir: 1 # the key is k-123\n"));
         for (AdminRole role : AdminRole.values()) {
             HttpResponse<String> response = admin.send(admin.anonymous("/v1/config")
                     .header("Authorization", "Bearer " + node.tokens.secretOf("c-" + role.word(), role)));
@@ -170,7 +170,7 @@ class RolesTest {
         Configuration configuration = Configuration.of(
                 "weir: 1\nupstreams: [{name: orders, endpoints: ['127.0.0.1:9001'], sticky: {learned: '" + key
                         + "'}}]");
-        node.live = new ConfigDesk.Live(13, "", configuration);
+        node.live = new ConfigService.Live(13, "", configuration);
         HttpResponse<String> response = admin.get("/v1/sessions?upstream=orders");
         assertThat(AdminClient.json(response)
                         .path("sessions")

@@ -9,7 +9,7 @@ import io.weir.config.parse.RevisionReader;
 import io.weir.config.size.HeapGuard.HeapFullException;
 import io.weir.config.size.MemoryEstimate;
 import io.weir.node.control.config.RevisionStore.RevisionHistory;
-import io.weir.node.state.ConfigDesk;
+import io.weir.node.state.ConfigService;
 import io.weir.node.state.Stager;
 import io.weir.policy.api.StagingException;
 import io.weir.protocol.cluster.ConfigAgentMessage;
@@ -104,7 +104,7 @@ final class ConfigAgentTasks {
     }
 
     /** The stored revisions and their relation to the live one. */
-    CompletionStage<List<ConfigDesk.Revision>> history() {
+    CompletionStage<List<ConfigService.Revision>> history() {
         return CompletableFuture.supplyAsync(
                 () -> {
                     try {
@@ -212,10 +212,10 @@ final class ConfigAgentTasks {
     }
 
     private StagedRevision use(StagedRevision held) {
-        ConfigDesk.Live before = board.live();
+        ConfigService.Live before = board.live();
         held.staged().activate();
         liveNeed = held.need();
-        board.activated(new ConfigDesk.Live(held.mark().number(), held.mark().hash(), held.configuration()));
+        board.activated(new ConfigService.Live(held.mark().number(), held.mark().hash(), held.configuration()));
         // Diffing large configurations is slow, and the cluster is waiting for this node.
         blocking.execute(() -> LOG.info(
                 AppliedLog.line(before, held.mark(), held.configuration().document())));
@@ -253,7 +253,7 @@ final class ConfigAgentTasks {
         private AppliedLog() {}
 
         /** @param before the previous live revision; none after startup, when the changes are unknown */
-        static String line(ConfigDesk.Live before, ConfigMark mark, GatewayConfig document) {
+        static String line(ConfigService.Live before, ConfigMark mark, GatewayConfig document) {
             String applied = "revision " + mark.number() + " is live (by " + mark.author() + ")";
             if (before.revision() == 0) {
                 return applied;

@@ -7,7 +7,7 @@ import io.weir.config.parse.ConfigText;
 import io.weir.config.parse.Configuration;
 import io.weir.config.parse.ParseResult;
 import io.weir.node.control.config.ConfigWriter.WriterView;
-import io.weir.node.state.ConfigDesk;
+import io.weir.node.state.ConfigService;
 import io.weir.node.state.Stager;
 import io.weir.protocol.cluster.ConfigAgentMessage;
 import io.weir.protocol.cluster.ConfigMark;
@@ -48,7 +48,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** This node's part in replicating the configuration: its agent and its proxy to the writer. */
-public final class ConfigControl implements ConfigDesk {
+public final class ConfigControl implements ConfigService {
     /** Time allowed to decide a change. The proposer gets a reply at most {@link #REPLY_GRACE} later. */
     private static final Duration DECISION_TIMEOUT = Duration.ofSeconds(4);
 

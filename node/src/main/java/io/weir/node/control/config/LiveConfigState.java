@@ -2,14 +2,14 @@ package io.weir.node.control.config;
 
 import io.weir.config.model.GatewayConfig;
 import io.weir.config.parse.Configuration;
-import io.weir.node.state.ConfigDesk;
+import io.weir.node.state.ConfigService;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** This node's live configuration. Readable from any thread, written only by the agent. */
 final class LiveConfigState {
-    private volatile ConfigDesk.Live live = new ConfigDesk.Live(0, "", Configuration.EMPTY);
+    private volatile ConfigService.Live live = new ConfigService.Live(0, "", Configuration.EMPTY);
     private final Map<Long, String> hashes = new ConcurrentHashMap<>();
     private final Map<String, GatewayConfig> proposed = new ConcurrentHashMap<>();
     private volatile boolean caughtUp;
@@ -21,11 +21,11 @@ final class LiveConfigState {
         this.awaitsInitial = awaitsInitial;
     }
 
-    ConfigDesk.Live live() {
+    ConfigService.Live live() {
         return live;
     }
 
-    void activated(ConfigDesk.Live next) {
+    void activated(ConfigService.Live next) {
         live = next;
         failure = "";
         addAncestor(next.revision(), next.hash());

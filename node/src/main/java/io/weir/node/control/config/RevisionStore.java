@@ -1,8 +1,8 @@
 package io.weir.node.control.config;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.weir.node.state.ConfigDesk.Revision;
-import io.weir.node.state.ConfigDesk.RevisionState;
+import io.weir.node.state.ConfigService.Revision;
+import io.weir.node.state.ConfigService.RevisionState;
 import io.weir.node.state.PrivateFiles;
 import io.weir.protocol.cluster.ConfigMark;
 import io.weir.protocol.hash.Sha256;

@@ -6,7 +6,7 @@ import io.weir.config.model.GatewayConfig;
 import io.weir.config.parse.ConfigReader;
 import io.weir.config.parse.Configuration;
 import io.weir.node.control.config.ConfigAgentTasks.AppliedLog;
-import io.weir.node.state.ConfigDesk;
+import io.weir.node.state.ConfigService;
 import io.weir.protocol.cluster.ConfigMark;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -23,7 +23,7 @@ class AppliedLogTest {
     }
 
     private static String line(long before, GatewayConfig from, GatewayConfig to) {
-        return AppliedLog.line(new ConfigDesk.Live(before, "a", new Configuration("", from)), MARK, to);
+        return AppliedLog.line(new ConfigService.Live(before, "a", new Configuration("", from)), MARK, to);
     }
 
     @Test

@@ -5,7 +5,7 @@ import static io.weir.node.control.config.ConfigNodes.hash;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.config.parse.Configuration;
-import io.weir.node.state.ConfigDesk.Outcome;
+import io.weir.node.state.ConfigService.Outcome;
 import io.weir.node.testkit.InProcessCluster;
 import io.weir.policy.api.testkit.Await;
 import java.io.IOException;

@@ -4,7 +4,7 @@ import static io.weir.node.control.config.ConfigNodes.document;
 import static io.weir.node.control.config.ConfigNodes.hash;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.node.state.ConfigDesk.Outcome;
+import io.weir.node.state.ConfigService.Outcome;
 import io.weir.node.testkit.InProcessCluster;
 import io.weir.policy.api.testkit.Await;
 import io.weir.protocol.cluster.ConfigMark;

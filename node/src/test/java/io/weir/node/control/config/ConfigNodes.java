@@ -3,7 +3,7 @@ package io.weir.node.control.config;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.config.parse.Configuration;
-import io.weir.node.state.ConfigDesk.Outcome;
+import io.weir.node.state.ConfigService.Outcome;
 import io.weir.node.testkit.InProcessCluster;
 import io.weir.policy.api.testkit.Await;
 import io.weir.protocol.cluster.ConfigMark;

@@ -10,7 +10,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletionStage;
 
 /** Reads and changes the cluster's configuration. Thread-safe; blocks only where noted. */
-public interface ConfigDesk {
+public interface ConfigService {
     /** Parses a configuration. An edited copy of a large text parses much faster than the original. Blocks. */
     ParseResult read(String text, String fileName);
 
