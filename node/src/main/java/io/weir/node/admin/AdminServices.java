@@ -3,7 +3,7 @@ package io.weir.node.admin;
 import io.weir.node.state.AdminIssuer;
 import io.weir.node.state.AdminTokens;
 import io.weir.node.state.AuditLog;
-import io.weir.node.state.CertificateDesk;
+import io.weir.node.state.CertificateService;
 import io.weir.node.state.ClusterView;
 import io.weir.node.state.ConfigService;
 import io.weir.node.state.HealthDesk;
@@ -36,7 +36,7 @@ public record AdminServices(
         AdminIssuer issuer,
         AuditLog audit,
         Limiters limiters,
-        CertificateDesk certificates,
+        CertificateService certificates,
         TrafficService traffic,
         Supplier<String> metrics) {
     /**

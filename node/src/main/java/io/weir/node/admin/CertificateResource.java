@@ -5,9 +5,9 @@ import io.weir.config.parse.Quantities;
 import io.weir.node.decide.certificate.CertificateHosts;
 import io.weir.node.decide.certificate.CertificateRules.KeyKind;
 import io.weir.node.decide.certificate.ExpiryLevel;
-import io.weir.node.state.CertificateDesk;
-import io.weir.node.state.CertificateDesk.Outcome;
-import io.weir.node.state.CertificateDesk.Status;
+import io.weir.node.state.CertificateService;
+import io.weir.node.state.CertificateService.Outcome;
+import io.weir.node.state.CertificateService.Status;
 import io.weir.node.state.ConfigService;
 import io.weir.protocol.admin.CertificatesReport;
 import io.weir.protocol.admin.CertificatesReport.Certificate;
@@ -28,10 +28,10 @@ import org.jspecify.annotations.Nullable;
 /** {@code /v1/certificates}: lists, uploads, deletes and orders certificates. */
 final class CertificateResource {
     private final ActorSystem<?> system;
-    private final CertificateDesk desk;
+    private final CertificateService desk;
     private final ConfigService config;
 
-    CertificateResource(ActorSystem<?> system, CertificateDesk desk, ConfigService config) {
+    CertificateResource(ActorSystem<?> system, CertificateService desk, ConfigService config) {
         this.system = system;
         this.desk = desk;
         this.config = config;
@@ -203,7 +203,7 @@ final class CertificateResource {
                     status.order().map(CertificateForm::order).orElse(null));
         }
 
-        private static CertificatesReport.Order order(CertificateDesk.Order order) {
+        private static CertificatesReport.Order order(CertificateService.Order order) {
             return new CertificatesReport.Order(
                     order.phase().word(),
                     order.failures(),

@@ -10,7 +10,7 @@ import io.weir.config.parse.ParseResult.Mistake;
 import io.weir.config.parse.Warnings;
 import io.weir.config.size.HeapGuard.HeapFullException;
 import io.weir.node.state.AdminRole;
-import io.weir.node.state.CertificateDesk;
+import io.weir.node.state.CertificateService;
 import io.weir.node.state.ClusterView;
 import io.weir.node.state.ConfigService;
 import io.weir.node.state.ConfigService.Outcome;
@@ -36,7 +36,7 @@ final class ConfigResource {
     private final ActorSystem<?> system;
     private final ConfigService desk;
     private final ClusterView cluster;
-    private final CertificateDesk certificates;
+    private final CertificateService certificates;
     private final Executor blocking;
 
     /** @param blocking parses and renders configurations, which is slow for large ones */

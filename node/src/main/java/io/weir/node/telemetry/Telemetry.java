@@ -3,7 +3,7 @@ package io.weir.node.telemetry;
 import com.sun.management.OperatingSystemMXBean;
 import com.sun.management.UnixOperatingSystemMXBean;
 import io.weir.config.formation.NodeSettings;
-import io.weir.node.state.CertificateDesk.OrderCounters;
+import io.weir.node.state.CertificateService.OrderCounters;
 import io.weir.node.state.ClusterView;
 import io.weir.node.state.ConfigService;
 import io.weir.node.state.HealthDesk;

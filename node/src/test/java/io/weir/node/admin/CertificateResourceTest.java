@@ -3,7 +3,7 @@ package io.weir.node.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.weir.node.state.CertificateDesk.Outcome;
+import io.weir.node.state.CertificateService.Outcome;
 import io.weir.node.state.ConfigService;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;

@@ -2,7 +2,7 @@ package io.weir.node.admin;
 
 import io.weir.config.model.GatewayConfig;
 import io.weir.node.decide.certificate.OrderState.OrderPhase;
-import io.weir.node.state.CertificateDesk;
+import io.weir.node.state.CertificateService;
 import io.weir.node.testkit.TestCa;
 import io.weir.node.testkit.TestCertificate;
 import java.time.Instant;
@@ -12,7 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Certificates, played by values. */
-final class FakeCertificates implements CertificateDesk {
+final class FakeCertificates implements CertificateService {
     static final TestCertificate SHOP =
             TestCa.root("Test Root").leaf("shop.test").hosts("*.shop.test").issue();
 

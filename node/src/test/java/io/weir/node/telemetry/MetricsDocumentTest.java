@@ -2,7 +2,7 @@ package io.weir.node.telemetry;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.node.state.CertificateDesk.OrderCounters;
+import io.weir.node.state.CertificateService.OrderCounters;
 import io.weir.node.state.EndpointStatus.EndpointStatuses;
 import io.weir.node.state.LimitQuery.LimitCounters;
 import io.weir.node.state.ProviderCounters;

@@ -3,7 +3,7 @@ package io.weir.node.testkit;
 import io.weir.config.model.Certificate;
 import io.weir.node.control.certificates.CertificateManager.CertificateOrders;
 import io.weir.node.control.shared.ReplicatedValue.WriteQuorum;
-import io.weir.node.state.CertificateDesk;
+import io.weir.node.state.CertificateService;
 import io.weir.node.state.Certificates.CertificateMaterial;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -12,7 +12,7 @@ import java.util.concurrent.CompletionStage;
 /** Nothing is ordered. */
 public final class NoOrders implements CertificateOrders {
     @Override
-    public Optional<CertificateDesk.Order> of(Certificate declared, Optional<CertificateMaterial> held) {
+    public Optional<CertificateService.Order> of(Certificate declared, Optional<CertificateMaterial> held) {
         return Optional.empty();
     }
 

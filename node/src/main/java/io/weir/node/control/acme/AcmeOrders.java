@@ -11,8 +11,8 @@ import io.weir.node.control.secret.Vault;
 import io.weir.node.control.shared.ReplicatedValue.WriteQuorum;
 import io.weir.node.decide.certificate.OrderState;
 import io.weir.node.decide.certificate.OrderState.OrderPhase;
-import io.weir.node.state.CertificateDesk;
-import io.weir.node.state.CertificateDesk.OrderCounters;
+import io.weir.node.state.CertificateService;
+import io.weir.node.state.CertificateService.OrderCounters;
 import io.weir.node.state.Certificates;
 import io.weir.node.state.Certificates.CertificateMaterial;
 import io.weir.node.state.Secrets;
@@ -80,14 +80,14 @@ public final class AcmeOrders implements CertificateOrders, OrderCounters {
     }
 
     @Override
-    public Optional<CertificateDesk.Order> of(Certificate declared, Optional<CertificateMaterial> held) {
+    public Optional<CertificateService.Order> of(Certificate declared, Optional<CertificateMaterial> held) {
         if (!(declared.source() instanceof Certificate.Source.Acme terms)) {
             return Optional.empty();
         }
         OrderState course = history.get(declared.name());
         Instant now = clock.instant();
         Instant due = run.due(declared.name(), terms, held.orElse(null));
-        return Optional.of(new CertificateDesk.Order(
+        return Optional.of(new CertificateService.Order(
                 OrderPhase.of(course, held.isPresent(), now),
                 course.failures(),
                 Optional.of(course.since()).filter(since -> since.isAfter(Instant.EPOCH)),

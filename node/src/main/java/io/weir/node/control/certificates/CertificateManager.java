@@ -9,7 +9,7 @@ import io.weir.node.control.shared.ReplicatedValue.WriteQuorum;
 import io.weir.node.decide.certificate.CertificateHosts;
 import io.weir.node.decide.certificate.CertificateWarnings;
 import io.weir.node.decide.certificate.CertificateWarnings.ChallengeListeners;
-import io.weir.node.state.CertificateDesk;
+import io.weir.node.state.CertificateService;
 import io.weir.node.state.Certificates.CertificateMaterial;
 import io.weir.node.state.Sealer;
 import java.util.ArrayList;
@@ -28,7 +28,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Implements the admin API's certificate operations. */
-public final class CertificateManager implements CertificateDesk {
+public final class CertificateManager implements CertificateService {
     private static final Logger LOG = LoggerFactory.getLogger(CertificateManager.class);
 
     private final NodeCertificates certificates;
@@ -202,7 +202,7 @@ public final class CertificateManager implements CertificateDesk {
     /** Reports and triggers ACME orders. Thread-safe, never blocks. */
     public interface CertificateOrders {
         /** Empty for a certificate that does not use ACME. */
-        Optional<CertificateDesk.Order> of(Certificate declared, Optional<CertificateMaterial> held);
+        Optional<CertificateService.Order> of(Certificate declared, Optional<CertificateMaterial> held);
 
         /** Requests a new order. Completes when the request is replicated. */
         CompletionStage<WriteQuorum> renew(String certificate);

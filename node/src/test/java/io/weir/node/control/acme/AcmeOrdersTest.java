@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.weir.node.decide.certificate.CertificateRules.KeyKind;
 import io.weir.node.decide.certificate.OrderState.OrderPhase;
-import io.weir.node.state.CertificateDesk;
+import io.weir.node.state.CertificateService;
 import io.weir.node.state.Certificates.CertificateMaterial;
 import io.weir.node.testkit.InProcessCluster;
 import io.weir.node.testkit.Pebble;
@@ -193,7 +193,7 @@ final class AcmeOrdersTest {
         members.forEach(member -> member.begin(bad));
         Member other = members.get(1);
         Await.until(() -> "it failed", () -> other.order("shop").phase() == OrderPhase.FAILED);
-        CertificateDesk.Order order = other.order("shop");
+        CertificateService.Order order = other.order("shop");
         assertThat(order.problem())
                 .startsWith("the server rejected the request: ")
                 .contains("blocked.example.com")
@@ -243,7 +243,7 @@ final class AcmeOrdersTest {
                 awaitShown(gateway, "pay.example.com", next);
                 assertThat(member.register().orderAnew("shop").toCompletableFuture())
                         .succeedsWithin(Duration.ofSeconds(10))
-                        .isEqualTo(new CertificateDesk.Outcome.Done(true));
+                        .isEqualTo(new CertificateService.Outcome.Done(true));
                 awaitShown(gateway, "shop.example.com", member.awaitAnother("shop", serial(next)));
                 assertThat(pebble.logged("There are now 1 accounts")).isEqualTo(2);
             }

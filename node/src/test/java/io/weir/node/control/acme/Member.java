@@ -11,7 +11,7 @@ import io.weir.node.control.secret.LocalSecrets;
 import io.weir.node.control.secret.Vault;
 import io.weir.node.dataplane.tls.TlsEngine;
 import io.weir.node.dataplane.tls.TlsResources;
-import io.weir.node.state.CertificateDesk;
+import io.weir.node.state.CertificateService;
 import io.weir.node.state.Certificates.CertificateMaterial;
 import io.weir.node.state.TicketKeys;
 import io.weir.node.testkit.Pebble;
@@ -73,7 +73,7 @@ record Member(
         return awaitCertificate(name);
     }
 
-    CertificateDesk.Order order(String name) {
+    CertificateService.Order order(String name) {
         return register.find(name).orElseThrow().order().orElseThrow();
     }
 

@@ -7,8 +7,8 @@ import io.weir.config.model.GatewayConfig;
 import io.weir.config.parse.ConfigReader;
 import io.weir.node.control.secret.ClusterVault;
 import io.weir.node.control.secret.LocalSecrets;
-import io.weir.node.state.CertificateDesk;
-import io.weir.node.state.CertificateDesk.Outcome;
+import io.weir.node.state.CertificateService;
+import io.weir.node.state.CertificateService.Outcome;
 import io.weir.node.state.Certificates.CertificateMaterial;
 import io.weir.node.state.Sealer;
 import io.weir.node.testkit.InProcessCluster;
@@ -38,7 +38,7 @@ final class CertificateManagerTest {
     private Path folder;
 
     /** What a node has of certificates. */
-    private record Node(NodeCertificates certificates, CertificateDesk desk) {
+    private record Node(NodeCertificates certificates, CertificateService desk) {
         static Node start(ActorSystem<?> system, Path folder, Sealer sealing) {
             InstantSource clock = InstantSource.system();
             ClusterCertificateStore kept = new ClusterCertificateStore(ClusterVault.start(system, sealing), clock);
@@ -83,9 +83,9 @@ final class CertificateManagerTest {
             Node node = Node.start(cluster.system(0), folder, Secret.of(1));
             assertThatThrownBy(() -> node.certificates.stage(document, true)).hasMessageContaining("site.key");
             assertThat(node.desk.list())
-                    .extracting(CertificateDesk.Status::name)
+                    .extracting(CertificateService.Status::name)
                     .containsExactly("good", "site");
-            CertificateDesk.Status site = node.desk.find("site").orElseThrow();
+            CertificateService.Status site = node.desk.find("site").orElseThrow();
             assertThat(site.live()).isTrue();
             assertThat(site.problem()).contains("site.key");
             assertThat(site.chain()).isEmpty();

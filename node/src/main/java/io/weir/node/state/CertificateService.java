@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /** Lists this node's certificates and manages those stored in the cluster. Never exposes keys. Thread-safe. */
-public interface CertificateDesk {
+public interface CertificateService {
     /** The configured certificates, then unused uploads; each group sorted by name. */
     List<Status> list();
 
