@@ -6,7 +6,7 @@ import io.weir.node.state.AuditLog;
 import io.weir.node.state.CertificateService;
 import io.weir.node.state.ClusterView;
 import io.weir.node.state.ConfigService;
-import io.weir.node.state.HealthDesk;
+import io.weir.node.state.HealthService;
 import io.weir.node.state.LimitQuery;
 import io.weir.node.state.Limiter.Limiters;
 import io.weir.node.state.PurgeDesk;
@@ -27,7 +27,7 @@ public record AdminServices(
         NodeInfo node,
         ClusterView cluster,
         ConfigService config,
-        HealthDesk health,
+        HealthService health,
         SessionQuery sessions,
         LimitQuery limits,
         RevocationDesk revocations,

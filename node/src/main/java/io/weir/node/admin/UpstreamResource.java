@@ -4,8 +4,8 @@ import io.weir.config.model.EnumNames;
 import io.weir.config.model.Upstream;
 import io.weir.node.decide.health.DrainMode;
 import io.weir.node.state.ConfigService;
-import io.weir.node.state.HealthDesk;
-import io.weir.node.state.HealthDesk.EndpointHealth;
+import io.weir.node.state.HealthService;
+import io.weir.node.state.HealthService.EndpointHealth;
 import io.weir.protocol.admin.UpstreamsReport;
 import java.util.List;
 import java.util.Map;
@@ -18,9 +18,9 @@ final class UpstreamResource {
     private static final String SESSIONS = "sessions";
 
     private final ConfigService config;
-    private final HealthDesk health;
+    private final HealthService health;
 
-    UpstreamResource(ConfigService config, HealthDesk health) {
+    UpstreamResource(ConfigService config, HealthService health) {
         this.config = config;
         this.health = health;
     }

@@ -6,7 +6,7 @@ import io.weir.config.formation.NodeSettings;
 import io.weir.node.state.CertificateService.OrderCounters;
 import io.weir.node.state.ClusterView;
 import io.weir.node.state.ConfigService;
-import io.weir.node.state.HealthDesk;
+import io.weir.node.state.HealthService;
 import io.weir.node.state.LimitQuery.LimitCounters;
 import io.weir.node.state.ProviderCounters;
 import io.weir.node.state.TrafficRecorder;
@@ -79,7 +79,7 @@ public final class Telemetry implements TrafficRecorder.Factory, AutoCloseable {
     }
 
     /** Registers the cluster, configuration and endpoint gauges. Call once. */
-    public void watch(ClusterView cluster, ConfigService config, HealthDesk health) {
+    public void watch(ClusterView cluster, ConfigService config, HealthService health) {
         sources.add(new NodeSource(cluster, config, health));
     }
 
@@ -253,13 +253,13 @@ public final class Telemetry implements TrafficRecorder.Factory, AutoCloseable {
     private static final class NodeSource implements MetricSource {
         private final ClusterView cluster;
         private final ConfigService config;
-        private final HealthDesk health;
+        private final HealthService health;
         private final GaugeSet members = new GaugeSet(Metric.CLUSTER_MEMBERS);
         private final GaugeSet usable = new GaugeSet(Metric.ENDPOINT_USABLE);
         private final GaugeSet draining = new GaugeSet(Metric.ENDPOINT_DRAINING);
         private final GaugeSet inFlight = new GaugeSet(Metric.ENDPOINT_IN_FLIGHT);
 
-        NodeSource(ClusterView cluster, ConfigService config, HealthDesk health) {
+        NodeSource(ClusterView cluster, ConfigService config, HealthService health) {
             this.cluster = cluster;
             this.config = config;
             this.health = health;
@@ -287,7 +287,7 @@ public final class Telemetry implements TrafficRecorder.Factory, AutoCloseable {
         }
 
         private void updateEndpoints(Instruments to) {
-            for (HealthDesk.EndpointHealth endpoint : health.endpoints()) {
+            for (HealthService.EndpointHealth endpoint : health.endpoints()) {
                 TagSet tags = TagSet.of("upstream", endpoint.upstream()).withTag("endpoint", endpoint.endpoint());
                 usable.set(to, tags, truth(endpoint.usable()));
                 draining.set(to, tags, truth(endpoint.draining()));

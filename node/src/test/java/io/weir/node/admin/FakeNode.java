@@ -9,7 +9,7 @@ import io.weir.node.decide.health.DrainMode;
 import io.weir.node.state.AdminIssuer;
 import io.weir.node.state.ClusterView;
 import io.weir.node.state.ConfigService;
-import io.weir.node.state.HealthDesk;
+import io.weir.node.state.HealthService;
 import io.weir.node.state.ReplicationResult;
 import io.weir.node.state.TrafficService;
 import io.weir.protocol.admin.LimitView;
@@ -27,7 +27,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** The ports of a node of a cluster of two, played by values. */
-final class FakeNode implements ClusterView, ConfigService, HealthDesk {
+final class FakeNode implements ClusterView, ConfigService, HealthService {
     static final String DOCUMENT =
             """
             weir: 1

@@ -6,7 +6,7 @@ import io.weir.config.parse.ParseResult;
 import io.weir.node.decide.health.DrainMode;
 import io.weir.node.state.ClusterView;
 import io.weir.node.state.ConfigService;
-import io.weir.node.state.HealthDesk;
+import io.weir.node.state.HealthService;
 import io.weir.node.state.ReplicationResult;
 import java.util.List;
 import java.util.Map;
@@ -15,7 +15,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletionStage;
 
 /** A node whose cluster, document and endpoints are values. */
-final class SampleNode implements ClusterView, ConfigService, HealthDesk {
+final class SampleNode implements ClusterView, ConfigService, HealthService {
     static final NodeSettings.AccessLog OFF = new NodeSettings.AccessLog(new NodeSettings.Target.Off(), 0, 0);
 
     volatile List<Node> members = List.of(

@@ -5,7 +5,7 @@ import io.weir.node.decide.health.DrainMode;
 import io.weir.node.decide.health.HealthView;
 import io.weir.node.state.EndpointObservations;
 import io.weir.node.state.EndpointStatus;
-import io.weir.node.state.HealthDesk;
+import io.weir.node.state.HealthService;
 import io.weir.node.state.Probes;
 import io.weir.node.state.ReplicationResult;
 import io.weir.node.state.Snapshots;
@@ -32,7 +32,7 @@ import org.apache.pekko.cluster.typed.Cluster;
 import org.apache.pekko.cluster.typed.Subscribe;
 
 /** Cluster-wide endpoint health: starts this node's monitor and exposes its results. */
-public final class ClusterHealth implements HealthDesk {
+public final class ClusterHealth implements HealthService {
     static final ServiceKey<HealthMessage> MONITORS = ServiceKey.create(HealthMessage.class, "weir-health");
 
     /** Those of {@link #MONITORS} that understand {@link HealthMessage.NodeHealthPart}. */

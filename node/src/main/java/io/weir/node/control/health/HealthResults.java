@@ -6,7 +6,7 @@ import io.weir.node.decide.health.HealthView;
 import io.weir.node.decide.health.HealthView.ProberSelection;
 import io.weir.node.decide.health.HealthView.ViewHash;
 import io.weir.node.state.EndpointPlan;
-import io.weir.node.state.HealthDesk.EndpointHealth;
+import io.weir.node.state.HealthService.EndpointHealth;
 import io.weir.node.state.Snapshot;
 import io.weir.node.state.UpstreamPlan;
 import io.weir.protocol.cluster.HealthMessage.NodeLoad;

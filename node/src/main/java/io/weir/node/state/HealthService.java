@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /** Endpoint health and draining for the admin API. Thread-safe. */
-public interface HealthDesk {
+public interface HealthService {
     /** This node's health status for every live endpoint. */
     List<EndpointHealth> endpoints();
 
