@@ -10,7 +10,7 @@ import io.weir.node.state.HealthService;
 import io.weir.node.state.LimitQuery;
 import io.weir.node.state.Limiter.Limiters;
 import io.weir.node.state.PurgeDesk;
-import io.weir.node.state.RevocationDesk;
+import io.weir.node.state.RevocationService;
 import io.weir.node.state.SessionService.SessionQuery;
 import io.weir.node.state.TrafficService;
 import io.weir.protocol.admin.NodeReport;
@@ -30,7 +30,7 @@ public record AdminServices(
         HealthService health,
         SessionQuery sessions,
         LimitQuery limits,
-        RevocationDesk revocations,
+        RevocationService revocations,
         PurgeDesk purges,
         AdminTokens tokens,
         AdminIssuer issuer,

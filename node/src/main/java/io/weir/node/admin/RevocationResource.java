@@ -2,8 +2,8 @@ package io.weir.node.admin;
 
 import io.weir.config.model.EnumNames;
 import io.weir.node.state.ReplicationResult;
-import io.weir.node.state.RevocationDesk;
-import io.weir.node.state.RevocationDesk.Revocation;
+import io.weir.node.state.RevocationService;
+import io.weir.node.state.RevocationService.Revocation;
 import io.weir.node.state.Revocations.Kind;
 import io.weir.protocol.admin.RevocationsReport;
 import java.time.Duration;
@@ -30,9 +30,9 @@ final class RevocationResource {
             Arrays.stream(Kind.values()).map(EnumNames::of).collect(Collectors.joining(", "));
 
     private final ActorSystem<?> system;
-    private final RevocationDesk desk;
+    private final RevocationService desk;
 
-    RevocationResource(ActorSystem<?> system, RevocationDesk desk) {
+    RevocationResource(ActorSystem<?> system, RevocationService desk) {
         this.system = system;
         this.desk = desk;
     }

@@ -1,7 +1,7 @@
 package io.weir.node.admin;
 
 import io.weir.node.state.ReplicationResult;
-import io.weir.node.state.RevocationDesk;
+import io.weir.node.state.RevocationService;
 import io.weir.node.state.Revocations.Kind;
 import java.time.Instant;
 import java.util.List;
@@ -12,7 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Revocations of one node, in its memory. */
-final class FakeRevocations implements RevocationDesk {
+final class FakeRevocations implements RevocationService {
     final Map<String, Revocation> all = new TreeMap<>();
     volatile ReplicationResult spread = new ReplicationResult(List.of("node-1", "node-2"), List.of(), true);
     volatile boolean caughtUp = true;

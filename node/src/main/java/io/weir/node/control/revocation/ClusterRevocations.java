@@ -2,7 +2,7 @@ package io.weir.node.control.revocation;
 
 import io.weir.node.control.shared.SharedEntries;
 import io.weir.node.state.ReplicationResult;
-import io.weir.node.state.RevocationDesk;
+import io.weir.node.state.RevocationService;
 import io.weir.node.state.Revocations;
 import io.weir.node.state.Revocations.Kind;
 import io.weir.node.state.StalenessGuard;
@@ -18,7 +18,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Cluster-wide revocations, stored in replicated entries and looked up in a local index. Thread-safe. */
-public final class ClusterRevocations implements RevocationDesk {
+public final class ClusterRevocations implements RevocationService {
     /** 100,000 revocations give about 100 per shard: 30 KiB, half of what a frame should carry. */
     private static final int SHARDS = 1024;
 

@@ -1,6 +1,6 @@
 package io.weir.node.control.revocation;
 
-import io.weir.node.state.RevocationDesk.Revocation;
+import io.weir.node.state.RevocationService.Revocation;
 import io.weir.node.state.Revocations;
 import io.weir.node.state.StalenessGuard;
 import java.time.Instant;

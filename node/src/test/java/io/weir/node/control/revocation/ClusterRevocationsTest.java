@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.node.control.shared.SharedEntriesLoad;
 import io.weir.node.state.ReplicationResult;
-import io.weir.node.state.RevocationDesk.Revocation;
+import io.weir.node.state.RevocationService.Revocation;
 import io.weir.node.state.Revocations.Kind;
 import io.weir.node.testkit.InProcessCluster;
 import io.weir.policy.api.testkit.Await;

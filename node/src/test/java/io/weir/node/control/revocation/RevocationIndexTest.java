@@ -2,7 +2,7 @@ package io.weir.node.control.revocation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.node.state.RevocationDesk.Revocation;
+import io.weir.node.state.RevocationService.Revocation;
 import io.weir.node.state.Revocations.Kind;
 import java.time.Instant;
 import java.util.Optional;

@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /** Revocation management for the admin API. Thread-safe, never blocks. */
-public interface RevocationDesk {
+public interface RevocationService {
     /**
      * Completes when every member has applied it, or after a second with those that have. Repeating it renews the
      * revocation.
