@@ -9,7 +9,7 @@ import io.weir.node.state.ConfigService;
 import io.weir.node.state.HealthService;
 import io.weir.node.state.LimitQuery;
 import io.weir.node.state.Limiter.Limiters;
-import io.weir.node.state.PurgeDesk;
+import io.weir.node.state.PurgeService;
 import io.weir.node.state.RevocationService;
 import io.weir.node.state.SessionService.SessionQuery;
 import io.weir.node.state.TrafficService;
@@ -31,7 +31,7 @@ public record AdminServices(
         SessionQuery sessions,
         LimitQuery limits,
         RevocationService revocations,
-        PurgeDesk purges,
+        PurgeService purges,
         AdminTokens tokens,
         AdminIssuer issuer,
         AuditLog audit,

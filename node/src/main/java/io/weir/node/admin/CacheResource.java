@@ -1,7 +1,7 @@
 package io.weir.node.admin;
 
 import io.weir.config.model.EnumNames;
-import io.weir.node.state.PurgeDesk;
+import io.weir.node.state.PurgeService;
 import io.weir.policy.api.Caches;
 import io.weir.policy.api.Caches.Purge;
 import io.weir.protocol.admin.CachesReport;
@@ -30,11 +30,11 @@ final class CacheResource {
 
     private static final int MAX_SHOWN = 100;
 
-    private final PurgeDesk desk;
+    private final PurgeService desk;
     private final Executor blocking;
 
     /** @param blocking runs cache scans, which are slow on a large cache */
-    CacheResource(PurgeDesk desk, Executor blocking) {
+    CacheResource(PurgeService desk, Executor blocking) {
         this.desk = desk;
         this.blocking = blocking;
     }
@@ -115,7 +115,7 @@ final class CacheResource {
         return tag;
     }
 
-    private static HttpResponse response(PurgeDesk.Purged purged) {
+    private static HttpResponse response(PurgeService.Purged purged) {
         if (!purged.spread().stored()) {
             throw AdminException.notStored();
         }

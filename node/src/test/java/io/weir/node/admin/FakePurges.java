@@ -1,6 +1,6 @@
 package io.weir.node.admin;
 
-import io.weir.node.state.PurgeDesk;
+import io.weir.node.state.PurgeService;
 import io.weir.node.state.ReplicationResult;
 import io.weir.policy.api.Caches;
 import io.weir.policy.api.Caches.Purge;
@@ -10,7 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Purges that nobody has to carry out. */
-final class FakePurges implements PurgeDesk {
+final class FakePurges implements PurgeService {
     final List<Purge> all = new ArrayList<>();
     volatile ReplicationResult spread = new ReplicationResult(List.of("node-1", "node-2"), List.of(), true);
     volatile int extra;

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weir.node.control.cache.ClusterPurges;
-import io.weir.node.state.PurgeDesk.Purged;
+import io.weir.node.state.PurgeService.Purged;
 import io.weir.node.testkit.FakePorts;
 import io.weir.node.testkit.InProcessCluster;
 import io.weir.node.testkit.TestBackend;

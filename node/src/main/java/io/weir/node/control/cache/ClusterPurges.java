@@ -1,7 +1,7 @@
 package io.weir.node.control.cache;
 
 import io.weir.node.control.shared.SharedEntries;
-import io.weir.node.state.PurgeDesk;
+import io.weir.node.state.PurgeService;
 import io.weir.node.state.ReplicationResult;
 import io.weir.policy.api.Caches;
 import io.weir.policy.api.Caches.Purge;
@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
  * responses. A node without a majority does not trust its caches, and reads missed purges first when it reconnects.
  * Thread-safe.
  */
-public final class ClusterPurges implements PurgeDesk {
+public final class ClusterPurges implements PurgeService {
     /** 5,000 purges of 1 KiB URLs take about 80 KiB per shard. */
     private static final int SHARDS = 64;
 

@@ -2,7 +2,7 @@ package io.weir.node.control.cache;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.node.state.PurgeDesk.Purged;
+import io.weir.node.state.PurgeService.Purged;
 import io.weir.node.testkit.InProcessCluster;
 import io.weir.policy.api.Caches;
 import io.weir.policy.api.Caches.Purge;

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /** Cache purging for the admin API. Thread-safe, never blocks. */
-public interface PurgeDesk {
+public interface PurgeService {
     /** Completes when every member has applied the purge, or after a second with those that have. */
     CompletionStage<Purged> purge(Purge purge);
 
