@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class ChallengeAnswersTest {
+class ChallengeResponsesTest {
     private static final TestCa CA = TestCa.root("root");
     private static final String OPEN = "/.well-known/acme-challenge/open-1_X";
     private static TestGateway gateway;
