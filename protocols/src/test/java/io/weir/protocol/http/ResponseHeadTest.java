@@ -11,7 +11,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Heads of answers: the same strictness as with requests. */
-final class AnswerHeadTest {
+final class ResponseHeadTest {
     private final ParsedResponse head = new ParsedResponse();
 
     private int parse(String text) {
