@@ -8,9 +8,9 @@ import io.weir.policy.api.BoundedWork;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.support.ProblemText;
-import io.weir.policy.transform.AnswerConversion.ConversionHead;
-import io.weir.policy.transform.AnswerConversion.ConversionPlan;
 import io.weir.policy.transform.BodyEdits.BodyEdit;
+import io.weir.policy.transform.ResponseConversion.ConversionHead;
+import io.weir.policy.transform.ResponseConversion.ConversionPlan;
 import io.weir.policy.transform.Transform.Soap;
 import io.weir.policy.transform.Transform.SoapSide;
 import io.weir.policy.transform.Transform.SoapVersion;
@@ -96,7 +96,7 @@ final class SoapFilter implements Filter {
         List<BodyEdit> changes = TransformFilter.responseEdits(edits, exchange);
         String id = exchange.requestId();
         ConversionPlan plan = new Plan(changes, id);
-        exchange.response().translate(() -> new AnswerConversion(plan, false, maxBytes, workers, id));
+        exchange.response().translate(() -> new ResponseConversion(plan, false, maxBytes, workers, id));
         exchange.response().decode(Long.MAX_VALUE);
     }
 

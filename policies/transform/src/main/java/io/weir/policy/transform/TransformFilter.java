@@ -4,9 +4,9 @@ import io.weir.config.model.BodyFormat;
 import io.weir.policy.api.BoundedWork;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
-import io.weir.policy.transform.AnswerConversion.ConversionHead;
-import io.weir.policy.transform.AnswerConversion.ConversionPlan;
 import io.weir.policy.transform.BodyEdits.BodyEdit;
+import io.weir.policy.transform.ResponseConversion.ConversionHead;
+import io.weir.policy.transform.ResponseConversion.ConversionPlan;
 import io.weir.policy.transform.format.CborCodec;
 import io.weir.policy.transform.format.Codec;
 import io.weir.policy.transform.format.CsvCodec;
@@ -95,7 +95,7 @@ public final class TransformFilter implements Filter {
         }
         boolean head = exchange.head().method() == Method.HEAD;
         String id = exchange.requestId();
-        exchange.response().translate(() -> new AnswerConversion(plan, head, maxBytes, workers, id));
+        exchange.response().translate(() -> new ResponseConversion(plan, head, maxBytes, workers, id));
         exchange.response().decode(Long.MAX_VALUE); // converted bodies have their own limit; others need none
         return null;
     }

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * Converts a backend response to the client's format. Buffering lets errors be reported by status. Responses already in
  * that format, or in an unknown one, pass through.
  */
-final class AnswerConversion implements ResponseTranslation {
+final class ResponseConversion implements ResponseTranslation {
     private final ConversionPlan plan;
     private final boolean head;
     private final int maxBytes;
@@ -31,7 +31,7 @@ final class AnswerConversion implements ResponseTranslation {
     private @Nullable StreamedBody<Response> stream;
 
     /** @param head whether the request is HEAD */
-    AnswerConversion(ConversionPlan plan, boolean head, int maxBytes, BoundedWork workers, String requestId) {
+    ResponseConversion(ConversionPlan plan, boolean head, int maxBytes, BoundedWork workers, String requestId) {
         this.plan = plan;
         this.head = head;
         this.maxBytes = maxBytes;
@@ -170,7 +170,7 @@ final class AnswerConversion implements ResponseTranslation {
             if (begun) {
                 to.abort();
             } else {
-                AnswerConversion.this.problem(problem, to);
+                ResponseConversion.this.problem(problem, to);
             }
         }
     }
