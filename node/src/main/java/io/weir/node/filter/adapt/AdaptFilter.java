@@ -255,7 +255,7 @@ final class AdaptFilter implements Filter {
         String host = asked.text(asked.hostStart(), asked.authorityEnd());
         boolean head = asked.method() == Method.HEAD;
         String requestId = exchange.requestId();
-        exchange.response().translate(() -> new AdaptedAnswer(version, operations, host, head, requestId, workers));
+        exchange.response().translate(() -> new AdaptedResponse(version, operations, host, head, requestId, workers));
         if (reads || version.chain().readsResponse(operations, BAD)) {
             exchange.response().decode(version.maxBytes());
         }

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * Translates a response from the backend's version to the client's. JSON bodies that rules need are buffered; all
  * others are streamed.
  */
-final class AdaptedAnswer implements ResponseTranslation {
+final class AdaptedResponse implements ResponseTranslation {
     private static final Problem BAD_RESPONSE = Problem.of(502, "bad-answer", "Invalid upstream response");
 
     private final AdaptedVersion version;
@@ -45,7 +45,7 @@ final class AdaptedAnswer implements ResponseTranslation {
      * @param host as sent by the client
      * @param toHead whether the request was a HEAD
      */
-    AdaptedAnswer(
+    AdaptedResponse(
             AdaptedVersion version,
             List<VersionOperation> operations,
             String host,
