@@ -28,7 +28,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Translations of an answer behind one another. */
 @ExtendWith(NoLeaks.class)
-final class AnswerChainTest {
+final class ResponseChainTest {
     private static final String CHUNKED = "HTTP/1.1 200 OK\r\nETag: \"a\"\r\nTransfer-Encoding: chunked\r\n\r\n";
 
     /** Puts each part into brackets of its own, and says so in the head. */
