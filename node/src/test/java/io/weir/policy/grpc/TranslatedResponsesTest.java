@@ -31,7 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** What becomes of a translated answer when one of the sides is slow, or goes away. */
 @ExtendWith(NoLeaks.class)
-final class TranslatedAnswersTest {
+final class TranslatedResponsesTest {
     private static final String WATCH = "/v1/shelves/1/books:watch";
     private static final String MESSAGE =
             new String(GrpcFrames.frame(0, LibraryBackend.book("a")), StandardCharsets.ISO_8859_1);
