@@ -18,7 +18,7 @@ import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-class KeyTextsTest {
+class PublicKeyParserTest {
     private static final TestKey EC = TestKey.of("ES256", "ec");
 
     private static KeySet read(Object... keys) throws IOException {
