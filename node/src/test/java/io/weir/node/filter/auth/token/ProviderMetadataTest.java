@@ -8,7 +8,7 @@ import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-final class ProviderDocumentTest {
+final class ProviderMetadataTest {
     @ParameterizedTest(name = "{1} of {0}: {3}")
     @CsvSource({
         "https://id.example, https://id.example/jwks, true, over TLS",
