@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-class FillingTest {
+class BodyAccumulatorTest {
     /** Of {@link DiskTierTest#policy}, whose memory has room for 16 of them. */
     private static final int LARGE = 64 << 10;
 
