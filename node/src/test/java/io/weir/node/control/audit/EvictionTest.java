@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-final class AuditSurplusTest {
+final class EvictionTest {
     @ParameterizedTest(name = "{2}")
     @CsvSource({
         "++++++++++++, ++++++++++, the oldest go",
