@@ -9,7 +9,7 @@ import java.nio.charset.StandardCharsets;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestInbox;
 import org.junit.jupiter.api.Test;
 
-class HeldDocumentsTest {
+class ConfigChunkServerTest {
     private final ConfigChunkServer documents = new ConfigChunkServer("live", "{\"live\":1}");
 
     @Test
