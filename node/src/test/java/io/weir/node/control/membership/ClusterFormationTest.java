@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class FormingTest {
+class ClusterFormationTest {
     @ParameterizedTest(name = "{4}")
     @CsvSource(
             delimiter = '|',
