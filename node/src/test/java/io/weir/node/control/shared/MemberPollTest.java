@@ -9,7 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 
-class RollTest {
+class MemberPollTest {
     private final List<String> members = new CopyOnWriteArrayList<>(List.of("a", "b"));
 
     @Test
