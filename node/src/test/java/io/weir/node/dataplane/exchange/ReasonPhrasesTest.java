@@ -12,7 +12,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-final class ReasonsTest {
+final class ReasonPhrasesTest {
     private static final Pattern STATUSES = Pattern.compile("^\\| `[a-z-]+` \\| ([0-9, ]+) \\|", Pattern.MULTILINE);
 
     @Test
