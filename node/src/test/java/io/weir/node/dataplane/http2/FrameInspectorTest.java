@@ -15,7 +15,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 @DisplayName("Frames of a client as they arrive")
-final class FrameWatchTest {
+final class FrameInspectorTest {
     private final FrameInspector watch = new FrameInspector(new Http2FloodLimits(System.nanoTime()));
 
     private void look(byte[] bytes) throws Http2Exception {
