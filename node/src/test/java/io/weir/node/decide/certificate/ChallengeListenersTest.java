@@ -8,7 +8,7 @@ import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-final class ProvabilityTest {
+final class ChallengeListenersTest {
     private static final String PLAIN = "{ name: a, address: \"127.0.0.1:1\" }";
     private static final String SECURE = "{ name: b, address: \"127.0.0.1:2\", tls: { certificates: [shop] } }";
 
