@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-final class OrderTermsTest {
+final class OrderFingerprintTest {
     private static final String PLAIN = "directory: \"https://a.test/dir\", hosts: [a.test, b.test]";
 
     private static Acme acme(String fields) {
