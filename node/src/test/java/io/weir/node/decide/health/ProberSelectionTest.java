@@ -11,13 +11,13 @@ import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-final class ProbersTest {
+final class ProberSelectionTest {
     private static final int PROBERS = 3;
     private static final int ENDPOINTS = 2_000;
 
     private final List<String> members = new ArrayList<>();
 
-    ProbersTest() {
+    ProberSelectionTest() {
         for (int i = 0; i < 10; i++) {
             members.add("pekko://weir@10.0.0." + i + ":7400#" + i);
         }
