@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-final class NetworkTest {
+final class IpNetworkTest {
     /** The JDK takes them, RFC 4291 does not. */
     private static final Pattern TOO_MANY_DIGITS = Pattern.compile("[0-9a-f]{5}|:0\\d+\\.|\\.0\\d");
 
