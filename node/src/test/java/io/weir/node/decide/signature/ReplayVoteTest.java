@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-final class BallotTest {
+final class ReplayVoteTest {
     @ParameterizedTest(name = "{1} of {0} members: {2} ({3})")
     @CsvSource({
         "1, F,   NEW,       a node alone",
