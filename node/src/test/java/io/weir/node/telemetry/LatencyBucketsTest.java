@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class LatencyTest {
+class LatencyBucketsTest {
     @ParameterizedTest(name = "{0} ns are taken for {1} µs: {2}")
     @CsvSource({
         "-5,0,a clock that goes back counts as nothing",
