@@ -16,7 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Answers of backends in gRPC-Web, and its bodies as text. */
-final class WebAnswerTest {
+final class WebResponseTest {
     private static final String GRPC = "content-type: application/grpc";
     private final Collected told = new Collected();
 
