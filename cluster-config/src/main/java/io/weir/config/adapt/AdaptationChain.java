@@ -24,7 +24,7 @@ public final class AdaptationChain {
             boolean patches,
             List<GuardedRule> response,
             List<GuardedRule> errors) {
-        List<GuardedRule> answer(int status) {
+        List<GuardedRule> responseRules(int status) {
             return status < ERROR ? response : errors;
         }
     }
@@ -99,7 +99,7 @@ public final class AdaptationChain {
             VersionOperation operation = operations.get(i);
             boolean reads = steps.size() > 1
                     ? reads(step.response, operation) || reads(step.errors, operation)
-                    : reads(step.answer(status), operation);
+                    : reads(step.responseRules(status), operation);
             if (reads) {
                 return true;
             }
@@ -130,7 +130,7 @@ public final class AdaptationChain {
     public void response(AdaptedMessage message) throws AdaptationException {
         for (int i = steps.size() - 1; i >= 0; i--) {
             Step step = steps.get(i);
-            for (GuardedRule rule : step.answer(message.status())) {
+            for (GuardedRule rule : step.responseRules(message.status())) {
                 rule.apply(message, message.operations().get(i));
             }
         }

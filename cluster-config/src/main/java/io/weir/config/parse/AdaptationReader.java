@@ -45,8 +45,8 @@ final class AdaptationReader {
                 from,
                 max,
                 request,
-                rules(fields, "response", Side.ANSWER),
-                rules(fields, "errors", Side.ANSWER),
+                rules(fields, "response", Side.RESPONSE),
+                rules(fields, "errors", Side.RESPONSE),
                 file
                         ? List.of()
                         : fields.items("examples", EXAMPLES, (item, at) -> example(fields.reading(), item, at, places)),

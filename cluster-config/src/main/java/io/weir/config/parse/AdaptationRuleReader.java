@@ -43,7 +43,7 @@ final class AdaptationRuleReader {
 
     enum Side {
         REQUEST,
-        ANSWER
+        RESPONSE
     }
 
     private final MappingReader fields;
@@ -208,7 +208,7 @@ final class AdaptationRuleReader {
         if (from.endsWith("/**") != to.endsWith("/**")) {
             of.mistake("to", "only one of from and to ends with /**", "both, or none");
         }
-        if (side == Side.ANSWER) {
+        if (side == Side.RESPONSE) {
             fields.mistake("path", "does not apply to responses", "a request rule");
         }
         of.end();
@@ -269,7 +269,7 @@ final class AdaptationRuleReader {
                 }
             }
             default -> {
-                if (side == Side.ANSWER) {
+                if (side == Side.RESPONSE) {
                     of.mistake(field, "a response has no " + place, RESPONSE_PLACE);
                 }
             }

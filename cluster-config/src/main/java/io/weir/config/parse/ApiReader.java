@@ -120,7 +120,7 @@ final class ApiReader {
                 RouteReader.policies(fields),
                 rewrite(fields, path, versioning, name, isDefault),
                 HeaderEditsReader.read(fields, "request-headers", HeaderEditTarget.REQUEST),
-                HeaderEditsReader.read(fields, "response-headers", HeaderEditTarget.ANSWER),
+                HeaderEditsReader.read(fields, "response-headers", HeaderEditTarget.RESPONSE),
                 adapt);
         fields.reserved("timeouts", "retry", "openapi", "metadata").end();
         return version;

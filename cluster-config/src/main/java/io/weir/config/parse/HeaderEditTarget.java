@@ -15,9 +15,9 @@ public enum HeaderEditTarget {
     /** The upstream request. */
     REQUEST,
     /** The client response. */
-    ANSWER,
+    RESPONSE,
     /** The upstream response, before the gateway adds its own headers. */
-    BACKENDS_ANSWER;
+    UPSTREAM_RESPONSE;
 
     static final String NAME = ValueParsers.FIELD + " that may be edited";
     private static final Set<String> OF_THE_CLIENT = Set.of("x-forwarded-for", "x-forwarded-proto", "x-forwarded-host");
@@ -71,7 +71,7 @@ public enum HeaderEditTarget {
     private Optional<Refusal> ofResponse(String name) {
         if (name.equals("date")) {
             return refused("is the time of the response; it cannot be edited", "another header");
-        } else if (name.equals("via") && this == BACKENDS_ANSWER) {
+        } else if (name.equals("via") && this == UPSTREAM_RESPONSE) {
             return refused(
                     "is written by the gateway afterwards", "response-headers of the route, or a headers policy");
         }

@@ -17,7 +17,7 @@ final class HeaderEditsReader {
         Policy.Headers headers = new Policy.Headers(
                 name,
                 read(fields, "request", HeaderEditTarget.REQUEST),
-                read(fields, "response", HeaderEditTarget.ANSWER));
+                read(fields, "response", HeaderEditTarget.RESPONSE));
         fields.end();
         if (headers.request().isEmpty() && headers.response().isEmpty()) {
             fields.mistakes().add(fields.place(), "has no edits", "request or response with set, add, remove");

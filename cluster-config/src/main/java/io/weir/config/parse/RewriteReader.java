@@ -161,7 +161,7 @@ public final class RewriteReader {
         }
 
         static TemplateEdits responseFields(MappingReader parent) {
-            return read(parent, "headers", HeaderEditTarget.BACKENDS_ANSWER);
+            return read(parent, "headers", HeaderEditTarget.UPSTREAM_RESPONSE);
         }
 
         static TemplateEdits query(MappingReader parent) {
@@ -230,7 +230,7 @@ public final class RewriteReader {
             Map<String, String> seen = new TreeMap<>();
             fields.pairs(field, "a mapping of names to values", (name, value, place) -> {
                 if (isGood(how, name, place) && isNew(name, seen, place)) {
-                    TemplateReader.read(mistakes(), place, value, head == HeaderEditTarget.BACKENDS_ANSWER)
+                    TemplateReader.read(mistakes(), place, value, head == HeaderEditTarget.UPSTREAM_RESPONSE)
                             .filter(template -> checkLiterals(template, place))
                             .ifPresent(template -> templates.put(name, template));
                 }

@@ -46,7 +46,7 @@ final class RouteReader {
                 action,
                 rewrite,
                 HeaderEditsReader.read(fields, "request-headers", HeaderEditTarget.REQUEST),
-                HeaderEditsReader.read(fields, "response-headers", HeaderEditTarget.ANSWER));
+                HeaderEditsReader.read(fields, "response-headers", HeaderEditTarget.RESPONSE));
         fields.reserved("timeouts", "retry", "cache", "mirror", "priority", "cors", "hedge", "metadata")
                 .end();
         fields.reading().checks().route(route, fields.place("policies"), fields.place());

@@ -141,13 +141,13 @@ public final class DataPlane implements EndpointObservations, Probes {
      * Opens a door through which the other nodes ask this one. Blocks: never on a loop.
      *
      * @param address port 0: the system chooses
-     * @param doorkeeper answers all that comes, which goes nowhere else
+     * @param server responds to all requests; none is forwarded
      * @return where it listens
      * @throws io.weir.policy.api.StagingException when it cannot listen there
      */
-    public InetSocketAddress openPeerListener(HostPort address, Filter doorkeeper, @Nullable PeerTls tls) {
+    public InetSocketAddress openPeerListener(HostPort address, Filter server, @Nullable PeerTls tls) {
         return listeners.openPeerListener(
-                PeerListener.listener(address), PeerListener.route(doorkeeper), tls == null ? null : tls::server);
+                PeerListener.listener(address), PeerListener.route(server), tls == null ? null : tls::server);
     }
 
     @Override

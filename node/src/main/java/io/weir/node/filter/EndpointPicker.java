@@ -5,14 +5,13 @@ import io.weir.node.state.CoreContext;
 import io.weir.node.state.EndpointObservations.LoopLoad;
 import io.weir.node.state.EndpointPlan;
 import io.weir.node.state.UpstreamPlan;
-import io.weir.policy.api.FilterContext;
 import org.jspecify.annotations.Nullable;
 
 /** Chooses the endpoint of an attempt. Confined to one event loop (see {@link EndpointPickers}); never blocks. */
 public interface EndpointPicker {
     /**
      * The endpoint of the exchange's session while it can be used, else the balancer's choice; null when no endpoint can
-     * be used. Calls {@link FilterContext#setSessionCookie} when a cookie session begins or moves.
+     * be used. Calls {@link CoreContext#setSessionCookie} when a cookie session begins or moves.
      *
      * @param excludedMask bit {@code i % 64} is set when endpoint {@code i} failed in this exchange. In an upstream of
      *     more than 64 endpoints each failure excludes all that share its bit

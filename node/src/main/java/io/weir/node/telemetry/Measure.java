@@ -31,7 +31,7 @@ final class Measure {
         UPSTREAM_STATUS,
         GRPC_CODE,
         DURATION,
-        ANSWER_DURATION,
+        RESPONSE_DURATION,
         UPSTREAM_DURATION,
         /** A gauge kept as two counts: opened and closed. */
         OPEN
@@ -94,7 +94,7 @@ final class Measure {
 
     /** Like {@link #durations}, but a WebSocket counts only until it opens. */
     static Measure responseDurations() {
-        return new Measure(Kind.ANSWER_DURATION, null, "");
+        return new Measure(Kind.RESPONSE_DURATION, null, "");
     }
 
     /** A histogram of the time until the upstream response head. */
@@ -110,7 +110,7 @@ final class Measure {
     /** How many counts it needs. */
     int size() {
         return switch (kind) {
-            case DURATION, ANSWER_DURATION, UPSTREAM_DURATION -> LatencyBuckets.BUCKETS;
+            case DURATION, RESPONSE_DURATION, UPSTREAM_DURATION -> LatencyBuckets.BUCKETS;
             case OPEN -> 2;
             default -> Math.max(1, labels.length);
         };
@@ -141,7 +141,7 @@ final class Measure {
                 }
             }
             case DURATION -> addDuration(counts, at, exchange.endNanos - exchange.startNanos);
-            case ANSWER_DURATION -> {
+            case RESPONSE_DURATION -> {
                 if (exchange.startNanos != 0) {
                     long end = exchange.status == SWITCHED ? exchange.upstreamHeadNanos : exchange.endNanos;
                     addDuration(counts, at, end - exchange.startNanos);
@@ -172,7 +172,7 @@ final class Measure {
     /** @param always whether there is a series before anything was counted */
     void feed(PaddedCounters counts, int at, Instruments to, Metric metric, TagSet tags, boolean always) {
         switch (kind) {
-            case DURATION, ANSWER_DURATION, UPSTREAM_DURATION -> feedHistogram(counts, at, to, metric, tags);
+            case DURATION, RESPONSE_DURATION, UPSTREAM_DURATION -> feedHistogram(counts, at, to, metric, tags);
             case OPEN -> {
                 // Read closed first, so that a concurrent open and close is never seen as only a close.
                 long closed = counts.take(at + CLOSED);

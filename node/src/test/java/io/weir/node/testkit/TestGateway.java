@@ -145,8 +145,8 @@ public final class TestGateway implements AutoCloseable {
     }
 
     /** Lets other nodes ask this one. */
-    public InetSocketAddress openDoor(Filter doorkeeper, @Nullable PeerTls secured) {
-        return plane.openPeerListener(new HostPort("127.0.0.1", 0), doorkeeper, secured);
+    public InetSocketAddress openDoor(Filter server, @Nullable PeerTls secured) {
+        return plane.openPeerListener(new HostPort("127.0.0.1", 0), server, secured);
     }
 
     /** Of its snapshot. */

@@ -7,7 +7,7 @@ public interface Filter {
     enum Outcome {
         /** Continue with the next filter. */
         CONTINUE,
-        /** The filter has responded with {@link FilterContext#deny} or {@link FilterContext#answer}. */
+        /** The filter has responded with {@link FilterContext#deny} or {@code ClientResponse.send}. */
         RESPONDED,
         /** AWAIT: the filter calls {@link FilterContext#resume} later, on the exchange's loop. */
         WAIT

@@ -15,7 +15,7 @@ public interface RequestBody {
      * Reads the whole body into memory.
      *
      * @param then runs on the event loop when the body is complete, if {@code WAIT} was returned and the request has not ended
-     * @return {@code CONTINUE} if {@link #bytes} has it now, {@code ANSWERED} (413) if it is too large, otherwise {@code WAIT}
+     * @return {@code CONTINUE} if {@link #bytes} has it now, {@code RESPONDED} (413) if it is too large, otherwise {@code WAIT}
      */
     Filter.Outcome collect(int maxBytes, Runnable then);
 

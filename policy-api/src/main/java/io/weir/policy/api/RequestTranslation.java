@@ -3,7 +3,7 @@ package io.weir.policy.api;
 import io.weir.protocol.http.Problem;
 
 /**
- * Transforms a request body. One per exchange, across all attempts; see {@link FilterContext#translateBody}. Client
+ * Transforms a request body. One per exchange, across all attempts; see {@code RequestBody.translate}. Client
  * trailers are not passed to it.
  */
 public interface RequestTranslation extends BodyTranslation<RequestTranslation.Request> {

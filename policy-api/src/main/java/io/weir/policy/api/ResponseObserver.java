@@ -2,13 +2,13 @@ package io.weir.policy.api;
 
 import io.weir.protocol.http.ParsedResponse;
 
-/** Observes the upstream response and may replace it ({@link FilterContext#serve}). One per exchange; confined to its loop. */
+/** Observes the upstream response and may replace it ({@code ClientResponse.serve}). One per exchange; confined to its loop. */
 public interface ResponseObserver {
     /**
      * Receives the head before it is sent; headers may still be added.
      *
      * @param head valid only during the call
-     * @return true to send the response given to {@link FilterContext#serve} instead, which ends observation of this
+     * @return true to send the response given to {@code ClientResponse.serve} instead, which ends observation of this
      *     one
      */
     boolean onHead(ParsedResponse head, FilterContext exchange);

@@ -2,7 +2,7 @@ package io.weir.policy.api;
 
 import io.weir.protocol.http.ParsedResponse;
 
-/** Transforms the upstream response of one attempt; see {@link FilterContext#translateAnswer}. */
+/** Transforms the upstream response of one attempt; see {@code ClientResponse.translate}. */
 public interface ResponseTranslation extends BodyTranslation<ResponseTranslation.Response> {
     /**
      * Receives the head. Responses to HEAD, 204 and 304 then end without data, and any body output is dropped.

@@ -42,7 +42,7 @@ public final class ClusterChallenges implements AcmeChallenges {
     private volatile Map<String, Open> open = Map.of();
 
     /** @param certificate null for an HTTP challenge */
-    private record Open(Instant until, String answer, @Nullable CertificateMaterial certificate) {}
+    private record Open(Instant until, String keyAuthorization, @Nullable CertificateMaterial certificate) {}
 
     private ClusterChallenges(ActorSystem<?> system, Sealer sealing, InstantSource clock) {
         this.system = system;
@@ -90,7 +90,7 @@ public final class ClusterChallenges implements AcmeChallenges {
     @Override
     public @Nullable String http(String token) {
         Open found = find(HTTP + token);
-        return found == null ? null : found.answer();
+        return found == null ? null : found.keyAuthorization();
     }
 
     @Override

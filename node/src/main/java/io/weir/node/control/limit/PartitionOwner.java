@@ -84,7 +84,7 @@ final class PartitionOwner {
     private Behavior<LimitPartitionCommand> running(TimerScheduler<LimitPartitionCommand> timers) {
         return Behaviors.receive(LimitPartitionCommand.class)
                 .onMessage(LimitPartitionCommand.Wire.class, this::onMessage)
-                .onMessage(LimitPartitionCommand.PongReceived.class, answered -> onPong(answered, timers))
+                .onMessage(LimitPartitionCommand.PongReceived.class, replied -> onPong(replied, timers))
                 .onMessageEquals(Own.TICK, () -> recovered(timers))
                 .onMessageEquals(Own.SWEEP, this::sweep)
                 .onMessageEquals(Own.STOP, () -> handOver(timers))
@@ -186,8 +186,8 @@ final class PartitionOwner {
     }
 
     private Behavior<LimitPartitionCommand> onPong(
-            LimitPartitionCommand.PongReceived answered, TimerScheduler<LimitPartitionCommand> timers) {
-        book.onPong(answered.pong(), System.nanoTime());
+            LimitPartitionCommand.PongReceived replied, TimerScheduler<LimitPartitionCommand> timers) {
+        book.onPong(replied.pong(), System.nanoTime());
         return recovered(timers);
     }
 

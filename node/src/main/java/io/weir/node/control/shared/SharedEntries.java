@@ -245,7 +245,7 @@ public final class SharedEntries {
                 return CompletableFuture.completedFuture(known);
             }
             return CompletableFuture.allOf(asked.values().toArray(CompletableFuture<?>[]::new))
-                    .thenCompose(answered -> {
+                    .thenCompose(replied -> {
                         Map<M, Boolean> all = new HashMap<>(known);
                         asked.forEach((member, reply) -> all.put(member, reply.join()));
                         return goOn(all, members, ask);

@@ -111,8 +111,8 @@ public final class ClusterTraffic implements TrafficService {
 
     private Traffic concluded(Map<String, CompletableFuture<Boolean>> asked) {
         List<String> missing = new ArrayList<>();
-        asked.forEach((name, answered) -> {
-            if (!answered.join()) {
+        asked.forEach((name, replied) -> {
+            if (!replied.join()) {
                 missing.add(name);
             }
         });

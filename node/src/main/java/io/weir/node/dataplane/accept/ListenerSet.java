@@ -166,12 +166,12 @@ public final class ListenerSet {
                     Listener.DEFAULT_PROTOCOLS);
         }
 
-        /** A route on which {@code doorkeeper} responds to every request. */
-        public static RoutePlan route(Filter doorkeeper) {
+        /** A route on which {@code server} responds to every request. */
+        public static RoutePlan route(Filter server) {
             return new RoutePlan(
                     0,
                     NAME,
-                    new Filter[] {doorkeeper},
+                    new Filter[] {server},
                     new Action.Respond(404, "", ""),
                     new WeightedTargets(new UpstreamPlan[0], new int[0]),
                     Optional.empty(),

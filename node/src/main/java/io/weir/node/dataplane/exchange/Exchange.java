@@ -396,14 +396,14 @@ public final class Exchange implements CoreContext, FilterContext.Background {
 
     /** Sends the response passed to {@code serve}. */
     void replyServed() {
-        ServedResponse answer = response.served;
+        ServedResponse served = response.served;
         StreamingResponse arriving = response.live;
         enter(Phase.RESPOND);
         if (arriving != null) {
             serving.start(arriving);
-        } else if (answer != null) {
+        } else if (served != null) {
             response.served = null; // released by the sender
-            serving.start(answer);
+            serving.start(served);
         } else {
             throw new IllegalStateException("nothing is served");
         }

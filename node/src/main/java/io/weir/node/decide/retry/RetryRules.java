@@ -92,7 +92,7 @@ public final class RetryRules {
     private RetryDecision decide(
             boolean configured, Method method, int failed, boolean acted, boolean replayable, boolean responseBegun) {
         if (responseBegun) {
-            return RetryDecision.ANSWER_BEGUN;
+            return RetryDecision.RESPONSE_BEGUN;
         } else if (!configured) {
             return RetryDecision.NOT_CONFIGURED;
         } else if (failed > attempts) {
@@ -107,7 +107,7 @@ public final class RetryRules {
     public enum RetryDecision {
         RETRY,
         /** Part of a response has already been forwarded. */
-        ANSWER_BEGUN,
+        RESPONSE_BEGUN,
         /** The upstream is not configured to retry this failure. */
         NOT_CONFIGURED,
         NO_ATTEMPTS_LEFT,

@@ -43,7 +43,7 @@ final class ApiKeyAuthenticator implements Authenticator {
             return Result.ABSENT;
         }
         if (guesses.rejectIfBlocked(exchange, "")) {
-            return Result.ANSWERED;
+            return Result.RESPONDED;
         }
         byte[] buffer = exchange.head().buffer();
         int start = (int) (range >>> 32);

@@ -44,7 +44,7 @@ interface Authenticator {
         /** The credential cannot be checked now. It is neither accepted nor reported as invalid. */
         record Unavailable() implements Result {}
 
-        /** A response was sent ({@link FilterContext#deny} or {@link FilterContext#answer}); no further credential is checked. */
+        /** A response was sent ({@link FilterContext#deny} or {@code ClientResponse.send}); no further credential is checked. */
         record Responded() implements Result {}
 
         /** {@link AuthCallback#onResult} will be called, once, on the exchange's loop, after {@link #authenticate} has returned. */
@@ -55,7 +55,7 @@ interface Authenticator {
         InvalidCredential WRONG = new InvalidCredential(null);
         UnknownSubject STRANGER = new UnknownSubject();
         Unavailable UNAVAILABLE = new Unavailable();
-        Responded ANSWERED = new Responded();
+        Responded RESPONDED = new Responded();
         Pending PENDING = new Pending();
     }
 

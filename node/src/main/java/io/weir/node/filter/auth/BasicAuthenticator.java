@@ -118,7 +118,7 @@ final class BasicAuthenticator implements Authenticator {
             return Result.WRONG;
         }
         if (guesses.rejectIfBlocked(exchange, sent.username())) {
-            return Result.ANSWERED;
+            return Result.RESPONDED;
         }
         return check(exchange, sent, new FailedLogin(sent.username(), (int) (range >>> 32), (int) range), later);
     }
@@ -164,7 +164,7 @@ final class BasicAuthenticator implements Authenticator {
         } catch (RejectedExecutionException full) {
             exchange.response().addHeader("Retry-After", "1");
             exchange.deny(OVERLOADED);
-            return Result.ANSWERED;
+            return Result.RESPONDED;
         }
     }
 

@@ -113,7 +113,7 @@ final class ForwardAuthenticator implements Authenticator {
             return undecided();
         }
         relay(exchange, reply);
-        return Result.ANSWERED;
+        return Result.RESPONDED;
     }
 
     private Result admit(FilterContext exchange, HttpCalls.Reply reply) {

@@ -63,7 +63,7 @@ final class HmacAuthenticator implements Authenticator {
             return Result.WRONG;
         }
         if (parts.guesses().rejectIfBlocked(exchange, "")) {
-            return Result.ANSWERED;
+            return Result.RESPONDED;
         }
         FailedLogin guess = new FailedLogin("", start, end);
         return new SignedRequestCheck(exchange, later, parts, claim(input, base, request, guess)).begin();

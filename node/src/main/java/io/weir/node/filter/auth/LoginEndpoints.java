@@ -258,17 +258,17 @@ final class LoginEndpoints {
         byte[] form = exchange.body().bytes();
         long range = form == null ? -1 : QueryBytes.find(form, 0, form.length, LOGOUT_TOKEN);
         if (range < 0) {
-            return answered(exchange, 400);
+            return respondEmpty(exchange, 400);
         }
         // A compact token needs no form decoding.
         byte[] token = Arrays.copyOfRange(form, (int) (range >>> 32), (int) range);
         exchange.loop()
                 .execute(() -> logins.endSessions(
-                        token, replays, exchange.loop(), status -> exchange.resume(answered(exchange, status))));
+                        token, replays, exchange.loop(), status -> exchange.resume(respondEmpty(exchange, status))));
         return Outcome.WAIT;
     }
 
-    private static Outcome answered(FilterContext exchange, int status) {
+    private static Outcome respondEmpty(FilterContext exchange, int status) {
         exchange.response().addHeader("Cache-Control", "no-store");
         if (status == 200) {
             exchange.response().send(status, "", NO_BODY);

@@ -86,7 +86,7 @@ final class SignatureAuthenticator implements Authenticator {
             return Result.WRONG;
         }
         if (parts.guesses().rejectIfBlocked(exchange, "")) {
-            return Result.ANSWERED;
+            return Result.RESPONDED;
         }
         return new SignedRequestCheck(exchange, later, parts, claim(exchange.head(), input, base, request)).begin();
     }

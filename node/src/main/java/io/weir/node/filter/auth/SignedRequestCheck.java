@@ -81,7 +81,7 @@ final class SignedRequestCheck {
         }
         return switch (exchange.body().collect(claim.maxBodyBytes(), () -> resume(withBody(signer)))) {
             case CONTINUE -> withBody(signer);
-            case RESPONDED -> Result.ANSWERED;
+            case RESPONDED -> Result.RESPONDED;
             case WAIT -> Result.PENDING;
         };
     }

@@ -32,12 +32,12 @@ final class RetryRulesTest {
         "RESET,           POST,  1, true,  true,  false, NOT_IDEMPOTENT,   it may have been acted upon",
         "RESET,           PATCH, 1, true,  true,  false, NOT_IDEMPOTENT,   it may have been acted upon",
         "RESET,           OTHER, 1, true,  true,  false, NOT_IDEMPOTENT,   nothing is known of the method",
-        "RESET,           GET,   1, true,  true,  true,  ANSWER_BEGUN,     half an answer was forwarded",
+        "RESET,           GET,   1, true,  true,  true,  RESPONSE_BEGUN,     half an answer was forwarded",
         "RESET,           GET,   3, true,  true,  false, NO_ATTEMPTS_LEFT, two further attempts were made",
         "TIMEOUT,         GET,   1, true,  true,  false, RETRY,            GET is idempotent",
         "TIMEOUT,         POST,  1, true,  true,  false, NOT_IDEMPOTENT,   it may still be acted upon",
         "TIMEOUT,         POST,  1, false, true,  false, RETRY,            it waited for a connection only",
-        "TIMEOUT,         GET,   1, true,  true,  true,  ANSWER_BEGUN,     half an answer was forwarded",
+        "TIMEOUT,         GET,   1, true,  true,  true,  RESPONSE_BEGUN,     half an answer was forwarded",
     })
     void aFailure(
             Condition failure,

@@ -60,9 +60,9 @@ final class AuthorizeFilterTest {
     @CsvSource({
         "gold,       gold silver, CONTINUE, one of the groups",
         "iron gold,  gold silver, CONTINUE, one of its own is enough",
-        "iron,       gold silver, ANSWERED, another group",
-        "Gold,       gold,        ANSWERED, names have a case",
-        "'',         gold,        ANSWERED, no group at all",
+        "iron,       gold silver, RESPONDED, another group",
+        "Gold,       gold,        RESPONDED, names have a case",
+        "'',         gold,        RESPONDED, no group at all",
     })
     void onlyConsumersInOneOfTheGroupsGoOn(String own, String groups, Outcome expected, String reason) {
         ConsumerPlan consumer = new ConsumerPlan("acme", Set.of(own.split(" ", -1)), new byte[0]);

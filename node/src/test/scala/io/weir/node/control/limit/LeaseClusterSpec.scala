@@ -1,9 +1,10 @@
 package io.weir.node.control.limit
 
 import com.typesafe.config.ConfigFactory
-import io.weir.config.formation.{ControlPlaneConfig, NodeSettings, Profile, Transport}
+import io.weir.config.formation.{ControlPlaneConfig, NodeSettings}
+import io.weir.config.formation.NodeSettings.{Profile, Transport}
 import io.weir.config.model.{HostPort, Policy, RequestKey}
-import io.weir.node.state.{LimitStatus, Limiter}
+import io.weir.node.state.Limiter
 import org.apache.pekko.actor.typed.ActorSystem
 import org.apache.pekko.actor.typed.javadsl.Behaviors
 import org.apache.pekko.cluster.MemberStatus
@@ -101,7 +102,7 @@ class LeaseClusterSpec extends AnyFeatureSpec with GivenWhenThen with Matchers w
 
   private def ask(limiter: Limiter, key: Array[Byte]): Unit = {
     val from = System.nanoTime()
-    var admission = limiter.admit(key, 0, key.length, from, new LimitStatus)
+    var admission = limiter.admit(key, 0, key.length, from, new Limiter.LimitStatus)
     if (admission == Limiter.Admission.WAIT) {
       val decided = new CompletableFuture[Limiter.Admission]
       limiter.await(key, 0, key.length, (task: Runnable) => task.run(), (what, _) => { decided.complete(what); () })

@@ -18,8 +18,8 @@ public interface BodyEdits {
     /** Edits one body. May run on a worker, so it must not access the exchange. */
     interface BodyEdit {
         /**
-         * @param tree may be changed; see {@link io.weir.policy.transform.format.Codec} for what is in it, and may be in what is answered
-         * @param status of the answer whose body it is; 0: it is a request's
+         * @param tree may be changed; see {@link io.weir.policy.transform.format.Codec} for the node types in it and in the result
+         * @param status of the response; 0 for a request
          * @throws BodyFault when it cannot be done
          */
         JsonNode edit(JsonNode tree, int status) throws BodyFault;

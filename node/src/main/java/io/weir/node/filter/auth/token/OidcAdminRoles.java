@@ -45,7 +45,7 @@ public final class OidcAdminRoles implements AdminIssuer {
     /**
      * Begins to fetch the issuer's keys. Blocks on the disk.
      *
-     * @param executor where answers come that have to be waited for
+     * @param executor runs callbacks that had to wait for the issuer
      * @throws io.weir.policy.api.StagingException when a file that is referred to cannot be used
      */
     public static AdminIssuer of(
