@@ -22,10 +22,6 @@ public record RewritePolicy(String name, RequestEdits request, List<AnswerEdits>
             Optional<String> method, Optional<Template> path, TemplateEdits query, TemplateEdits headers) {
         public static final RequestEdits NONE =
                 new RequestEdits(Optional.empty(), Optional.empty(), TemplateEdits.NONE, TemplateEdits.NONE);
-
-        public boolean isEmpty() {
-            return equals(NONE);
-        }
     }
 
     /**

@@ -23,11 +23,6 @@ public record Template(List<Part> parts) {
         parts = List.copyOf(parts);
     }
 
-    /** Text without variables. */
-    public static Template of(String text) {
-        return new Template(text.isEmpty() ? List.of() : List.of(new Text(text)));
-    }
-
     public Stream<Variable> variables() {
         return parts.stream().filter(Filled.class::isInstance).map(part -> ((Filled) part).variable);
     }

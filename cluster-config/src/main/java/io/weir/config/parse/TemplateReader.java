@@ -13,7 +13,6 @@ import java.util.Optional;
  * reported and yields no result.
  */
 public final class TemplateReader {
-    static final String EXPECTED = "text with variables such as {path.id}, {query.page|1} or {jwt.sub}";
 
     private final Mistakes mistakes;
     private final ConfigLocation place;

@@ -8,7 +8,6 @@ import io.weir.protocol.http.Problem;
 record DenyFilter(Problem problem) implements Filter {
     @Override
     public Outcome onRequest(FilterContext exchange) {
-        exchange.deny(problem);
-        return Outcome.RESPONDED;
+        return exchange.deny(problem);
     }
 }

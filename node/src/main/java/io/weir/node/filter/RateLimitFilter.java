@@ -72,8 +72,7 @@ final class RateLimitFilter implements Filter {
             return Outcome.CONTINUE;
         }
         exchange.response().addHeader("Retry-After", Long.toString(Math.max(1, resetSeconds)));
-        exchange.deny(LIMITED);
-        return Outcome.RESPONDED;
+        return exchange.deny(LIMITED);
     }
 
     private static long ceilSeconds(long nanos) {

@@ -16,8 +16,7 @@ record WebSocketFilter(WebSocketPolicy policy) implements Filter {
             return Outcome.CONTINUE;
         }
         if (!policy.allowed()) {
-            exchange.deny(REFUSED);
-            return Outcome.RESPONDED;
+            return exchange.deny(REFUSED);
         }
         CoreContext.of(exchange).limitTunnel(policy.idle(), policy.lifetime());
         return Outcome.CONTINUE;

@@ -1,6 +1,5 @@
 package io.weir.node.state;
 
-import java.util.Collection;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -80,15 +79,6 @@ public final class EndpointStatus {
         public EndpointStatus of(String upstream, String endpoint) {
             return byName.computeIfAbsent(
                     upstream + '/' + endpoint, key -> new EndpointStatus(upstream, endpoint, slots.getAndIncrement()));
-        }
-
-        public Collection<EndpointStatus> all() {
-            return byName.values();
-        }
-
-        /** How many slots have been given out: the size a per-loop array needs. */
-        public int size() {
-            return slots.get();
         }
     }
 }

@@ -2,8 +2,6 @@ package io.weir.node.state;
 
 /** Receives one loop's events for metrics and the access log. Called only on that loop; never allocates or blocks. */
 public interface TrafficRecorder {
-    /** Records nothing. */
-    TrafficRecorder NONE = exchange -> {};
 
     /** At DONE, once for each exchange. {@code exchange} is reused afterwards: copy what is kept. */
     void exchangeEnded(ExchangeRecord exchange);

@@ -120,10 +120,6 @@ final class SeriesCounters {
             taken = new long[size];
         }
 
-        int size() {
-            return taken.length;
-        }
-
         /** Only on the loop that these counters belong to. */
         void add(int index, long amount) {
             int at = PADDING + index;

@@ -62,7 +62,9 @@ public record QuietExchange(TestExchange exchange) implements StubContext {
     public void limit(long maxBytes) {}
 
     @Override
-    public void deny(Problem problem) {}
+    public Filter.Outcome deny(Problem problem) {
+        return Filter.Outcome.RESPONDED;
+    }
 
     @Override
     public Executor loop() {

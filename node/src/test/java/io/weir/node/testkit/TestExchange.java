@@ -252,8 +252,9 @@ public final class TestExchange implements StubContext, CoreContext {
     }
 
     @Override
-    public void deny(Problem problem) {
+    public Filter.Outcome deny(Problem problem) {
         denied = problem;
+        return Filter.Outcome.RESPONDED;
     }
 
     @Override

@@ -61,8 +61,8 @@ public interface FilterContext {
 
     Background background();
 
-    /** Rejects the request with a problem response. The filter then returns {@link Filter.Outcome#RESPONDED}. */
-    void deny(Problem problem);
+    /** Rejects the request with a problem response, and returns {@link Filter.Outcome#RESPONDED} for the filter to return. */
+    Filter.Outcome deny(Problem problem);
 
     /** The event loop of the request. Work that was done elsewhere returns here before it calls {@link #resume}. */
     Executor loop();

@@ -134,8 +134,7 @@ final class BufferedRequestBody implements RequestBody {
         }
         long max = Math.min(maxBytes, maxBytes());
         if (known == null ? exchange.request.headers().contentLength() > max : known.length > max) {
-            exchange.deny(DataPlaneProblems.BODY_TOO_LARGE);
-            return Filter.Outcome.RESPONDED;
+            return exchange.deny(DataPlaneProblems.BODY_TOO_LARGE);
         }
         if (known != null) {
             return Filter.Outcome.CONTINUE;
@@ -167,8 +166,7 @@ final class BufferedRequestBody implements RequestBody {
     private Filter.Outcome take(WholeBody whole) {
         Problem problem = whole.problem();
         if (problem != null) {
-            exchange.deny(problem);
-            return Filter.Outcome.RESPONDED;
+            return exchange.deny(problem);
         }
         replace(whole.bytes());
         return Filter.Outcome.CONTINUE;

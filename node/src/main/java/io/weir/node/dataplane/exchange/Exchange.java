@@ -816,8 +816,9 @@ public final class Exchange implements CoreContext, FilterContext.Background {
     }
 
     @Override
-    public void deny(Problem problem) {
+    public Filter.Outcome deny(Problem problem) {
         denied = problem;
+        return Filter.Outcome.RESPONDED;
     }
 
     @Override

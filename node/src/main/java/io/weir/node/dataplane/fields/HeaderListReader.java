@@ -205,11 +205,6 @@ public final class HeaderListReader extends DefaultHttp2Headers {
         return fault;
     }
 
-    /** The protocol that a CONNECT asks for (RFC 8441), or null. */
-    public @Nullable AsciiString protocol() {
-        return pseudo.protocol;
-    }
-
     /** Writes the head of a request; false when it is malformed, see {@link #fault}. */
     public boolean request(HeadBuffer out) {
         fault = fault == null ? pseudo.faultOfRequest(host) : fault;

@@ -62,16 +62,6 @@ public final class HeadBuffer {
         return this;
     }
 
-    /** Without leading zeros. */
-    public HeadBuffer hex(long value) {
-        ensureCapacity(Digits.MAX);
-        int digits = Math.max(1, (67 - Long.numberOfLeadingZeros(value)) / 4);
-        for (int i = digits - 1; i >= 0; i--) {
-            bytes[length++] = HEX[(int) (value >>> (i * 4)) & 15];
-        }
-        return this;
-    }
-
     public HeadBuffer line() {
         ensureCapacity(2);
         bytes[length++] = '\r';

@@ -4,7 +4,6 @@ import io.weir.node.state.Certificates;
 import io.weir.node.state.Certificates.CertificateMaterial;
 import io.weir.node.state.Secrets;
 import io.weir.node.state.TicketKeys;
-import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import javax.net.ssl.SSLException;
@@ -14,11 +13,6 @@ import org.slf4j.LoggerFactory;
 
 /** The dependencies of data plane TLS. Thread-safe. */
 public final class TlsResources {
-    /** For configurations without TLS. */
-    public static final TlsResources NONE =
-            new TlsResources(TlsEngine.best(), Certificates.NONE, TicketKeys.NODE_LOCAL, ref -> {
-                throw new IOException("no files here");
-            });
 
     private final TlsEngine engine;
     private final Certificates certificates;

@@ -19,10 +19,6 @@ final class Http2ConnectionSet {
     private int openings;
     private int room = DEFAULT_MAX_STREAMS;
 
-    boolean isEmpty() {
-        return open.isEmpty();
-    }
-
     @Nullable
     Http2UpstreamConnection withRoom() {
         for (int i = 0; i < open.size(); i++) {

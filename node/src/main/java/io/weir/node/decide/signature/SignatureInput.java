@@ -204,10 +204,6 @@ public record SignatureInput(
      */
     public record SignatureRequirements(
             List<String> components, long maxAgeSeconds, long leewaySeconds, boolean needsNonce) {
-        /** The maximum validity window of a signature, in seconds. */
-        public long validitySeconds() {
-            return maxAgeSeconds + 2 * leewaySeconds;
-        }
 
         /** Checks the requirements without verifying the signature. */
         public boolean accept(SignatureInput input, SignedRequest request, long nowSeconds) {

@@ -17,8 +17,6 @@ import java.util.Set;
  * @param keys key types supported by its signature schemes and, where relevant, cipher suites
  */
 public record ClientHello(String serverName, Set<String> protocols, boolean tls13, Set<KeyType> keys) {
-    /** A client with unknown capabilities, assumed to accept any certificate. */
-    public static final ClientHello UNKNOWN = new ClientHello("", Set.of(), true, Set.of());
 
     public ClientHello {
         protocols = Set.copyOf(protocols);

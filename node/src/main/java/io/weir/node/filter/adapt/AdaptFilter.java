@@ -85,7 +85,7 @@ final class AdaptFilter implements Filter {
         }
         if (ContentEncoding.isCoded(exchange)) {
             exchange.response().addHeader("Accept-Encoding", "identity");
-            return deny(exchange, ENCODED);
+            return exchange.deny(ENCODED);
         }
         return collect(exchange, () -> collected(exchange, asked));
     }
@@ -125,7 +125,7 @@ final class AdaptFilter implements Filter {
             Adapted adapted = read(asked, body);
             exchange.loop().execute(() -> exchange.resume(conclude(exchange, adapted)));
         });
-        return taken ? Outcome.WAIT : deny(exchange, OVERLOADED);
+        return taken ? Outcome.WAIT : exchange.deny(OVERLOADED);
     }
 
     /**
@@ -195,7 +195,7 @@ final class AdaptFilter implements Filter {
             } else if (refused.equals(JSON_PATCH)) {
                 exchange.response().addHeader("Accept-Patch", MERGE_PATCH);
             }
-            return deny(exchange, refused);
+            return exchange.deny(refused);
         }
         AdaptedMessage message = adapted.message;
         message.fields()
@@ -259,10 +259,5 @@ final class AdaptFilter implements Filter {
         if (reads || version.chain().readsResponse(operations, BAD)) {
             exchange.response().decode(version.maxBytes());
         }
-    }
-
-    private static Outcome deny(FilterContext exchange, Problem problem) {
-        exchange.deny(problem);
-        return Outcome.RESPONDED;
     }
 }

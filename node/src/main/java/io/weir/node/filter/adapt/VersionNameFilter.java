@@ -58,8 +58,7 @@ public final class VersionNameFilter implements Filter {
                     case PATH -> false;
                 };
         if (twice) {
-            exchange.deny(TWICE);
-            return Outcome.RESPONDED;
+            return exchange.deny(TWICE);
         }
         return Outcome.CONTINUE;
     }

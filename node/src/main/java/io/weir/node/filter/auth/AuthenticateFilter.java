@@ -128,8 +128,7 @@ public final class AuthenticateFilter implements Filter {
     }
 
     private static Outcome denyOutOfDate(FilterContext exchange) {
-        exchange.deny(StalenessGuard.OUT_OF_DATE);
-        return Outcome.RESPONDED;
+        return exchange.deny(StalenessGuard.OUT_OF_DATE);
     }
 
     private Outcome examine(FilterContext exchange) {
@@ -179,8 +178,7 @@ public final class AuthenticateFilter implements Filter {
     Outcome conclude(FilterContext exchange, CredentialRequirement needed, Result[] results, State[] standings) {
         if (needed.state(standings) != State.MET) {
             if (isUndecided(results)) {
-                exchange.deny(UNAVAILABLE);
-                return Outcome.RESPONDED;
+                return exchange.deny(UNAVAILABLE);
             }
             return reject(exchange, needed, results, standings);
         }
@@ -216,8 +214,7 @@ public final class AuthenticateFilter implements Filter {
         }
         exchange.log().denialReason(reason(results));
         challenge(exchange, results);
-        exchange.deny(UNAUTHENTICATED);
-        return Outcome.RESPONDED;
+        return exchange.deny(UNAUTHENTICATED);
     }
 
     /**

@@ -144,8 +144,7 @@ final class LoginEndpoints {
 
     private static Outcome deny(FilterContext exchange, Problem problem) {
         exchange.response().addHeader("Cache-Control", "no-store");
-        exchange.deny(problem);
-        return Outcome.RESPONDED;
+        return exchange.deny(problem);
     }
 
     /** The external scheme and authority. */

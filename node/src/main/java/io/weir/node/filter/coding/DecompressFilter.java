@@ -43,19 +43,14 @@ public final class DecompressFilter implements Filter {
         if (applied.isEmpty()) {
             // RFC 9110 §15.5.16: list the supported codings.
             exchange.response().addHeader("Accept-Encoding", accepted.isEmpty() ? "identity" : accepted);
-            return deny(exchange, UNKNOWN);
+            return exchange.deny(UNKNOWN);
         } else if (exchange.body().length() > policy.mostBytes()) {
-            return deny(exchange, DecodedRequest.TOO_LARGE);
+            return exchange.deny(DecodedRequest.TOO_LARGE);
         } else if (!applied.get().isEmpty()) {
             OF_CODED_BYTES.forEach(exchange.request()::removeClientHeader);
             exchange.body().translate(policy.mostBytes(), () -> new DecodedRequest(applied.get(), policy));
         }
         return Outcome.CONTINUE;
-    }
-
-    private static Outcome deny(FilterContext exchange, Problem problem) {
-        exchange.deny(problem);
-        return Outcome.RESPONDED;
     }
 
     /** Decodes a request body in chunks and rejects it as soon as it exceeds a limit. */

@@ -32,8 +32,7 @@ public final class AddressFilter implements Filter {
         if (!deny.contains(address) && (everybody || allow.contains(address))) {
             return Outcome.CONTINUE;
         }
-        exchange.deny(DENIED);
-        return Outcome.RESPONDED;
+        return exchange.deny(DENIED);
     }
 
     /** Reads networks given inline or in a file, one per line ({@code #} starts a comment). */

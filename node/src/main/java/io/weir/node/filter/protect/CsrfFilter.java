@@ -24,7 +24,6 @@ public final class CsrfFilter implements Filter {
         if (verdict == CsrfRules.Verdict.FINE) {
             return Outcome.CONTINUE;
         }
-        exchange.deny(verdict == CsrfRules.Verdict.FOREIGN ? FOREIGN : UNKNOWN);
-        return Outcome.RESPONDED;
+        return exchange.deny(verdict == CsrfRules.Verdict.FOREIGN ? FOREIGN : UNKNOWN);
     }
 }

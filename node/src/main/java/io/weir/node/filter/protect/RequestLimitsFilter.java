@@ -33,8 +33,7 @@ public final class RequestLimitsFilter implements Filter {
     public Outcome onRequest(FilterContext exchange) {
         RequestHead head = exchange.head();
         if (policy.uriBytes() > 0 && targetLength(head) > policy.uriBytes()) {
-            exchange.deny(URI);
-            return Outcome.RESPONDED;
+            return exchange.deny(URI);
         }
         long length = exchange.body().length();
         if (length == 0) {
@@ -42,8 +41,7 @@ public final class RequestLimitsFilter implements Filter {
         }
         if (policy.bodyBytes() > 0) {
             if (length > policy.bodyBytes()) {
-                exchange.deny(BODY);
-                return Outcome.RESPONDED;
+                return exchange.deny(BODY);
             }
             exchange.body().limit(policy.bodyBytes());
         }
@@ -80,7 +78,6 @@ public final class RequestLimitsFilter implements Filter {
                 exchange.response().addHeader(method == Method.POST ? "Accept-Post" : "Accept-Patch", accepted);
             }
         }
-        exchange.deny(problem);
-        return Outcome.RESPONDED;
+        return exchange.deny(problem);
     }
 }

@@ -67,8 +67,7 @@ public final class RewriteFilter implements Filter {
             }
             return Outcome.CONTINUE;
         } catch (TemplateValueException e) {
-            exchange.deny(e.problem());
-            return Outcome.RESPONDED;
+            return exchange.deny(e.problem());
         }
     }
 

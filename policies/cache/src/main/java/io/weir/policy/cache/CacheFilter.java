@@ -126,8 +126,7 @@ public final class CacheFilter implements Filter {
     private static Outcome nothing(FilterContext exchange) {
         CacheStatus.passed(exchange, "uri-miss", "only-if-cached");
         exchange.log().cache("miss");
-        exchange.deny(NOT_STORED);
-        return Outcome.RESPONDED;
+        return exchange.deny(NOT_STORED);
     }
 
     /** Starts a fetch or joins a pending one. */

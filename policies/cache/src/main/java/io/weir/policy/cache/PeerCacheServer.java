@@ -42,8 +42,7 @@ public final class PeerCacheServer implements Filter {
         }
         PeerCacheRequest ask = text == null ? null : PeerCacheRequest.parse(text);
         if (ask == null || head.method() != Method.GET || exchange.body().length() != 0 || !isPeer(head)) {
-            exchange.deny(NOT_A_PEER);
-            return Outcome.RESPONDED;
+            return exchange.deny(NOT_A_PEER);
         }
         CacheStore store = stores.named(ask.policy(), ask.print());
         if (store == null || !store.isCurrent()) {
@@ -102,8 +101,7 @@ public final class PeerCacheServer implements Filter {
             return join(exchange, question, other, waits);
         }
         if (leaving) { // no other node would learn of the fetch, so the next in the ranking decides
-            exchange.deny(LEAVING);
-            return Outcome.RESPONDED;
+            return exchange.deny(LEAVING);
         }
         CachePeer peer = store.peering().peer(question.ask.from());
         if (peer == null) {

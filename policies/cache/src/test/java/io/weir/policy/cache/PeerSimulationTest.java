@@ -426,8 +426,9 @@ final class PeerSimulationTest {
         }
 
         @Override
-        public void deny(Problem problem) {
+        public Filter.Outcome deny(Problem problem) {
             denied = problem;
+            return Filter.Outcome.RESPONDED;
         }
     }
 

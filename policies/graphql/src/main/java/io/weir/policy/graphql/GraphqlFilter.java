@@ -185,8 +185,7 @@ public final class GraphqlFilter implements Filter {
     }
 
     private static Outcome deny(FilterContext exchange, @Nullable Problem problem) {
-        exchange.deny(problem == null ? GraphqlProblems.REQUEST : problem);
-        return Outcome.RESPONDED;
+        return exchange.deny(problem == null ? GraphqlProblems.REQUEST : problem);
     }
 
     /** Formats operation names for metrics and logs: {@code query Orders}. */

@@ -145,11 +145,6 @@ final class DescriptorFiles {
         type.getNestedTypes().forEach(nested -> collect(nested, types));
     }
 
-    /** The built-in types, such as error details. */
-    static TypeTable knownTypes() {
-        return new DescriptorFiles().types();
-    }
-
     /** An unusable descriptor set. The message is meant to follow the file name. */
     static final class InvalidDescriptorsException extends Exception {
         private static final long serialVersionUID = 1L;

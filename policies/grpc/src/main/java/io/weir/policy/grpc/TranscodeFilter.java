@@ -81,7 +81,7 @@ public final class TranscodeFilter implements Filter {
         }
         Found<MethodBinding> found = (Found<MethodBinding>) lookup;
         if (found.value().method().isClientStreaming()) {
-            return deny(exchange, GrpcProblems.CLIENT_STREAM);
+            return exchange.deny(GrpcProblems.CLIENT_STREAM);
         }
         return exchange.body().length() == 0 ? call(exchange, found, new byte[0]) : body(exchange, found);
     }
@@ -104,26 +104,26 @@ public final class TranscodeFilter implements Filter {
 
     private static Outcome missed(FilterContext exchange, List<String> allowed) {
         if (allowed.isEmpty()) {
-            return deny(exchange, GrpcProblems.NO_PATH);
+            return exchange.deny(GrpcProblems.NO_PATH);
         }
         exchange.response().addHeader("Allow", String.join(", ", allowed));
-        return deny(exchange, GrpcProblems.NO_METHOD);
+        return exchange.deny(GrpcProblems.NO_METHOD);
     }
 
     private Outcome body(FilterContext exchange, Found<MethodBinding> found) {
         RequestHead head = exchange.head();
         MethodBinding binding = found.value();
         if (!binding.takesBody()) {
-            return deny(exchange, GrpcProblems.NO_BODY_TAKEN);
+            return exchange.deny(GrpcProblems.NO_BODY_TAKEN);
         }
         if (ContentEncoding.isCoded(exchange)) {
             exchange.response().addHeader("Accept-Encoding", "identity");
-            return deny(exchange, GrpcProblems.ENCODED);
+            return exchange.deny(GrpcProblems.ENCODED);
         }
         MediaType type = MediaType.of(head);
         if (!binding.takesRaw() && (type == null || !type.isJson())) {
             exchange.response().addHeader("Accept", "application/json");
-            return deny(exchange, GrpcProblems.WRONG_TYPE);
+            return exchange.deny(GrpcProblems.WRONG_TYPE);
         }
         Outcome collected = exchange.body().collect(transcoder.maxBytes(), () -> {
             Outcome outcome = collected(exchange, found);
@@ -148,7 +148,7 @@ public final class TranscodeFilter implements Filter {
             Transcoder.Result result = transcoder.call(found, query, body, type);
             exchange.loop().execute(() -> exchange.resume(conclude(exchange, found.value(), result)));
         });
-        return taken ? Outcome.WAIT : deny(exchange, GrpcProblems.OVERLOADED);
+        return taken ? Outcome.WAIT : exchange.deny(GrpcProblems.OVERLOADED);
     }
 
     private Outcome call(FilterContext exchange, Found<MethodBinding> found, byte[] body) {
@@ -169,7 +169,7 @@ public final class TranscodeFilter implements Filter {
         byte[] frame = result.frame();
         Problem refused = result.refused();
         if (frame == null) {
-            return deny(exchange, refused == null ? GrpcProblems.BAD_MESSAGE : refused);
+            return exchange.deny(refused == null ? GrpcProblems.BAD_MESSAGE : refused);
         }
         for (HeaderName name : CLIENTS_OWN) {
             exchange.request().removeClientHeader(name);
@@ -177,7 +177,7 @@ public final class TranscodeFilter implements Filter {
         exchange.request().addLines(CALL_LINES);
         Problem late = exchange.request().callGrpc(binding.target());
         if (late != null) {
-            return deny(exchange, late);
+            return exchange.deny(late);
         }
         exchange.body().replace(frame);
         JsonStreamFormat form = MediaChoice.accepts(exchange.head(), JsonStreamFormat.EVENTS.contentType())
@@ -186,11 +186,6 @@ public final class TranscodeFilter implements Filter {
         String requestId = exchange.requestId();
         exchange.response().translate(() -> transcoder.response(binding, form, requestId, workers));
         return Outcome.CONTINUE;
-    }
-
-    private static Outcome deny(FilterContext exchange, Problem problem) {
-        exchange.deny(problem);
-        return Outcome.RESPONDED;
     }
 
     /** The logic of one {@code transcode} policy: method lookup, request framing and response translation. Pure, immutable. */

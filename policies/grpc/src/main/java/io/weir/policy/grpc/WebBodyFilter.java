@@ -31,8 +31,7 @@ public final class WebBodyFilter implements Filter {
         byte[] body = exchange.body().bytes();
         byte[] decoded = body == null ? null : WebText.decode(body);
         if (decoded == null) {
-            exchange.deny(GrpcProblems.NOT_BASE64);
-            return Outcome.RESPONDED;
+            return exchange.deny(GrpcProblems.NOT_BASE64);
         }
         exchange.body().replace(decoded);
         return Outcome.CONTINUE;

@@ -30,8 +30,7 @@ public final class WebCallFilter implements Filter {
         GrpcWebForm form = type.response(head);
         Problem problem = exchange.request().beginGrpcWeb(form);
         if (problem != null) {
-            exchange.deny(problem);
-            return Outcome.RESPONDED;
+            return exchange.deny(problem);
         }
         for (HeaderName name : CLIENTS_OWN) {
             exchange.request().removeClientHeader(name);

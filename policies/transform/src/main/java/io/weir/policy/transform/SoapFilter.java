@@ -103,8 +103,7 @@ final class SoapFilter implements Filter {
     /** SOAP clients receive this filter's rejections as faults. */
     private Outcome refuse(FilterContext exchange, Problem problem) {
         if (!soapClients) {
-            exchange.deny(problem);
-            return Outcome.RESPONDED;
+            return exchange.deny(problem);
         }
         try {
             Conversion.Converted fault = conversions.fault(problem);

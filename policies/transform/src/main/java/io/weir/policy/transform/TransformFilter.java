@@ -70,7 +70,7 @@ public final class TransformFilter implements Filter {
         Problem refused = prepareResponse(exchange);
         if (refused != null) {
             exchange.response().addHeader("Vary", "Accept");
-            return deny(exchange, refused);
+            return exchange.deny(refused);
         }
         return exchange.body().length() == 0 ? Outcome.CONTINUE : body(exchange);
     }
@@ -118,15 +118,14 @@ public final class TransformFilter implements Filter {
         Transform.Request taken = request;
         if (taken != null && (own == null || !takes(taken, own))) {
             exchange.response().addHeader("Accept", accepted(taken));
-            return deny(exchange, TransformProblems.WRONG_TYPE);
+            return exchange.deny(TransformProblems.WRONG_TYPE);
         }
         if (type == null || own == null) {
             if (changes.isEmpty() || type != null && BodyFormat.isFile(type.essence())) {
                 return Outcome.CONTINUE;
             }
             exchange.response().addHeader("Accept", "application/json");
-            return deny(
-                    exchange, TransformProblems.WRONG_TYPE.withDetail("A body of this media type cannot be edited"));
+            return exchange.deny(TransformProblems.WRONG_TYPE.withDetail("A body of this media type cannot be edited"));
         }
         BodyFormat wanted = taken == null ? own : BodyFormat.of(taken.to()).orElse(own);
         if (own == wanted && changes.isEmpty()) {
@@ -134,12 +133,12 @@ public final class TransformFilter implements Filter {
         }
         String coding = exchange.request().header(CONTENT_ENCODING);
         if (coding != null && !coding.equalsIgnoreCase("identity")) {
-            return deny(exchange, TransformProblems.ENCODED);
+            return exchange.deny(TransformProblems.ENCODED);
         }
         String contentType = own == wanted || taken == null ? said : Formats.contentType(taken.to());
         Conversion conversion = new TreeConversion(
                 formats.of(own), type.charset(), changes, formats.of(wanted), String.valueOf(contentType));
-        return bodies.convert(exchange, conversion, TransformFilter::deny);
+        return bodies.convert(exchange, conversion, FilterContext::deny);
     }
 
     /** In configuration order. */
@@ -188,11 +187,6 @@ public final class TransformFilter implements Filter {
             types.add(taken.to());
         }
         return String.join(", ", types);
-    }
-
-    private static Outcome deny(FilterContext exchange, Problem problem) {
-        exchange.deny(problem);
-        return Outcome.RESPONDED;
     }
 
     /**

@@ -61,8 +61,7 @@ final class BodyCheckRunner {
         if (problem == null) {
             return Filter.Outcome.CONTINUE;
         }
-        exchange.deny(problem);
-        return Filter.Outcome.RESPONDED;
+        return exchange.deny(problem);
     }
 
     /** Validates a complete body, on a loop or a worker, without I/O. Thread-safe. */

@@ -35,23 +35,18 @@ final class JsonValidationFilter implements Filter {
         RequestHead head = exchange.head();
         if (exchange.body().length() == 0) {
             boolean needed = required && (head.method().bit() & USUAL_WITH_BODY) != 0;
-            return needed ? deny(exchange, ValidationProblems.NO_BODY) : Outcome.CONTINUE;
+            return needed ? exchange.deny(ValidationProblems.NO_BODY) : Outcome.CONTINUE;
         }
         if (ContentEncoding.isCoded(exchange)) {
             exchange.response().addHeader("Accept-Encoding", "identity");
-            return deny(exchange, ValidationProblems.ENCODED);
+            return exchange.deny(ValidationProblems.ENCODED);
         }
         MediaType type = MediaType.of(head);
         if (type == null || !type.isJson()) {
             exchange.response().addHeader("Accept", "application/json");
-            return deny(exchange, ValidationProblems.WRONG_TYPE);
+            return exchange.deny(ValidationProblems.WRONG_TYPE);
         }
         return checks.check(exchange, check);
-    }
-
-    private static Outcome deny(FilterContext exchange, Problem problem) {
-        exchange.deny(problem);
-        return Outcome.RESPONDED;
     }
 
     /**

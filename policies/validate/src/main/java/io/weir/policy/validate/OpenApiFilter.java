@@ -6,7 +6,6 @@ import io.weir.policy.api.support.ContentEncoding;
 import io.weir.policy.validate.BodyCheckRunner.BodyCheck;
 import io.weir.policy.validate.ContentReader.BodyContent;
 import io.weir.protocol.http.HeaderName;
-import io.weir.protocol.http.Problem;
 import io.weir.protocol.http.Problem.Fault;
 import io.weir.protocol.http.RequestHead;
 import io.weir.protocol.http.value.Cookies;
@@ -35,16 +34,16 @@ final class OpenApiFilter implements Filter {
         RequestHead head = exchange.head();
         ContractPaths.Match match = paths.find(head.text(head.pathStart(), head.pathEnd()));
         if (match == null) {
-            return deny(exchange, ValidationProblems.NO_PATH);
+            return exchange.deny(ValidationProblems.NO_PATH);
         }
         ContractReader.Operation operation = match.operation(head.method());
         if (operation == null) {
             exchange.response().addHeader("Allow", match.allow());
-            return deny(exchange, ValidationProblems.NO_METHOD);
+            return exchange.deny(ValidationProblems.NO_METHOD);
         }
         List<Fault> faults = parameters(operation, new RequestValues(head, match));
         if (!faults.isEmpty()) {
-            return deny(exchange, ValidationProblems.BAD_PARAMETERS.withErrors(faults));
+            return exchange.deny(ValidationProblems.BAD_PARAMETERS.withErrors(faults));
         }
         return body(exchange, operation.content());
     }
@@ -62,28 +61,23 @@ final class OpenApiFilter implements Filter {
     private Outcome body(FilterContext exchange, BodyContent content) {
         RequestHead head = exchange.head();
         if (exchange.body().length() == 0) {
-            return content.required() ? deny(exchange, ValidationProblems.NO_BODY) : Outcome.CONTINUE;
+            return content.required() ? exchange.deny(ValidationProblems.NO_BODY) : Outcome.CONTINUE;
         }
         if (content.kinds().isEmpty()) {
-            return deny(exchange, ValidationProblems.NO_BODY_TAKEN);
+            return exchange.deny(ValidationProblems.NO_BODY_TAKEN);
         }
         if (ContentEncoding.isCoded(exchange)) {
             exchange.response().addHeader("Accept-Encoding", "identity");
-            return deny(exchange, ValidationProblems.ENCODED);
+            return exchange.deny(ValidationProblems.ENCODED);
         }
         MediaType type = MediaType.of(head);
         BodyContent.Kind kind = type == null ? null : content.kind(type);
         if (kind == null || kind.check() != null && type != null && !type.isUtf8()) {
             exchange.response().addHeader("Accept", content.accepted());
-            return deny(exchange, ValidationProblems.WRONG_TYPE);
+            return exchange.deny(ValidationProblems.WRONG_TYPE);
         }
         BodyCheck check = kind.check();
         return check == null ? Outcome.CONTINUE : checks.check(exchange, check);
-    }
-
-    private static Outcome deny(FilterContext exchange, Problem problem) {
-        exchange.deny(problem);
-        return Outcome.RESPONDED;
     }
 
     /** The parameter values of one request, as strings. Single use. */

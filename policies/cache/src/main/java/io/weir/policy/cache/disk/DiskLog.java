@@ -244,11 +244,6 @@ public final class DiskLog implements AutoCloseable {
         return bytes.get();
     }
 
-    /** The maximum record size. */
-    public long maxRecordBytes() {
-        return maxBytes / 4;
-    }
-
     @Override
     public void close() throws IOException {
         for (Segment segment : inOrder) {
