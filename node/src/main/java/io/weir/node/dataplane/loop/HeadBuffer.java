@@ -3,12 +3,10 @@ package io.weir.node.dataplane.loop;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.weir.protocol.http.Digits;
-import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /** A per-loop scratch buffer for assembling a head before writing it in one piece. */
 public final class HeadBuffer {
-    private static final byte[] HEX = "0123456789abcdef".getBytes(StandardCharsets.US_ASCII);
 
     private byte[] bytes = new byte[4096];
     private int length;

@@ -174,11 +174,6 @@ public final class AddressSet {
             return ((prefixes[prefix * 2] ^ high) & IpNetwork.highMask(bits[prefix])) == 0
                     && ((prefixes[prefix * 2 + 1] ^ low) & IpNetwork.lowMask(bits[prefix])) == 0;
         }
-
-        /** The node count, for size checks. */
-        int nodes() {
-            return nodes;
-        }
     }
 
     /**

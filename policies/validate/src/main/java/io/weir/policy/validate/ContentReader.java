@@ -34,7 +34,7 @@ final class ContentReader {
      *
      * @param schema its pointer; null if such bodies are not inspected
      */
-    private record Kind(String type, Form form, @Nullable String schema) {}
+    private record MediaKind(String type, Form form, @Nullable String schema) {}
 
     private enum Form {
         JSON,
@@ -43,10 +43,10 @@ final class ContentReader {
     }
 
     /** A request body description before its schemas are compiled. */
-    record Draft(boolean required, List<Kind> kinds) {
+    record Draft(boolean required, List<MediaKind> kinds) {
         List<String> schemas() {
             List<String> schemas = new ArrayList<>();
-            for (Kind kind : kinds) {
+            for (MediaKind kind : kinds) {
                 if (kind.schema() != null) {
                     schemas.add(kind.schema());
                 }
@@ -57,7 +57,7 @@ final class ContentReader {
         BodyContent compile(JsonNode document, SchemaCompiler compiler, JsonLimits limits) throws SchemaException {
             FormReader forms = new FormReader(document);
             List<BodyContent.Kind> compiled = new ArrayList<>();
-            for (Kind kind : kinds) {
+            for (MediaKind kind : kinds) {
                 String at = kind.schema();
                 BodySchema schema = at == null ? null : compiler.at(at);
                 BodyCheck check = null;
@@ -81,14 +81,14 @@ final class ContentReader {
         if (!(body.node().get("content") instanceof ObjectNode content) || content.isEmpty()) {
             throw new SchemaException(pointer, "names no media type");
         }
-        List<Kind> kinds = new ArrayList<>();
+        List<MediaKind> kinds = new ArrayList<>();
         for (Map.Entry<String, JsonNode> one : content.properties()) {
             kinds.add(kind(tree, one.getKey(), Pointers.child(pointer, one.getKey()), unchecked));
         }
         return new Draft(body.node().path("required").asBoolean(), kinds);
     }
 
-    private static Kind kind(ContractTree tree, String name, String pointer, List<String> unchecked)
+    private static MediaKind kind(ContractTree tree, String name, String pointer, List<String> unchecked)
             throws SchemaException {
         MediaType type = MediaType.parse(name.toLowerCase(Locale.ROOT));
         if (type == null) {
@@ -99,16 +99,16 @@ final class ContentReader {
         String at = Pointers.child(place.pointer(), "schema");
         boolean range = type.essence().endsWith("/*");
         if (unchecked.contains(type.essence())) {
-            return new Kind(type.essence(), Form.ANY, null);
+            return new MediaKind(type.essence(), Form.ANY, null);
         }
         if (type.isJson() && !range) {
-            return new Kind(type.essence(), Form.JSON, schema == null ? null : at);
+            return new MediaKind(type.essence(), Form.JSON, schema == null ? null : at);
         }
         if (place.node().has("encoding")) {
             throw new SchemaException(Pointers.child(place.pointer(), "encoding"), "is not supported");
         }
         if (type.isForm() && schema != null) {
-            return new Kind(type.essence(), Form.FORM, at);
+            return new MediaKind(type.essence(), Form.FORM, at);
         }
         if (schema != null && !acceptsAnyBytes(schema)) {
             throw new SchemaException(
@@ -116,7 +116,7 @@ final class ContentReader {
                     "has constraints that cannot be checked for " + type.essence()
                             + "; list it in unchecked to skip validation");
         }
-        return new Kind(type.essence(), Form.ANY, null);
+        return new MediaKind(type.essence(), Form.ANY, null);
     }
 
     /** Whether the schema accepts any bytes: OpenAPI describes raw content as an unconstrained {@code type: string}. */
