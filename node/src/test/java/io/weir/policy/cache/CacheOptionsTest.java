@@ -29,6 +29,10 @@ final class CacheOptionsTest {
             negative: 30s    | 404 Cache-Control: max-age=0         |               | 2 | §5.2.2.1 whatever the policy says
             negative: 30s    | 404 Set-Cookie: a=b                  |               | 2 | §7.3 a cookie is somebody's
             negative: 30s    | 200 X: 1                             |               | 2 | §4.2.2 only errors
+            client-no-cache: ignore | 200 Cache-Control: max-age=60 | Cache-Control: no-cache  | 1 | a forced reload
+            client-no-cache: ignore | 200 Cache-Control: max-age=60 | Cache-Control: max-age=0 | 1 | a reload
+            client-no-cache: ignore | 200 Cache-Control: max-age=60 | Pragma: no-cache         | 1 | an old client
+            client-no-cache: honor  | 200 Cache-Control: max-age=60 | Cache-Control: no-cache  | 2 | §5.2.1.4 the default
             heuristic: 0     | 200 Last-Modified: {-90000}          |               | 2 | §4.2.2 a policy without a heuristic
             heuristic: 10s   | 200 Last-Modified: {-90000}          |               | 1 | §4.2.2 a heuristic
             'key: { cookies: [theme] }' | 200 Cache-Control: max-age=60 | Cookie: theme=dark     | 2 | §2 a cookie that is of the key
@@ -75,6 +79,19 @@ final class CacheOptionsTest {
                 }
                 assertThat(script.asked()).hasSize(1);
             }
+        }
+    }
+
+    @Test
+    void sortedQueriesShareAResponseAndIgnoredParametersAreNotForwarded() {
+        try (CacheScripts scripts = new CacheScripts(", key: { sort-query: true, ignore-query: [utm_*, gclid] }")) {
+            CacheScripts.Script script = scripts.script("Cache-Control: max-age=60");
+            script.ask("", "?b=1&utm_source=x&a=1&a=2");
+            script.ask("", "?a=1&a=2&gclid=7&b=1");
+            assertThat(script.asked()).hasSize(1);
+            assertThat(script.asked().get(0).target()).endsWith("?b=1&a=1&a=2");
+            script.ask("", "?a=2&a=1&b=1");
+            assertThat(script.asked()).hasSize(2);
         }
     }
 }

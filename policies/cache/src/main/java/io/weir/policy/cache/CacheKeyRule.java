@@ -7,11 +7,13 @@ import io.weir.protocol.http.RequestHead;
 import io.weir.protocol.http.value.Cookies;
 import io.weir.protocol.http.value.QueryParameter;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import java.util.StringJoiner;
 import java.util.TreeSet;
 
 /** Computes the cache keys of one policy. Thread-safe. */
@@ -44,10 +46,16 @@ final class CacheKeyRule {
     private final List<String> cookies;
     private final boolean consumer;
     private final boolean authenticated;
+    private final CachePolicy.QueryRules queryRules;
+    private final boolean dropsParameters;
+    private final boolean ignoresClient;
 
     CacheKeyRule(CachePolicy policy) {
         authenticated = policy.authenticated();
         query = policy.query();
+        queryRules = policy.queryRules();
+        dropsParameters = query.isPresent() || !queryRules.ignored().isEmpty();
+        ignoresClient = policy.ignoresClient();
         headers = policy.headers().stream().map(HeaderName::of).toList();
         cookies = policy.cookies();
         consumer = policy.consumer();
@@ -95,6 +103,10 @@ final class CacheKeyRule {
         return one.toString().equals(other.toString());
     }
 
+    boolean ignoresClient() {
+        return ignoresClient;
+    }
+
     boolean byConsumer() {
         return consumer;
     }
@@ -102,7 +114,7 @@ final class CacheKeyRule {
     /** The keyed part of a query, in the policy's order if it lists parameters. */
     String query(String raw) {
         if (query.isEmpty()) {
-            return raw;
+            return dropsParameters || queryRules.sorted() ? normalized(raw) : raw;
         }
         StringBuilder kept = new StringBuilder();
         for (String name : query.get()) {
@@ -115,6 +127,28 @@ final class CacheKeyRule {
         return kept.toString();
     }
 
+    private String normalized(String raw) {
+        List<QueryParameter> kept = new ArrayList<>();
+        for (QueryParameter parameter : QueryParameter.in(raw)) {
+            if (isKeyed(parameter.name())) {
+                kept.add(parameter);
+            }
+        }
+        if (queryRules.sorted()) {
+            // The sort is stable: the order of the values of one name has a meaning.
+            kept.sort(Comparator.comparing(QueryParameter::name));
+        }
+        StringJoiner text = new StringJoiner("&");
+        for (QueryParameter parameter : kept) {
+            text.add(parameter.raw());
+        }
+        return text.toString();
+    }
+
+    private boolean isKeyed(String name) {
+        return query.isPresent() ? query.get().contains(name) : !queryRules.ignores(name);
+    }
+
     /** The URL with only the keyed part of its query. */
     String url(String url) {
         int question = url.indexOf('?');
@@ -125,14 +159,14 @@ final class CacheKeyRule {
     /** Unkeyed parameters. They must not reach the backend, whose response could depend on them. */
     List<String> unkeyedParameters(FilterContext exchange, RouteKey route) {
         RequestHead head = exchange.head();
-        if (query.isEmpty() || head.queryStart() == head.queryEnd()) {
+        if (!dropsParameters || head.queryStart() == head.queryEnd()) {
             return List.of();
         }
         String raw = head.text(head.queryStart(), head.queryEnd());
         List<String> surplus = new ArrayList<>();
         for (QueryParameter parameter : QueryParameter.in(raw)) {
             String name = parameter.name();
-            if (!query.get().contains(name) && !route.query().contains(name) && !surplus.contains(name)) {
+            if (!isKeyed(name) && !route.query().contains(name) && !surplus.contains(name)) {
                 surplus.add(name);
             }
         }
@@ -142,8 +176,8 @@ final class CacheKeyRule {
     /** The part of the key besides URL and {@code Vary}; may be empty. */
     String discriminator(FilterContext exchange, RouteKey route) {
         boolean versioned = exchange.route().api() != null;
-        boolean reads = !route.headers().isEmpty()
-                || query.isPresent() && !route.query().isEmpty();
+        boolean reads =
+                !route.headers().isEmpty() || dropsParameters && !route.query().isEmpty();
         if (headers.isEmpty() && cookies.isEmpty() && !consumer && !versioned && !reads) {
             return "";
         }
@@ -188,7 +222,7 @@ final class CacheKeyRule {
             key.append('\n').append(value == null ? "" : "=" + value);
         }
         RequestHead head = exchange.head();
-        if (query.isPresent() && head.hasQuery() && !route.query().isEmpty()) {
+        if (dropsParameters && head.hasQuery() && !route.query().isEmpty()) {
             for (QueryParameter parameter : QueryParameter.in(head.text(head.queryStart(), head.queryEnd()))) {
                 if (route.query().contains(parameter.name())) {
                     key.append("\n&").append(parameter.raw());

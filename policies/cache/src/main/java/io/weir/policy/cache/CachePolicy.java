@@ -20,6 +20,8 @@ import java.util.Optional;
  * @param stripTags hides {@code Cache-Tag} and {@code Surrogate-Key} from clients
  * @param cluster whether nodes fetch entries from each other
  * @param disk empty for memory only
+ * @param queryRules further rules for the query in the key
+ * @param ignoresClient whether {@code Cache-Control} and {@code Pragma} of requests have no effect
  */
 public record CachePolicy(
         String name,
@@ -34,7 +36,9 @@ public record CachePolicy(
         Duration negative,
         boolean stripTags,
         boolean cluster,
-        Optional<Disk> disk)
+        Optional<Disk> disk,
+        QueryRules queryRules,
+        boolean ignoresClient)
         implements Policy {
     public static final long MEMORY = 64L << 20;
     public static final long MAX_ENTRY = 8L << 20;
@@ -49,6 +53,29 @@ public record CachePolicy(
      */
     public record Disk(String path, long sizeBytes) {}
 
+    /**
+     * @param sorted whether the order of parameters with different names is irrelevant
+     * @param ignored parameters that are neither in the key nor forwarded; a final {@code *} matches any rest of a name
+     */
+    public record QueryRules(boolean sorted, List<String> ignored) {
+        public static final QueryRules NONE = new QueryRules(false, List.of());
+
+        public QueryRules {
+            ignored = List.copyOf(ignored);
+        }
+
+        boolean ignores(String name) {
+            for (String pattern : ignored) {
+                if (pattern.endsWith("*")
+                        ? name.regionMatches(0, pattern, 0, pattern.length() - 1)
+                        : name.equals(pattern)) {
+                    return true;
+                }
+            }
+            return false;
+        }
+    }
+
     public CachePolicy {
         query = query.map(List::copyOf);
         headers = List.copyOf(headers);
@@ -60,7 +87,9 @@ public record CachePolicy(
      * authenticated} was added, or existing disk caches are lost.
      */
     public String identity() {
-        String text = toString();
+        String text = toString()
+                .replace(", queryRules=" + QueryRules.NONE, "")
+                .replace(", ignoresClient=" + ignoresClient, "");
         return authenticated ? text.replace(", authenticated=true,", ",") : text;
     }
 

@@ -53,13 +53,33 @@ final class CachePolicyReader {
                 fields.value("strip-tags", ValueParsers::bool, ValueParsers.TRUTH)
                         .orElse(false),
                 fields.value("cluster", ValueParsers::bool, ValueParsers.TRUTH).orElse(true),
-                fields.child("disk", DISK).map(disk -> disk(disk, entry)));
+                fields.child("disk", DISK).map(disk -> disk(disk, entry)),
+                key.map(CachePolicyReader::queryRules).orElse(CachePolicy.QueryRules.NONE),
+                fields.value("client-no-cache", CachePolicyReader::ignores, "honor or ignore")
+                        .orElse(false));
         key.ifPresent(MappingReader::end);
         fields.end();
         if (entry > memory) {
             fields.mistake("max-entry", "is larger than memory", "at most " + Units.size(memory));
         }
         return policy;
+    }
+
+    private static CachePolicy.QueryRules queryRules(MappingReader key) {
+        if (key.has("query") && key.has("ignore-query")) {
+            key.mistake("ignore-query", "cannot be combined with query", "one of the two");
+        }
+        return new CachePolicy.QueryRules(
+                key.value("sort-query", ValueParsers::bool, ValueParsers.TRUTH).orElse(false),
+                key.words("ignore-query", PARAMETER, CachePolicyReader::parameter));
+    }
+
+    private static Optional<Boolean> ignores(String text) {
+        return switch (text) {
+            case "ignore" -> Optional.of(true);
+            case "honor" -> Optional.of(false);
+            default -> Optional.empty();
+        };
     }
 
     private static CachePolicy.Disk disk(MappingReader fields, long entry) {

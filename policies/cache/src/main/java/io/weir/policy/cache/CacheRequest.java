@@ -61,7 +61,7 @@ record CacheRequest(
                 route.route(),
                 authority,
                 target,
-                control(head),
+                rule.ignoresClient() ? CacheControl.NONE : control(head),
                 has(head, IF_NONE_MATCH) || !route.changed() && has(head, IF_MODIFIED_SINCE),
                 ByteRanges.isKnown(text(head, RANGE)),
                 has(head, IF_MATCH) || has(head, IF_UNMODIFIED_SINCE),

@@ -56,7 +56,9 @@ final class DiskTierTest {
                 Duration.ZERO,
                 false,
                 true,
-                Optional.of(new CachePolicy.Disk("cache", size)));
+                Optional.of(new CachePolicy.Disk("cache", size)),
+                CachePolicy.QueryRules.NONE,
+                false);
     }
 
     static DiskTier open(Path folder, PurgeLog purges) {

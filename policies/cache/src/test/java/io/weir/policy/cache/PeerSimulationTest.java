@@ -58,7 +58,9 @@ final class PeerSimulationTest {
             Duration.ZERO,
             false,
             true,
-            Optional.empty());
+            Optional.empty(),
+            CachePolicy.QueryRules.NONE,
+            false);
 
     private static final SimRoute ROUTE = new SimRoute(
             "sim",
