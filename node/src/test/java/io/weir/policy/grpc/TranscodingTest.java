@@ -338,4 +338,17 @@ final class TranscodingTest {
             assertThat(silent.requests()).hasSize(1);
         }
     }
+
+    @Test
+    void printsDefaultValuesIfConfigured() {
+        try (TestGateway printing = TestGateway.start(document(", defaults: true", backend.address()));
+                WireClient client = printing.client()) {
+            assertThat(client.get("/v1/shelves/1/books").body()).contains("\"title\":\"a\"", "\"title\":\"\"");
+            client.send(
+                    "POST /v1/echo HTTP/1.1\r\nHost: a\r\nContent-Type: application/json\r\nContent-Length: 2\r\n\r\n{}");
+            assertThat(client.answer().body())
+                    .contains("\"uint64Field\":\"0\"", ":[]", ":false")
+                    .doesNotContain("\"duration\"");
+        }
+    }
 }

@@ -13,9 +13,16 @@ public sealed interface GrpcPolicy extends Policy {
      * @param descriptors {@code file:PATH} of a {@code google.protobuf.FileDescriptorSet} on each node
      * @param services fully qualified names, at least one
      * @param ignoresUnknown skips unknown JSON members and parameters instead of rejecting them
+     * @param printsDefaults writes fields that have their default value
      * @param messageBytes size limit of a message and of a request body
      */
-    record Transcode(String name, String descriptors, List<String> services, boolean ignoresUnknown, int messageBytes)
+    record Transcode(
+            String name,
+            String descriptors,
+            List<String> services,
+            boolean ignoresUnknown,
+            boolean printsDefaults,
+            int messageBytes)
             implements GrpcPolicy {
         public Transcode {
             services = List.copyOf(services);

@@ -28,6 +28,7 @@ final class GrpcPolicyReader {
                         .filter(word -> NAME.matcher(word).matches())),
                 fields.value("unknown-fields", GrpcPolicyReader::ignores, "refuse or ignore")
                         .orElse(false),
+                fields.value("defaults", ValueParsers::bool, ValueParsers.TRUTH).orElse(false),
                 messageBytes(fields));
         fields.end();
         if (transcode.services().stream().distinct().count()

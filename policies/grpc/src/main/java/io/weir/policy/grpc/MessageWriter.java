@@ -18,9 +18,10 @@ import java.io.IOException;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Writes messages as JSON (Protobuf JSON mapping): lower camel case names, enums by name, defaults omitted. Immutable. */
+/** Writes messages as JSON (Protobuf JSON mapping): lower camel case names, enums by name. Immutable. */
 final class MessageWriter {
     private static final JsonFactory FACTORY = new JsonFactory();
 
@@ -30,8 +31,14 @@ final class MessageWriter {
     private static final double EXACT_SINGLE = 1 << 24;
 
     private final WellKnownWriter wellKnown;
+    private final boolean printsDefaults;
 
     MessageWriter(TypeTable types) {
+        this(types, false);
+    }
+
+    MessageWriter(TypeTable types, boolean printsDefaults) {
+        this.printsDefaults = printsDefaults;
         wellKnown = new WellKnownWriter(this, types);
     }
 
@@ -99,13 +106,27 @@ final class MessageWriter {
     }
 
     void members(JsonGenerator out, MessageOrBuilder message) throws IOException {
-        for (Map.Entry<FieldDescriptor, Object> field : message.getAllFields().entrySet()) {
+        for (Map.Entry<FieldDescriptor, Object> field : printedFields(message).entrySet()) {
             // Extensions have no name that could be read again.
             if (!field.getKey().isExtension()) {
                 out.writeFieldName(field.getKey().getJsonName());
                 field(out, field.getKey(), field.getValue());
             }
         }
+    }
+
+    /** Unset fields with presence are always omitted: a reader would take their default value as set. */
+    private Map<FieldDescriptor, Object> printedFields(MessageOrBuilder message) {
+        if (!printsDefaults) {
+            return message.getAllFields();
+        }
+        Map<FieldDescriptor, Object> fields = new TreeMap<>(message.getAllFields());
+        for (FieldDescriptor field : message.getDescriptorForType().getFields()) {
+            if (!field.hasPresence()) {
+                fields.putIfAbsent(field, message.getField(field));
+            }
+        }
+        return fields;
     }
 
     void field(JsonGenerator out, FieldDescriptor field, Object value) throws IOException {

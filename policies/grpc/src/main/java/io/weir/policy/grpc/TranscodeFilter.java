@@ -214,7 +214,7 @@ public final class TranscodeFilter implements Filter {
             return new Transcoder(
                     BindingReader.read(files, policy.services()),
                     new CallReader(new MessageReader(types, policy.ignoresUnknown())),
-                    new MessageWriter(types),
+                    new MessageWriter(types, policy.printsDefaults()),
                     policy.messageBytes());
         }
 
