@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Parses JSON (RFC 8259) within limits in one pass, building a tree only on request. Strict, so that backends cannot
- * read it differently: valid UTF-8 only, no BOM, no trailing data, no duplicate names. Single use.
+ * read it differently: valid UTF-8 only, no trailing data, no duplicate names. Single use.
  */
 public final class BoundedJsonParser {
     public static final Problem NOT_JSON = Problem.of(400, "malformed-json", "Invalid JSON");
@@ -64,7 +64,7 @@ public final class BoundedJsonParser {
     /** @param tree whether to build a tree */
     public static Result read(byte[] text, JsonLimits limits, boolean tree) {
         if (!isPlainUtf8(text)) {
-            return new Result(null, NOT_JSON.withDetail("The body is not UTF-8 without a byte order mark"));
+            return new Result(null, NOT_JSON.withDetail("The body is not UTF-8"));
         }
         BoundedJsonParser reading = new BoundedJsonParser(limits, tree);
         try (JsonParser parser = FACTORY.createParser(text)) {
@@ -77,15 +77,14 @@ public final class BoundedJsonParser {
         return new Result(reading.refused == null ? reading.root : null, reading.refused);
     }
 
-    /** Prevents encoding detection: other encodings and BOMs show in the first bytes. */
+    /** Prevents encoding detection: other encodings show in the first bytes. The parser skips a UTF-8 BOM (RFC 8259 §8.1). */
     private static boolean isPlainUtf8(byte[] text) {
         for (int i = 0; i < Math.min(4, text.length); i++) {
             if (text[i] == 0) {
                 return false;
             }
         }
-        boolean marked = text.length >= 3 && text[0] == (byte) 0xef && text[1] == (byte) 0xbb && text[2] == (byte) 0xbf;
-        return !marked && Utf8.isValid(text);
+        return Utf8.isValid(text);
     }
 
     /** Omits the parser's message, which quotes the input. */

@@ -229,4 +229,16 @@ final class ValidatePolicyTest {
                 .isInstanceOf(StagingException.class)
                 .hasMessageContaining(message);
     }
+
+    @Test
+    void checksJsonAfterAByteOrderMark() {
+        try (TestGateway gateway = TestGateway.single(document(ORDER));
+                WireClient wire = gateway.client()) {
+            String type = "Content-Type: application/json\r\n";
+            assertThat(wire.send(post(type, "\357\273\277{\"id\":1}")).answer().status())
+                    .isEqualTo(200);
+            assertThat(wire.send(post(type, "\357\273\277{}")).answer().status())
+                    .isEqualTo(422);
+        }
+    }
 }

@@ -16,11 +16,15 @@ import io.weir.policy.transform.projection.Projection.ProjectionException;
 import io.weir.protocol.http.Problem;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** The compiled steps for requests or responses. Immutable, thread-safe. */
 final class EditSteps {
+    /** Characters of a merge patch times the array elements that it applies to. Bounds the memory of one step. */
+    private static final long MAX_MERGED = 8L << 20;
+
     /** A step not yet bound to an exchange's values. */
     private interface UnboundStep {
         /** Null if a missing value leaves nothing to do. */
@@ -148,28 +152,47 @@ final class EditSteps {
         }
     }
 
-    /** JSON Merge Patch (RFC 7396): null removes, objects are merged, all else replaces. */
+    /**
+     * JSON Merge Patch (RFC 7396): null removes, objects are merged, all else replaces. Where the RFC would discard an
+     * array to merge an object, the object is merged into each element.
+     */
     record MergePatch(JsonNode patch) implements TreeEdit {
         @Override
-        public JsonNode edit(JsonNode tree) {
-            return merged(tree, patch);
-        }
-
-        private static JsonNode merged(JsonNode target, JsonNode patch) {
+        public JsonNode edit(JsonNode tree) throws BodyFault {
             if (!(patch instanceof ObjectNode changes)) {
                 return patch.deepCopy();
             }
-            ObjectNode object = target instanceof ObjectNode own ? own : JsonNodeFactory.instance.objectNode();
-            for (Map.Entry<String, JsonNode> change : changes.properties()) {
-                if (change.getValue().isNull()) {
-                    object.remove(change.getKey());
-                } else {
-                    JsonNode before = object.get(change.getKey());
-                    JsonNode from = before == null ? JsonNodeFactory.instance.missingNode() : before;
-                    object.set(change.getKey(), merged(from, change.getValue()));
+            JsonNode target = tree.isNull() ? JsonNodeFactory.instance.objectNode() : tree;
+            merge(target, changes, new TreeSize(MAX_MERGED, Integer.MAX_VALUE));
+            return target;
+        }
+
+        private static void merge(JsonNode target, ObjectNode changes, TreeSize added) throws BodyFault {
+            if (target instanceof ObjectNode object) {
+                for (Map.Entry<String, JsonNode> change : changes.properties()) {
+                    mergeMember(object, change.getKey(), change.getValue(), added);
                 }
+            } else if (target.isArray()) {
+                for (JsonNode element : target) {
+                    added.take(changes, 0);
+                    merge(element, changes, added);
+                }
+            } else if (!target.isNull()) {
+                throw EditFaults.of("merge requires an object or an array of objects, but found a "
+                        + target.getNodeType().name().toLowerCase(Locale.ROOT));
             }
-            return object;
+        }
+
+        private static void mergeMember(ObjectNode object, String name, JsonNode change, TreeSize added)
+                throws BodyFault {
+            if (change.isNull()) {
+                object.remove(name);
+            } else if (change instanceof ObjectNode changes) {
+                JsonNode before = object.path(name);
+                merge(before.isContainerNode() ? before : object.putObject(name), changes, added);
+            } else {
+                object.set(name, change.deepCopy());
+            }
         }
     }
 

@@ -85,9 +85,18 @@ public record Transform(
         }
     }
 
-    /** @param delimiter between the fields of a line */
-    public record Csv(char delimiter, Types types) {
-        public static final Csv DEFAULT = new Csv(',', Types.TEXT);
+    /**
+     * @param delimiter between the fields of a line
+     * @param keepsFormulas whether texts that a spreadsheet would evaluate are written unchanged
+     */
+    public record Csv(char delimiter, Types types, boolean keepsFormulas) {
+        public static final Csv DEFAULT = new Csv(',', Types.TEXT, false);
+
+        /** Part of cache keys and entity tags, which must stay the same for existing configurations. */
+        @Override
+        public String toString() {
+            return "Csv[delimiter=" + delimiter + ", types=" + types + (keepsFormulas ? ", keepsFormulas]" : "]");
+        }
     }
 
     /**

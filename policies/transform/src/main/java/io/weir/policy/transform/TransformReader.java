@@ -138,7 +138,9 @@ final class TransformReader {
                                 TransformReader::delimiter,
                                 "one character that is not a letter, digit or quote, e.g. \";\", or tab")
                         .orElse(Transform.Csv.DEFAULT.delimiter()),
-                types(fields, Types.TEXT));
+                types(fields, Types.TEXT),
+                !fields.value("escape-formulas", ValueParsers::bool, ValueParsers.TRUTH)
+                        .orElse(true));
         fields.end();
         return csv;
     }

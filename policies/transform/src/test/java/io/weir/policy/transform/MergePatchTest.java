@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.weir.policy.transform.EditSteps.MergePatch;
+import io.weir.policy.transform.format.BodyFault;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
@@ -35,19 +36,20 @@ final class MergePatchTest {
         {"a":"foo"}       | null                | null
         {"a":"foo"}       | "bar"               | "bar"
         {"e":null}        | {"a":1}             | {"e":null,"a":1}
-        [1,2]             | {"a":"b","c":null}  | {"a":"b"}
+        [{"c":1},null,{}] | {"a":"b","c":null}  | [{"a":"b"},null,{"a":"b"}]
+            {"a":[{"b":1,"c":2}]} | {"a":{"b":null}} | {"a":[{"c":2}]}
         {}                | {"a":{"bb":{"ccc":null}}} | {"a":{"bb":{}}}
         """)
-    void isMerged(String body, String patch, String expected) {
+    void isMerged(String body, String patch, String expected) throws BodyFault {
         assertThat(new MergePatch(Trees.of(patch)).edit(Trees.of(body))).isEqualTo(Trees.of(expected));
     }
 
     @Test
-    void isMergedAsTheRfcsPseudocodeDoes() {
+    void objectsWithoutArraysAreMergedAsInTheRfc() throws BodyFault {
         long seed = new Random().nextLong();
         Random random = new Random(seed);
         for (int i = 0; i < 3_000; i++) {
-            String body = value(random, 3);
+            String body = object(random, 2).replaceAll("\\[.*?]", "true");
             String patch = value(random, 3);
             JsonNode merged = new MergePatch(Trees.of(patch)).edit(Trees.of(body));
             String expected = String.valueOf(model(plain(Trees.of(body)), plain(Trees.of(patch))));

@@ -80,7 +80,6 @@ final class JsonTextTest {
 
     @ParameterizedTest(name = "{0}: {1}")
     @CsvSource({
-        "efbbbf7b7d,         a byte order mark",
         "feff007b007d,       UTF-16 with its mark",
         "7b007d00,           UTF-16",
         "007b007d,           UTF-16 the other way round",

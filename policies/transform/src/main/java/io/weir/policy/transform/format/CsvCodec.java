@@ -9,15 +9,20 @@ import io.weir.policy.transform.Transform;
 import io.weir.policy.transform.Transform.Types;
 import io.weir.policy.transform.format.RecordSplitter.ItemReader;
 import io.weir.policy.transform.format.TextBytes.XmlCharsets;
+import io.weir.protocol.http.value.Utf8;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** CSV (RFC 4180). The header row names the members, and each further row is an object. */
 public final class CsvCodec implements Codec {
+    /** Excel writes it on Western systems, and uploads do not declare it. */
+    private static final String EXCEL_CHARSET = "windows-1252";
+
     private final Transform.Csv form;
 
     public CsvCodec(Transform.Csv form) {
@@ -27,9 +32,13 @@ public final class CsvCodec implements Codec {
     @Override
     public JsonNode read(byte[] body, String charset) throws BodyFault {
         CsvItems items = new CsvItems(form);
-        JsonNode all = JsonNodeFactory.instance.arrayNode().addAll(items.objects(XmlCharsets.decode(body, charset)));
+        JsonNode all = JsonNodeFactory.instance.arrayNode().addAll(items.objects(decode(body, charset)));
         items.end();
         return all;
+    }
+
+    private static String decode(byte[] body, String charset) throws BodyFault {
+        return XmlCharsets.decode(body, charset.isEmpty() && !Utf8.isValid(body) ? EXCEL_CHARSET : charset);
     }
 
     /** For a body that is read record by record. */
@@ -39,7 +48,7 @@ public final class CsvCodec implements Codec {
 
     @Override
     public byte[] write(JsonNode tree) throws BodyFault {
-        return new CsvWriter(form.delimiter()).write(tree);
+        return new CsvWriter(form).write(tree);
     }
 
     /** Writes a list of objects as CSV (RFC 4180), with columns in order of first appearance. Single use. */
@@ -48,11 +57,17 @@ public final class CsvCodec implements Codec {
         /** Objects with few common names would expand into a huge, mostly empty table. */
         private static final long MAX_FIELDS = 8L << 20;
 
+        /** The start of a text that spreadsheets evaluate. A signed number is harmless. */
+        private static final Pattern FORMULA =
+                Pattern.compile("(?![+-]\\d++(?:[.,]\\d++)?\\z)(?:[\\t\\r]|\\s*+[=+@-])");
+
+        private final boolean keepsFormulas;
         private final char delimiter;
         private final StringBuilder out = new StringBuilder(512);
 
-        CsvWriter(char delimiter) {
-            this.delimiter = delimiter;
+        CsvWriter(Transform.Csv form) {
+            this.delimiter = form.delimiter();
+            this.keepsFormulas = form.keepsFormulas();
         }
 
         byte[] write(JsonNode tree) throws BodyFault {
@@ -111,7 +126,8 @@ public final class CsvCodec implements Codec {
             }
         }
 
-        private void text(String text) {
+        private void text(String given) {
+            String text = !keepsFormulas && FORMULA.matcher(given).lookingAt() ? "'" + given : given;
             boolean plain = !text.isEmpty() && !Character.isWhitespace(text.charAt(0));
             for (int i = 0; plain && i < text.length(); i++) {
                 char c = text.charAt(i);
@@ -158,7 +174,12 @@ public final class CsvCodec implements Codec {
         @Override
         public List<JsonNode> read(byte[] piece) throws BodyFault {
             maxNamed += (long) MAX_NAME_EXPANSION * piece.length;
-            return objects(names.isEmpty() ? XmlCharsets.decode(piece, "") : TextBytes.utf8(piece, ""));
+            return objects(
+                    names.isEmpty()
+                            ? decode(piece, "")
+                            : Utf8.isValid(piece)
+                                    ? new String(piece, StandardCharsets.UTF_8)
+                                    : XmlCharsets.decode(piece, EXCEL_CHARSET));
         }
 
         /** @param all whole records */

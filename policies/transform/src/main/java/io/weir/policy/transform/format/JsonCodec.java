@@ -16,7 +16,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.Map;
 
-/** Strict JSON (RFC 8259): UTF-8 without a BOM, a single value, no duplicate names. */
+/** Strict JSON (RFC 8259): UTF-8, a single value, no duplicate names. */
 public final class JsonCodec implements Codec {
     /** Jackson's name table is shared, and clients could flood it. */
     static final JsonFactory FACTORY = JsonFactory.builder()
@@ -45,7 +45,7 @@ public final class JsonCodec implements Codec {
 
     static JsonNode read(byte[] body, int depth) throws BodyFault {
         if (!isPlainUtf8(body)) {
-            throw BodyFault.malformed("The body is not UTF-8 without a byte order mark");
+            throw BodyFault.malformed("The body is not UTF-8");
         }
         TreeBuilder tree = new TreeBuilder(depth);
         try (JsonParser parser = FACTORY.createParser(body)) {
@@ -81,15 +81,14 @@ public final class JsonCodec implements Codec {
                         : "The body is not valid JSON: line " + at.getLineNr() + ", column " + at.getColumnNr());
     }
 
-    /** Prevents encoding detection: other encodings and BOMs show in the first bytes. */
+    /** Prevents encoding detection: other encodings show in the first bytes. The parser skips a UTF-8 BOM (RFC 8259 §8.1). */
     private static boolean isPlainUtf8(byte[] text) {
         for (int i = 0; i < Math.min(4, text.length); i++) {
             if (text[i] == 0) {
                 return false;
             }
         }
-        boolean marked = text.length >= 3 && text[0] == (byte) 0xef && text[1] == (byte) 0xbb && text[2] == (byte) 0xbf;
-        return !marked && Utf8.isValid(text);
+        return Utf8.isValid(text);
     }
 
     @Override

@@ -10,6 +10,8 @@ import org.jspecify.annotations.Nullable;
  * validation is left to the item parser. One per body.
  */
 public final class RecordSplitter {
+    private static final byte[] BYTE_ORDER_MARK = {(byte) 0xef, (byte) 0xbb, (byte) 0xbf};
+
     private final Form form;
     private final int maxBytes;
     private byte[] buffer = new byte[1024];
@@ -20,6 +22,7 @@ public final class RecordSplitter {
 
     private State state = State.BEGIN;
     private int depth;
+    private int markLength;
     private boolean quoted;
     private boolean escaped;
 
@@ -158,7 +161,11 @@ public final class RecordSplitter {
     }
 
     private void begin(byte b) {
-        if (b == '[') {
+        if (markLength == at - 1 && markLength < BYTE_ORDER_MARK.length && b == BYTE_ORDER_MARK[markLength]) {
+            markLength++;
+        } else if (markLength % BYTE_ORDER_MARK.length != 0) {
+            state = State.WHOLE;
+        } else if (b == '[') {
             state = State.FIRST;
             start = at;
         } else if (!isSpace(b)) {

@@ -148,7 +148,9 @@ class CsvItemsTest {
                         .put("n,1", texts[random.nextInt(texts.length)])
                         .put("m", texts[random.nextInt(texts.length)]);
             }
-            assertThat(CODEC.read(CODEC.write(all), "")).as("seed %d", seed).isEqualTo(all);
+            assertThat(CODEC.read(new CsvCodec(new Transform.Csv(',', Transform.Types.TEXT, true)).write(all), ""))
+                    .as("seed %d", seed)
+                    .isEqualTo(all);
         }
     }
 }

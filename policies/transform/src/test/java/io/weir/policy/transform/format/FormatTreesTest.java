@@ -114,7 +114,7 @@ final class FormatTreesTest {
             char delimiter = ",;\t".charAt(random.nextInt(3));
             JsonNode records = new RandomTrees(random).records();
             byte[] text = RandomTrees.csv(records, delimiter, random).getBytes(StandardCharsets.UTF_8);
-            Codec codec = new CsvCodec(new Transform.Csv(delimiter, Types.TEXT));
+            Codec codec = new CsvCodec(new Transform.Csv(delimiter, Types.TEXT, false));
             assertSame("CSV, seed " + seed, codec.read(text, ""), records, text);
         }
     }
