@@ -28,6 +28,9 @@ class MemoryEntry extends CacheSlot implements StoredBody {
     private final Memory memory;
     private final long address;
 
+    @SuppressWarnings("UnusedVariable") // accessed through HOLDERS
+    private volatile int holders = 1;
+
     /** The low 32 bits of the last purge number it was checked against. */
     volatile int checked;
 

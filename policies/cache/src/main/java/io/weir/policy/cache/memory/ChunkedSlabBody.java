@@ -22,6 +22,9 @@ public final class ChunkedSlabBody implements StoredBody {
     private final long[] blocks;
     private final long length;
 
+    @SuppressWarnings("UnusedVariable") // accessed through HOLDERS
+    private volatile int holders = 1;
+
     private ChunkedSlabBody(SlabAllocator slabs, int pieceBytes, long[] blocks, long length) {
         this.slabs = slabs;
         this.pieceBytes = pieceBytes;
