@@ -54,6 +54,8 @@ public record Template(List<Part> parts) {
             PATH_REST("path.**", false),
             PATH("path.", true),
             QUERY("query.", true),
+            /** A group of the route's regular expressions, by number or name. */
+            MATCH("match.", true),
             CONSUMER_NAME("consumer.name", false),
             CONSUMER_GROUPS("consumer.groups", false),
             CONSUMER_PLAN("consumer.plan", false),

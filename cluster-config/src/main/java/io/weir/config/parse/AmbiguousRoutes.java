@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 final class AmbiguousRoutes {
     private record Claim(String name, Match match, ConfigLocation place) {}
 
-    private record Group(String host, String path, int fields, boolean methods, boolean listeners) {}
+    private record Group(String host, String path, int fields, boolean methods, boolean listeners, int priority) {}
 
     private final Mistakes mistakes;
     private final Map<Group, List<Claim>> claims = new LinkedHashMap<>();
@@ -60,18 +60,23 @@ final class AmbiguousRoutes {
         return new Match(api.hosts(), begin + "**", List.of(), List.of(), List.of(), List.of());
     }
 
+    private static String shape(Match match) {
+        return match.pathRegex().isPresent() ? match.pathText() : AmbiguityWarnings.shape(match.path());
+    }
+
     private void claim(Claim claim) {
         Match match = claim.match;
         List<String> hosts = match.hosts().isEmpty() ? List.of("") : match.hosts();
-        String shape = AmbiguityWarnings.shape(match.path());
-        int fields = match.headers().size() + match.query().size();
+        String shape = shape(match);
+        int fields = match.fieldCount();
         for (String host : hosts) {
             Group group = new Group(
                     host,
                     shape,
                     fields,
                     !match.methods().isEmpty(),
-                    !match.listeners().isEmpty());
+                    !match.listeners().isEmpty(),
+                    match.priority());
             claims.computeIfAbsent(group, any -> new ArrayList<>()).add(claim);
         }
     }
@@ -82,7 +87,7 @@ final class AmbiguousRoutes {
             Set<String> paths = new HashSet<>();
             claims.keySet().forEach(group -> paths.add(group.path));
             for (Route route : untied) {
-                if (paths.contains(AmbiguityWarnings.shape(route.match().path()))) {
+                if (paths.contains(shape(route.match()))) {
                     route(route, ConfigLocation.NOWHERE);
                 }
             }
@@ -119,11 +124,13 @@ final class AmbiguousRoutes {
         return null;
     }
 
-    /** The required values, keyed by {@code header:name} and {@code query:name}. */
+    /** The required values and expressions, keyed by kind and name, such as {@code header:name}. */
     private static Map<String, String> values(Match match) {
         Map<String, String> values = new HashMap<>();
-        match.headers().forEach(field -> put(values, "header:" + field.name().toLowerCase(Locale.ROOT), field.value()));
-        match.query().forEach(field -> put(values, "query:" + field.name(), field.value()));
+        match.headers()
+                .forEach(field -> put(values, "header:" + field.name().toLowerCase(Locale.ROOT), field.condition()));
+        match.query().forEach(field -> put(values, "query:" + field.name(), field.condition()));
+        match.cookies().forEach(field -> put(values, "cookie:" + field.name(), field.condition()));
         return values;
     }
 
@@ -146,7 +153,10 @@ final class AmbiguousRoutes {
         if (reported.add(claim.name)) {
             String where = claim.name + " matches the same requests as " + other.name + " in line "
                     + other.place.at().line();
-            mistakes.add(claim.place, where, "routes that differ in host, path, method, header, query or listener");
+            mistakes.add(
+                    claim.place,
+                    where,
+                    "routes that differ in host, path, method, header, query, cookie, listener or priority");
         }
     }
 

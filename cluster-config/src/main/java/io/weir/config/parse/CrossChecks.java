@@ -39,6 +39,7 @@ final class CrossChecks {
             List<String> behind,
             Action action,
             String path,
+            List<String> groups,
             List<FieldEdits> edits,
             ConfigLocation policiesAt,
             ConfigLocation at) {
@@ -123,6 +124,7 @@ final class CrossChecks {
                 List.of(),
                 route.action(),
                 route.match().path(),
+                route.match().groups(),
                 List.of(route.request(), route.response()),
                 policiesAt,
                 at));
@@ -138,6 +140,7 @@ final class CrossChecks {
                     behind(api, version),
                     version.to(),
                     "",
+                    List.of(),
                     List.of(version.request(), version.response()),
                     fields.place("policies"),
                     fields.place()));
@@ -265,7 +268,7 @@ final class CrossChecks {
         boolean isOpen =
                 PathPattern.of(taker.path).filter(PathPattern::isPrefix).isPresent();
         return new RewriteChecks(
-                mistakes, policies, taker.parameters(), isOpen, taker.path.isEmpty(), taker.policiesAt);
+                mistakes, policies, taker.parameters(), taker.groups, isOpen, taker.path.isEmpty(), taker.policiesAt);
     }
 
     /** Reports a certificate rule when no listener requests client certificates. */

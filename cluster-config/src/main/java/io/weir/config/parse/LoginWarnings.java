@@ -67,8 +67,8 @@ final class LoginWarnings {
     private void add(Route route) {
         Match match = route.match();
         boolean takesBrowsers = (match.methods().isEmpty() || match.methods().contains("GET"))
-                && match.headers().isEmpty()
-                && match.query().isEmpty();
+                && match.fieldCount() == 0
+                && match.pathRegex().isEmpty();
         if (takesBrowsers) {
             add(match.hosts(), new CallbackRoute("route \"" + route.name() + "\"", match.path(), route.policies()));
         }

@@ -19,6 +19,8 @@ record PathPattern(String text, String literal, Set<String> parameters) {
     static final String LITERAL = "a path without parameters, e.g. /orders";
 
     private static final int MAX_PARAMETERS = 16;
+    private static final int MAX_TRANSLATED = 256;
+    private static final Pattern REGEX_SIGNS = Pattern.compile("^[~^]|\\$$|\\.[*+]|][*+]|\\\\[dw.]|\\(.*\\|");
     private static final Pattern PARAMETER = Pattern.compile("[A-Za-z_][A-Za-z0-9_-]{0,63}");
     private static final String UNRESERVED = "._~!$&'()+,;=:@-";
     private static final String HEX = "0123456789ABCDEF";
@@ -119,5 +121,29 @@ record PathPattern(String text, String literal, Set<String> parameters) {
     boolean beginsWith(String prefix) {
         String bare = prefix.endsWith("/") ? prefix.substring(0, prefix.length() - 1) : prefix;
         return literal.equals(bare) || literal.startsWith(bare + "/");
+    }
+
+    /** Weir's form of a path in the syntax of another proxy or framework; empty if it does not look like one. */
+    static Optional<String> translated(String text) {
+        if (text.length() > MAX_TRANSLATED) {
+            return Optional.empty();
+        }
+        String own = text.replaceFirst("^= +", "")
+                .replaceFirst("^\\^~ +(.*?)/?$", "$1/**")
+                .replaceFirst("^PathPrefix\\(`(.*?)/?`\\)$", "$1/**")
+                .replaceFirst("^Path\\(`(.*)`\\)$", "$1")
+                .replaceFirst("/(\\*\\w*|\\.\\*|:\\w+[*+]|\\{\\*\\*?\\w+}|\\{\\w+(\\+|\\.\\.\\.)})$", "/**")
+                .replaceFirst("(?<=\\w)\\*$", "/**")
+                .replaceAll("/:([A-Za-z_]\\w*)(?=/|$)", "/{$1}")
+                .replaceAll("/<(?:\\w+:)?(\\w+)>(?=/|$)", "/{$1}");
+        if (!own.equals(text) && reason(own).isEmpty()) {
+            return Optional.of(own);
+        }
+        if (!REGEX_SIGNS.matcher(text).find()) {
+            return Optional.empty();
+        }
+        String regex = text.replaceFirst("^~\\*? *", "").replaceAll("\\{(\\w+):([^{}]+)}", "(?P<$1>$2)");
+        return Optional.of("{ regex: '" + (text.startsWith("~*") ? "(?i)" : "") + (regex.startsWith("/") ? "^" : "")
+                + regex + "' }");
     }
 }

@@ -18,8 +18,9 @@ import java.util.TreeSet;
  *
  * @param headers lower-case names
  * @param query parameter names
+ * @param groups whether groups of the route's regular expressions are read
  */
-public record RequestInputs(Set<String> headers, Set<String> query) {
+public record RequestInputs(Set<String> headers, Set<String> query, boolean groups) {
     /**
      * @param policies of the route and of the last version in its adaptation chain
      * @param adaptations from the client's version to the backend's
@@ -50,7 +51,10 @@ public record RequestInputs(Set<String> headers, Set<String> query) {
                         query.add(place.name());
                     }
                 });
-        return new RequestInputs(Set.copyOf(headers), Set.copyOf(query));
+        boolean groups = policies.stream()
+                .flatMap(policy -> policy.variables().stream())
+                .anyMatch(variable -> variable.kind() == Variable.Kind.MATCH);
+        return new RequestInputs(Set.copyOf(headers), Set.copyOf(query), groups);
     }
 
     private static String lower(String name) {

@@ -13,6 +13,7 @@ final class RewriteChecks {
     private final Mistakes mistakes;
     private final List<? extends Policy> policies;
     private final Set<String> parameters;
+    private final List<String> groups;
     private final boolean openPath;
     private final boolean ofApi;
     private final ConfigLocation place;
@@ -26,12 +27,14 @@ final class RewriteChecks {
             Mistakes mistakes,
             List<? extends Policy> policies,
             Set<String> parameters,
+            List<String> groups,
             boolean openPath,
             boolean ofApi,
             ConfigLocation place) {
         this.mistakes = mistakes;
         this.policies = policies;
         this.parameters = parameters;
+        this.groups = groups;
         this.openPath = openPath;
         this.ofApi = ofApi;
         this.place = place;
@@ -64,6 +67,9 @@ final class RewriteChecks {
             String message = asks + "the path has no {" + variable.name() + "}"
                     + Suggestion.didYouMean(variable.name(), parameters);
             mistakes.add(place, message, "a route whose path has that parameter");
+        } else if (kind == Variable.Kind.MATCH && !groups.contains(variable.name())) {
+            mistakes.add(
+                    place, asks + "the route has no such group", "a route that matches by a regex with that group");
         } else if (kind == Variable.Kind.PATH_REST && !openPath) {
             String expected = ofApi ? "the rewrite of the version itself" : "a route whose path ends with /**";
             mistakes.add(place, asks + "its path has no remainder", expected);

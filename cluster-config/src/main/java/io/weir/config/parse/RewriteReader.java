@@ -79,13 +79,14 @@ public final class RewriteReader {
             return "has '{', '}' or '*', which must be percent-encoded";
         }
         boolean goesOnWell = path.parts().stream().allMatch(RewriteReader::isSafeInPath);
-        return goesOnWell ? PathPattern.reason(text) : "has a default for {path.**} that is not a path";
+        return goesOnWell ? PathPattern.reason(text) : "has a default for {path.**} or a group that is not a path";
     }
 
     /** Variables that span several segments are not encoded when expanded. */
     private static boolean isSafeInPath(Template.Part part) {
         return !(part instanceof Template.Filled filled)
                 || filled.variable().kind() != Variable.Kind.PATH_REST
+                        && filled.variable().kind() != Variable.Kind.MATCH
                 || filled.otherwise()
                         .map(text -> PathPattern.literal("/" + text).isPresent())
                         .orElse(true);

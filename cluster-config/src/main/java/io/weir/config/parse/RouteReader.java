@@ -1,5 +1,7 @@
 package io.weir.config.parse;
 
+import com.google.re2j.Matcher;
+import com.google.re2j.Pattern;
 import io.weir.config.model.Route;
 import io.weir.config.model.Route.Action;
 import io.weir.config.model.Route.Match;
@@ -18,6 +20,7 @@ import java.util.function.Function;
 
 /** Reads one of {@code routes}. */
 final class RouteReader {
+    private static final int MAX_PRIORITY = 1_000_000;
     private static final String EVERYTHING = "/**";
     private static final String FIELD_MATCH = "{ name: X, value: y }, or a name that only has to be present";
 
@@ -26,13 +29,23 @@ final class RouteReader {
     static Route read(MappingReader fields) {
         String name = fields.reading().names().declare(NameRegistry.Kind.ROUTE, fields);
         Optional<MappingReader> matching = fields.child("match", "a mapping such as { path: /search }");
-        if (!fields.has("match")) {
-            fields.missing("match", "a mapping such as { path: /search }");
-        }
-        Match match = matching.map(RouteReader::match)
-                .orElse(new Match(List.of(), EVERYTHING, List.of(), List.of(), List.of(), List.of()));
+        int priority = NumberFields.integer(fields, "priority", 0, -MAX_PRIORITY, MAX_PRIORITY);
+        Match match = matching.map(conditions -> match(conditions, priority))
+                .orElseGet(() -> new Match(
+                        List.of(),
+                        EVERYTHING,
+                        List.of(),
+                        List.of(),
+                        List.of(),
+                        List.of(),
+                        List.of(),
+                        Optional.empty(),
+                        priority));
         List<String> policies = policies(fields);
         Action action = fields.reading().names().once(ActionReader.read(fields));
+        if (action instanceof Action.Redirect redirect) {
+            checkVariables(fields, redirect, match);
+        }
         Optional<PathPattern> path = PathPattern.of(match.path());
         Optional<Rewrite> rewrite = ActionReader.rewrite(fields, path);
         if (rewrite.isPresent() && !(action instanceof Action.Forward)) {
@@ -47,7 +60,7 @@ final class RouteReader {
                 rewrite,
                 HeaderEditsReader.read(fields, "request-headers", HeaderEditTarget.REQUEST),
                 HeaderEditsReader.read(fields, "response-headers", HeaderEditTarget.RESPONSE));
-        fields.reserved("timeouts", "retry", "cache", "mirror", "priority", "cors", "hedge", "metadata")
+        fields.reserved("timeouts", "retry", "cache", "mirror", "cors", "hedge", "metadata")
                 .end();
         fields.reading().checks().route(route, fields.place("policies"), fields.place());
         return route;
@@ -67,17 +80,88 @@ final class RouteReader {
         reading.checks().registerReused(route);
     }
 
-    private static Match match(MappingReader fields) {
+    private static Match match(MappingReader fields, int priority) {
+        List<String> hosts = hostsOrRegex(fields);
+        boolean isRegex = fields.json("path") instanceof SyntaxNode.Mapping;
+        Optional<Pattern> regex =
+                isRegex ? fields.child("path", PathPattern.EXPECTED).flatMap(RouteReader::pathRegex) : Optional.empty();
         Match match = new Match(
-                hosts(fields),
-                path(fields, "path", EVERYTHING),
+                hosts,
+                isRegex ? regex.map(RegexReader::enclosingPath).orElse(EVERYTHING) : path(fields, "path", EVERYTHING),
                 distinct(fields, "methods", ValueParsers.METHOD, ValueParsers::method),
                 fieldMatches(fields, "headers", ValueParsers.FIELD, ValueParsers::headerName),
                 fieldMatches(fields, "query", "a query parameter's name", ValueParsers::queryName),
-                listeners(fields));
-        fields.reserved("cookies", "media-type", "address", "priority", "scheme")
-                .end();
+                listeners(fields),
+                fieldMatches(fields, "cookies", "a cookie's name", ValueParsers::headerName),
+                regex,
+                priority);
+        List<String> groups = match.groups();
+        if (Set.copyOf(groups).size() < groups.size()) {
+            fields.mistakes().add(fields.place(), "has two groups of the same name", "each name once");
+        }
+        fields.reserved("media-type", "address", "scheme").end();
         return match;
+    }
+
+    private static Optional<Pattern> pathRegex(MappingReader fields) {
+        Optional<Pattern> regex = RegexReader.only(fields);
+        if (regex.isEmpty()) {
+            return regex;
+        }
+        String reason = regex.get().pattern().chars().anyMatch(c -> c <= ' ' || c > '~')
+                ? "has a character that must be percent-encoded (in capitals)"
+                : PathPattern.reason(RegexReader.enclosingPath(regex.get()));
+        if (reason.isEmpty()) {
+            return regex;
+        }
+        fields.mistake("regex", reason, "an expression for paths in normal form");
+        return Optional.empty();
+    }
+
+    /** A list of names and {@code { regex }}, or one {@code { regex }}. */
+    private static List<String> hostsOrRegex(MappingReader fields) {
+        SyntaxNode tree = fields.json("hosts");
+        Set<String> hosts = new LinkedHashSet<>();
+        List<Pattern> regexes = new ArrayList<>();
+        if (tree instanceof SyntaxNode.Mapping) {
+            fields.child("hosts", ValueParsers.HOST).flatMap(RegexReader::only).ifPresent(regexes::add);
+        } else if (tree instanceof SyntaxNode.Sequence list
+                && list.items().stream().anyMatch(SyntaxNode.Mapping.class::isInstance)) {
+            fields.items("hosts", ValueParsers.HOST, (item, at) -> {
+                Optional<String> host = item instanceof SyntaxNode.Scalar scalar
+                        ? ValueParsers.hostPattern(scalar.text())
+                        : Optional.empty();
+                host.ifPresentOrElse(hosts::add, () -> RegexReader.only(fields.item(item, at, ValueParsers.HOST))
+                        .ifPresent(regexes::add));
+                return host;
+            });
+        } else {
+            return hosts(fields);
+        }
+        if (regexes.size() > 1) {
+            fields.mistake("hosts", "has more than one regex", "one, with alternatives separated by |");
+        }
+        regexes.forEach(regex -> hosts.add(Match.REGEX + regex.pattern()));
+        return List.copyOf(hosts);
+    }
+
+    private static void checkVariables(MappingReader fields, Action.Redirect redirect, Match match) {
+        List<String> known = new ArrayList<>(List.of("path", "query"));
+        match.groups().forEach(group -> known.add("match." + group));
+        PathPattern.of(match.path()).ifPresent(path -> {
+            path.parameters().forEach(name -> known.add("path." + name));
+            if (path.isPrefix()) {
+                known.add("path.**");
+            }
+        });
+        for (Matcher variable = Action.Redirect.VARIABLE.matcher(redirect.location()); variable.find(); ) {
+            if (!known.contains(variable.group(1))) {
+                fields.mistake(
+                        "redirect",
+                        "uses " + variable.group() + ", which the route's match does not provide",
+                        "one of " + String.join(", ", known));
+            }
+        }
     }
 
     static List<String> hosts(MappingReader fields) {
@@ -95,7 +179,13 @@ final class RouteReader {
         }
         String reason = PathPattern.reason(scalar.text());
         if (!reason.isEmpty()) {
-            fields.mistake(field, scalar.kind() + " " + reason, PathPattern.EXPECTED);
+            fields.mistake(
+                    field,
+                    scalar.kind() + " " + reason
+                            + PathPattern.translated(scalar.text())
+                                    .map(own -> "; did you mean " + own + "?")
+                                    .orElse(""),
+                    PathPattern.EXPECTED);
             return normal;
         }
         return scalar.text();
@@ -132,12 +222,19 @@ final class RouteReader {
     private static List<Match.FieldMatch> fieldMatches(
             MappingReader fields, String field, String expected, Function<String, Optional<String>> name) {
         List<Match.FieldMatch> matches = new ArrayList<>();
-        if (fields.tree(field) instanceof SyntaxNode.Mapping) {
-            fields.pairs(field, FIELD_MATCH, (key, value, place) -> {
+        if (fields.tree(field) instanceof SyntaxNode.Mapping mapping) {
+            mapping.entries().forEach((key, entry) -> {
+                ConfigLocation place = new ConfigLocation(
+                        entry.keyAt(), fields.place(field).path().field(key));
                 if (name.apply(key).isEmpty()) {
                     fields.mistakes().add(place, "\"" + key + "\" is not a name", expected);
                 }
-                matches.add(new Match.FieldMatch(key, Optional.of(value)));
+                if (entry.value() instanceof SyntaxNode.Scalar scalar && !scalar.absent()) {
+                    matches.add(new Match.FieldMatch(key, Optional.of(scalar.text())));
+                } else {
+                    MappingReader regex = fields.item(entry.value(), place.path(), "one value, or { regex: … }");
+                    matches.add(new Match.FieldMatch(key, Optional.empty(), RegexReader.only(regex)));
+                }
             });
         } else {
             matches.addAll(fields.items(field, FIELD_MATCH, (item, path) -> {
@@ -150,8 +247,12 @@ final class RouteReader {
                 MappingReader pair = MappingReader.of(fields.reading(), item, path, FIELD_MATCH);
                 String of = pair.required("name", name, expected, "");
                 Optional<String> value = pair.value("value", ValueParsers::any, "text");
-                pair.reserved("pattern", "regex", "prefix", "not").end();
-                return new Match.FieldMatch(of, value);
+                Optional<Pattern> regex = RegexReader.read(pair);
+                if (value.isPresent() && regex.isPresent()) {
+                    pair.mistake("regex", "cannot be combined with value", "one of the two");
+                }
+                pair.reserved("pattern", "prefix", "not").end();
+                return new Match.FieldMatch(of, value, regex);
             }));
         }
         Set<String> seen = new HashSet<>();
@@ -236,7 +337,7 @@ final class RouteReader {
             String location = fields.required(
                     "location",
                     ActionReader::location,
-                    "a path or an http(s) URL, which may contain {path} and {query}",
+                    "a path or an http(s) URL, which may contain {path}, {query}, {path.NAME} and {match.N}",
                     "/");
             fields.end();
             return new Action.Redirect(status, location);
@@ -248,9 +349,10 @@ final class RouteReader {
         }
 
         private static Optional<String> location(String text) {
-            String plain = text.replace("{path}", "").replace("{query}", "");
+            String plain = Action.Redirect.VARIABLE.matcher(text).replaceAll("");
             boolean starts = text.startsWith("/")
                     || text.startsWith("{path}")
+                    || text.startsWith("{match.")
                     || text.startsWith("http://")
                     || text.startsWith("https://");
             boolean visible = plain.chars().allMatch(c -> c > 0x20 && c < 0x7f && "\"<>\\^`{|}".indexOf(c) < 0);

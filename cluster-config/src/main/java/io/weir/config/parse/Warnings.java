@@ -20,6 +20,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /** Finds valid settings that are probably unintended. */
@@ -47,7 +48,68 @@ public final class Warnings {
                 bounded(denied.stream().map(line -> new Warning("", line)).toList()));
         all.addAll(bounded(LoginWarnings.of(document)));
         all.addAll(bounded(AmbiguityWarnings.of(document)));
+        all.addAll(bounded(ofPatterns(document)));
         return all;
+    }
+
+    /** Finds patterns that mean something else in other proxies, and expressions whose order is left to the file. */
+    private static List<Warning> ofPatterns(GatewayConfig document) {
+        List<String> lines = new ArrayList<>();
+        Map<Route.Match, Map<String, Route>> rivals = new HashMap<>();
+        Set<List<String>> withCatchAll = new HashSet<>();
+        document.routes().stream()
+                .map(Route::match)
+                .filter(match -> match.pathText().equals("/**"))
+                .forEach(match -> withCatchAll.add(match.hosts()));
+        for (Route route : document.routes()) {
+            Route.Match match = route.match();
+            String owner = "route \"" + route.name() + "\": ";
+            String path = match.path();
+            if (match.pathRegex().isPresent()) {
+                if (match.pathRegex().get().pattern().startsWith("/")) {
+                    lines.add(
+                            owner + "the regex matches anywhere in the path; begin it with ^ to match from the start");
+                }
+                rival(route, rivals)
+                        .ifPresent(other -> lines.add(owner + "if a path also matches the regex of route \""
+                                + other.name() + "\", the earlier route is used; set `priority` to choose"));
+            } else if (path.equals("/") && !withCatchAll.contains(match.hosts())) {
+                lines.add(owner + "`path: /` matches only / itself; for every path, write /**");
+            } else if (path.contains("/:") || path.contains(".+") || path.endsWith("$")) {
+                PathPattern.translated(path)
+                        .ifPresent(own -> lines.add(
+                                owner + "the path " + path + " is matched literally; did you mean " + own + "?"));
+            }
+            if (match.hosts().stream()
+                    .anyMatch(
+                            host -> host.startsWith(Route.Match.REGEX) && !host.contains("^") && !host.contains("$"))) {
+                lines.add(owner + "the regex matches anywhere in the host; enclose it in ^ and $ to match all of it");
+            }
+        }
+        return lines.stream().map(line -> new Warning("", line)).toList();
+    }
+
+    /** An earlier route that differs only in a path expression whose literal prefix does not rule out an overlap. */
+    private static Optional<Route> rival(Route route, Map<Route.Match, Map<String, Route>> earlier) {
+        Route.Match match = route.match();
+        Route.Match others = new Route.Match(
+                match.hosts(),
+                match.path(),
+                match.methods(),
+                match.headers(),
+                match.query(),
+                match.listeners(),
+                match.cookies(),
+                Optional.empty(),
+                match.priority());
+        Map<String, Route> byPrefix = earlier.computeIfAbsent(others, any -> new TreeMap<>());
+        String prefix = RegexReader.literalPrefix(match.pathRegex().orElseThrow());
+        Optional<Route> rival = byPrefix.entrySet().stream()
+                .filter(other -> other.getKey().startsWith(prefix) || prefix.startsWith(other.getKey()))
+                .map(Map.Entry::getValue)
+                .findFirst();
+        byPrefix.putIfAbsent(prefix, route);
+        return rival;
     }
 
     private static List<Warning> bounded(List<Warning> warnings) {
@@ -152,6 +214,9 @@ public final class Warnings {
             Map<Action, Set<Aspect>> ignored = new HashMap<>();
             Map<String, Route> first = new HashMap<>();
             for (Route route : document.routes()) {
+                if (route.match().pathRegex().isPresent()) {
+                    continue;
+                }
                 String path = shape(route.match().path());
                 String same = path;
                 Set<Aspect> aspects =

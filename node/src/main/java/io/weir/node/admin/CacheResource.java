@@ -195,8 +195,7 @@ final class CacheResource {
             String host = head.text(head.hostStart(), head.authorityEnd());
             String implied = secure ? ":443" : ":80";
             String named = host.endsWith(implied) ? host.substring(0, host.length() - implied.length()) : host;
-            return Optional.of(
-                    (secure ? "https://" : "http://") + named + head.text(head.pathStart(), head.pathEnd()) + query);
+            return Optional.of((secure ? "https://" : "http://") + named + head.forwardedPath() + query);
         }
     }
 }

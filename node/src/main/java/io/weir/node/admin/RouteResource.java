@@ -37,11 +37,13 @@ final class RouteResource {
         return new RoutesReport.Route(
                 route.name(),
                 match.hosts(),
-                match.path(),
+                match.pathText(),
                 "",
                 match.methods(),
                 fields(match.headers()),
                 fields(match.query()),
+                fields(match.cookies()),
+                match.priority(),
                 match.listeners(),
                 route.policies(),
                 to(route.action()),
@@ -61,6 +63,8 @@ final class RouteResource {
                 List.of(),
                 List.of(),
                 List.of(),
+                0,
+                List.of(),
                 policies,
                 to(version.to()),
                 version.deprecated().map(LocalDate::toString).orElse(""),
@@ -74,8 +78,7 @@ final class RouteResource {
 
     private static List<String> fields(List<Match.FieldMatch> matches) {
         return matches.stream()
-                .map(match ->
-                        match.name() + match.value().map(value -> "=" + value).orElse(""))
+                .map(match -> match.name() + match.condition().orElse(""))
                 .toList();
     }
 

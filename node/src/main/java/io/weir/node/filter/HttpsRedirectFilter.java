@@ -42,7 +42,7 @@ final class HttpsRedirectFilter implements Filter {
         StringBuilder place = new StringBuilder("https://")
                 .append(head.text(head.hostStart(), head.hostEnd()))
                 .append(port)
-                .append(head.text(head.pathStart(), head.pathEnd()));
+                .append(head.forwardedPath());
         if (head.queryEnd() > head.queryStart()) {
             place.append('?').append(head.text(head.queryStart(), head.queryEnd()));
         }

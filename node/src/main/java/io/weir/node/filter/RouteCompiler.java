@@ -134,8 +134,8 @@ final class RouteCompiler {
         FieldEdits response = chain.response(route.policies(), route.response());
         Action action = typed(route.action(), response);
         RouteRules rules = RouteRules.of(route, chain.policies(route.policies()));
-        Filter[] filters =
-                chain.filters(route.policies(), route.name(), route.match().hosts(), targets.upstreams(), rules);
+        Filter[] filters = chain.filters(
+                route.policies(), route.name(), route.match().possibleHosts(), targets.upstreams(), rules);
         plans.add(new RoutePlan(
                 plans.size(),
                 route.name(),

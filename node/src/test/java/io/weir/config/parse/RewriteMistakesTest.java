@@ -35,7 +35,7 @@ final class RewriteMistakesTest {
         { request: { path: "/{response.status}" } }     | request.path      | before there is a response
         { request: { path: "/{request.header.cookie}" } } | request.path    | the gateway's own cookies
         { request: { path: "/a/{path.*}" } }            | request.path      | did you mean path.**?
-        `{ request: { path: "/a/{path.**|b?c}" } }`     | request.path      | has a default for {path.**} that is not a path
+        `{ request: { path: "/a/{path.**|b?c}" } }`     | request.path      | has a default for {path.**} or a group that is not a path
         { request: { headers: { set: { Host: a } } } }  | request.headers.set.Host | hop-by-hop or framing header
         { request: { headers: { add: { Content-Length: "1" } } } } | request.headers.add.Content-Length | hop-by-hop or framing header
         { request: { headers: { remove: [Transfer-Encoding] } } } | request.headers.remove[0] | hop-by-hop or framing header

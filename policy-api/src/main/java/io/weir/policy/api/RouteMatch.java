@@ -1,6 +1,7 @@
 package io.weir.policy.api;
 
 import io.weir.protocol.http.Captures;
+import java.util.Map;
 
 /** Scratch space of one match: path parameters as ranges of the head's buffer. One per connection, never shared. */
 public final class RouteMatch implements Captures {
@@ -10,12 +11,14 @@ public final class RouteMatch implements Captures {
     private final int[] ends = new int[MAX_PARAMETERS];
     private int parameters;
     private int rest;
+    private Map<String, String> groups = Map.of();
     private int allowedMethods;
 
     @Override
     public void clear() {
         parameters = 0;
         rest = -1;
+        groups = Map.of();
         allowedMethods = 0;
     }
 
@@ -63,5 +66,15 @@ public final class RouteMatch implements Captures {
     /** Zero: no route has this path (404); otherwise the methods of a 405's {@code Allow}. */
     public int allowedMethods() {
         return allowedMethods;
+    }
+
+    @Override
+    public void groups(Map<String, String> values) {
+        groups = values;
+    }
+
+    /** See {@link Captures#groups}. Sorted; without the groups that took no part in the match. */
+    public Map<String, String> groups() {
+        return groups;
     }
 }

@@ -14,7 +14,7 @@ public record RoutesReport(long revision, List<Route> routes) {
      *
      * @param name the route name or {@code api/version}
      * @param versionBy how the version is selected, e.g. {@code header:X-Version}
-     * @param headers {@code NAME} or {@code NAME=VALUE}; likewise {@code query}
+     * @param headers {@code NAME}, {@code NAME=VALUE} or {@code NAME~REGEX}; likewise {@code query} and {@code cookies}
      * @param to e.g. {@code "orders (weight 95)"}, {@code "redirect 308 /new"}, {@code "respond 204"}
      * @param deprecated ISO date
      * @param sunset ISO date
@@ -28,6 +28,8 @@ public record RoutesReport(long revision, List<Route> routes) {
             List<String> methods,
             List<String> headers,
             List<String> query,
+            List<String> cookies,
+            @JsonInclude(JsonInclude.Include.NON_DEFAULT) int priority,
             List<String> listeners,
             List<String> policies,
             List<String> to,

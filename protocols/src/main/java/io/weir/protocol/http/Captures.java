@@ -1,5 +1,7 @@
 package io.weir.protocol.http;
 
+import java.util.Map;
+
 /** Caller-owned scratch space for the path parameters and allowed methods of a match. */
 public interface Captures {
     void clear();
@@ -18,4 +20,7 @@ public interface Captures {
 
     /** Notes that the path exists for the methods in {@code methodBits} (bit = ordinal of {@code Method}). */
     void allow(int methodBits);
+
+    /** Records the groups of the route's regular expressions by number and by name, percent-encoded. */
+    void groups(Map<String, String> values);
 }

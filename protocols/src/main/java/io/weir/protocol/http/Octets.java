@@ -46,7 +46,7 @@ public final class Octets {
         return (CLASS[b & 0xff] & VALUE) != 0;
     }
 
-    static boolean isPath(byte b) {
+    public static boolean isPath(byte b) {
         return (CLASS[b & 0xff] & PATH) != 0;
     }
 
@@ -58,7 +58,7 @@ public final class Octets {
         return (CLASS[b & 0xff] & HOST) != 0;
     }
 
-    static boolean isUnreserved(int c) {
+    public static boolean isUnreserved(int c) {
         return (CLASS[c & 0xff] & UNRESERVED) != 0;
     }
 

@@ -93,6 +93,16 @@ public final class ParsedRequest implements RequestHead {
                 : new String(sentPath, 0, sentLength, StandardCharsets.ISO_8859_1);
     }
 
+    @Override
+    public boolean hasDoubledSlashes() {
+        for (int i = 1; i < sentLength; i++) {
+            if (sentPath[i] == '/' && sentPath[i - 1] == '/') {
+                return true;
+            }
+        }
+        return false;
+    }
+
     public int methodStart() {
         return methodStart;
     }

@@ -147,4 +147,29 @@ final class PathNormalizer {
         }
         return at;
     }
+
+    /**
+     * Restores the doubled slashes in a range of the normalised path. Leading ones stay merged, because URL parsers read
+     * {@code //a/b} as host and path. So do those of a path from which dot segments were removed.
+     */
+    static String withDoubledSlashes(RequestHead head, int start, int end) {
+        String sent = head.sentPath();
+        StringBuilder out = new StringBuilder(sent.length());
+        int next = 0;
+        for (int i = head.pathStart(); i < head.pathEnd(); i++) {
+            char c = (char) (head.buffer()[i] & 0xff);
+            boolean wanted = i >= start && i < end;
+            if (wanted) {
+                out.append(c);
+            }
+            if (c == '/') {
+                for (next = sent.indexOf('/', next) + 1; sent.startsWith("/", next); next++) {
+                    if (wanted && i > start) {
+                        out.append('/');
+                    }
+                }
+            }
+        }
+        return sent.indexOf('/', next) < 0 ? out.toString() : head.text(start, end);
+    }
 }

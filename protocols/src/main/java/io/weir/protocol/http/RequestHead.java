@@ -44,6 +44,21 @@ public interface RequestHead {
         return text(pathStart(), pathEnd());
     }
 
+    /** Whether the client sent two slashes in a row, which the normalised path has as one. */
+    default boolean hasDoubledSlashes() {
+        return false;
+    }
+
+    /** The normalised path with the doubled slashes that the client sent, as backends get it. Allocates. */
+    default String forwardedPath() {
+        return forwardedPath(pathStart(), pathEnd());
+    }
+
+    /** The part of {@link #forwardedPath()} for a range of the normalised path. It never begins with two slashes. */
+    default String forwardedPath(int start, int end) {
+        return hasDoubledSlashes() ? PathNormalizer.withDoubledSlashes(this, start, end) : text(start, end);
+    }
+
     int headerCount();
 
     int nameStart(int field);

@@ -32,6 +32,7 @@ import io.weir.policy.api.RouteMatch;
 import io.weir.policy.api.ServedResponse;
 import io.weir.policy.api.StreamingResponse;
 import io.weir.policy.api.UpstreamRequest;
+import io.weir.policy.api.support.CompiledTemplate.TemplateValueException;
 import io.weir.protocol.grpc.GrpcCode;
 import io.weir.protocol.http.HeaderTable;
 import io.weir.protocol.http.Method;
@@ -41,6 +42,7 @@ import io.weir.protocol.http.RequestHead;
 import io.weir.protocol.http.RequestParser;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -435,7 +437,12 @@ public final class Exchange implements CoreContext, FilterContext.Background {
         } else if (action instanceof Action.Respond fixed) {
             reply(fixed.status(), fixed.contentType(), sheet().fixedBody);
         } else if (action instanceof Action.Redirect redirect) {
-            response.addHeader("Location", location(redirect.location()));
+            String location = Objects.requireNonNull(sheet().redirect).fill(this);
+            if (location == null) {
+                respondWithProblem(TemplateValueException.ofPath().problem());
+                return;
+            }
+            response.addHeader("Location", location);
             reply(redirect.status(), "", NOTHING);
         } else {
 
@@ -466,11 +473,6 @@ public final class Exchange implements CoreContext, FilterContext.Background {
             forwarding.abandon();
             respondWithProblem(DataPlaneProblems.UNAUTHENTICATED);
         }
-    }
-
-    private String location(String template) {
-        return template.replace("{path}", request.text(request.pathStart(), request.pathEnd()))
-                .replace("{query}", request.text(request.queryStart(), request.queryEnd()));
     }
 
     void respondWithProblem(Problem problem) {

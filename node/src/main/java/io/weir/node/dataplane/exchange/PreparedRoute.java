@@ -39,6 +39,15 @@ final class PreparedRoute {
     final int prefixLength;
     final byte[] replacement;
 
+    /** Replaces a path that has nothing after the prefix. */
+    final byte[] wholeReplacement;
+
+    /** The length of such a path: {@link #prefixLength}, and the slash if the prefix is written with one. */
+    final int wholeLength;
+
+    /** Null unless the route redirects. */
+    final @Nullable RedirectTemplate redirect;
+
     /** Null if URLs in responses are not rewritten. */
     final @Nullable LocationRewriter relocation;
 
@@ -66,10 +75,16 @@ final class PreparedRoute {
         vary = varies == null ? null : ifAbsent(new VaryLine(varies));
         fixedBody = plan.action() instanceof Action.Respond fixed ? bytes(fixed.body()) : new byte[0];
         rewrites = plan.rewrite().isPresent();
-        prefixLength =
-                plan.rewrite().map(rewrite -> bytes(rewrite.prefix()).length).orElse(0);
+        prefixLength = plan.rewrite()
+                .map(rewrite -> bytes(rewrite.barePrefix()).length)
+                .orElse(0);
         replacement =
-                plan.rewrite().map(rewrite -> bytes(rewrite.replacement())).orElse(new byte[0]);
+                plan.rewrite().map(rewrite -> bytes(rewrite.bareReplacement())).orElse(new byte[0]);
+        wholeLength = plan.rewrite().map(rewrite -> rewrite.prefix().length()).orElse(0);
+        wholeReplacement = bytes(plan.rewrite()
+                .map(rewrite -> rewrite.apply(rewrite.barePrefix()))
+                .orElse(""));
+        redirect = plan.action() instanceof Action.Redirect to ? new RedirectTemplate(to.location()) : null;
         relocation = LocationRewriter.of(plan.rewrite().orElse(null));
     }
 

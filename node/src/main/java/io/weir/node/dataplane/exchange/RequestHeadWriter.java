@@ -95,23 +95,20 @@ final class RequestHeadWriter {
     }
 
     static void path(HeadBuffer out, ParsedRequest request, PreparedRoute sheet) {
-        int start = request.pathStart();
         int end = request.pathEnd();
-        if (!sheet.rewrites) {
-            out.add(request.buffer(), start, end);
+        int rest = Math.min(request.pathStart() + sheet.prefixLength, end);
+        if (sheet.rewrites && end - request.pathStart() <= sheet.wholeLength) {
+            out.add(sheet.wholeReplacement);
             return;
         }
-        byte[] replacement = sheet.replacement;
-        int rest = Math.min(start + sheet.prefixLength, end);
-        int kept = replacement.length;
-        boolean slash = rest < end && request.buffer()[rest] == '/';
-        if (kept > 0 && replacement[kept - 1] == '/' && slash) {
-            kept--;
+        if (sheet.rewrites) {
+            out.add(sheet.replacement);
         }
-        if (kept == 0 && !slash) {
-            out.add('/');
+        if (request.hasDoubledSlashes()) {
+            out.add(request.forwardedPath(rest, end));
+        } else {
+            out.add(request.buffer(), rest, end);
         }
-        out.add(replacement, 0, kept).add(request.buffer(), rest, end);
     }
 
     static void query(HeadBuffer out, ParsedRequest request, List<String> dropped) {
@@ -221,7 +218,7 @@ final class RequestHeadWriter {
             byte[] buffer = request.buffer();
             ByteArrayOutputStream out = new ByteArrayOutputStream(512);
             text(out, "GET ");
-            out.write(buffer, request.pathStart(), request.pathEnd() - request.pathStart());
+            text(out, request.forwardedPath());
             if (request.hasQuery()) {
                 text(out, "?");
                 out.write(buffer, request.queryStart(), request.queryEnd() - request.queryStart());

@@ -66,7 +66,9 @@ public final class CertificateWarnings {
         for (Route route : document.routes()) {
             List<String> only = route.match().listeners();
             if (only.isEmpty() || only.contains(listener)) {
-                hosts.addAll(route.match().hosts());
+                route.match().hosts().stream()
+                        .filter(host -> !host.startsWith(Route.Match.REGEX))
+                        .forEach(hosts::add);
             }
         }
         return hosts;

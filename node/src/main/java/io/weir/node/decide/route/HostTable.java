@@ -1,7 +1,11 @@
 package io.weir.node.decide.route;
 
+import com.google.re2j.Pattern;
+import io.weir.config.model.Route.Match;
+import io.weir.protocol.http.RequestHead;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -17,17 +21,28 @@ final class HostTable {
     private final @Nullable Entry[] exact;
     private final @Nullable Entry[] wildcards;
     private final boolean hasWildcards;
+
+    /** The entries to try for every host: those with an expression, then the catch-all. */
     private final @Nullable Entry any;
 
     /** The routes of one host pattern. */
     static final class Entry {
         private final byte[] name;
         private final PathTree paths;
+        private final @Nullable Pattern regex;
         private @Nullable Entry next;
 
         Entry(String name, PathTree paths) {
             this.name = name.getBytes(StandardCharsets.ISO_8859_1);
             this.paths = paths;
+            this.regex = name.startsWith(Match.REGEX) ? Match.compileHost(name) : null;
+        }
+
+        /** Entries with an expression are in the chain of every host, so they test it themselves. */
+        boolean accepts(RequestHead head) {
+            return regex == null
+                    || regex.matcher(head.text(head.hostStart(), head.hostEnd()))
+                            .find();
         }
 
         PathTree paths() {
@@ -54,14 +69,23 @@ final class HostTable {
         exact = new Entry[size];
         wildcards = new Entry[size];
         PathTree everywhere = byHost.get(ANY);
-        any = everywhere == null ? null : new Entry(ANY, everywhere);
+        Entry chain = everywhere == null ? null : new Entry(ANY, everywhere);
+        List<Entry> regexes = byHost.entrySet().stream()
+                .filter(host -> host.getKey().startsWith(Match.REGEX))
+                .map(host -> new Entry(host.getKey(), host.getValue()))
+                .toList();
+        for (int i = regexes.size() - 1; i >= 0; i--) {
+            regexes.get(i).next = chain;
+            chain = regexes.get(i);
+        }
+        any = chain;
         boolean wild = false;
         for (Map.Entry<String, PathTree> host : byHost.entrySet()) {
             String name = host.getKey();
             if (name.startsWith(WILDCARD)) {
                 put(wildcards, new Entry(name.substring(WILDCARD.length()), host.getValue()));
                 wild = true;
-            } else if (!name.equals(ANY)) {
+            } else if (!name.equals(ANY) && !name.startsWith(Match.REGEX)) {
                 put(exact, new Entry(name, host.getValue()));
             }
         }

@@ -17,6 +17,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Prevents policy bypass through alternative path spellings. A backend may treat {@code /app/ADMIN/x} or {@code
@@ -51,12 +52,21 @@ public final class PathGuards {
      * @param ties sets of routes whose patterns became equal; the table returns set {@code i} as the route count plus
      *     {@code i}
      */
-    private record Forms(RouteTable table, List<BitSet> ties) {}
+    private record Forms(RouteTable table, List<BitSet> ties, List<Contender> contenders) {}
+
+    /**
+     * A route that is looked up by itself. An expression has no normal form, so in a common table it could hide a stricter
+     * route under one spelling although it does not match the spelling that the stricter route was written for.
+     *
+     * @param written matches as configured
+     * @param lenient matches normal forms
+     */
+    private record Contender(int[] routes, RouteTable written, RouteTable lenient) {}
 
     private PathGuards(RouteTable table, List<RouteSpec> specs, List<GuardedRoute> routes) {
         this.routes = routes.toArray(GuardedRoute[]::new);
         patternCues = specs.stream()
-                .mapToInt(spec -> PathInterpretation.cues(spec.match().path()))
+                .mapToInt(spec -> PathInterpretation.cues(spec.match()))
                 .reduce(0, (a, b) -> a | b);
         markGuarded(specs);
         if (guarded.isEmpty()) {
@@ -67,7 +77,7 @@ public final class PathGuards {
         }
         int bits = patternCues & (PathInterpretation.COUNT - 1);
         for (int reading = bits; ; reading = (reading - 1) & bits) {
-            forms.put(reading, patternCues == 0 ? new Forms(table, List.of()) : forms(specs, reading));
+            forms.put(reading, patternCues == 0 ? new Forms(table, List.of(), List.of()) : forms(specs, reading));
             if (reading == 0) {
                 return;
             }
@@ -92,8 +102,10 @@ public final class PathGuards {
         GuardedRoute strictest = GuardedRoute.local(guards, opens);
         boolean oneHost =
                 specs.stream().map(spec -> spec.match().hosts()).distinct().count() == 1;
+        int highest =
+                specs.stream().mapToInt(spec -> spec.match().priority()).max().orElse(0);
         for (RouteSpec spec : specs) {
-            if (!isAlone(spec.match(), oneHost)) {
+            if (spec.match().priority() < highest || !isAlone(spec.match(), oneHost)) {
                 routesOf(spec)
                         .filter(route -> routes[route].hasBackend() && !strictest.isNoStricterThan(routes[route]))
                         .forEach(guarded::set);
@@ -106,8 +118,8 @@ public final class PathGuards {
      * finds another route.
      */
     private static boolean isAlone(Match match, boolean oneHost) {
-        boolean first =
-                oneHost || !match.hosts().isEmpty() && match.hosts().stream().noneMatch(host -> host.startsWith("*"));
+        boolean first = oneHost
+                || !match.possibleHosts().isEmpty() && match.hosts().stream().noneMatch(host -> host.startsWith("*"));
         boolean one = !match.path().endsWith("/**") && match.path().indexOf('{') < 0;
         return first
                 && one
@@ -119,7 +131,7 @@ public final class PathGuards {
     private void markAlways(List<RouteSpec> specs) {
         TreeMap<String, Set<GuardedRoute>> unusual = new TreeMap<>();
         for (RouteSpec spec : specs) {
-            if (PathInterpretation.cues(spec.match().path()) != 0) {
+            if (PathInterpretation.cues(spec.match()) != 0) {
                 for (int route : routesOf(spec).toArray()) {
                     unusual.computeIfAbsent(beginning(spec), any -> new HashSet<>())
                             .add(routes[route]);
@@ -166,14 +178,9 @@ public final class PathGuards {
             Match match = spec.match();
             String form = PathInterpretation.normalize(match.path(), reading);
             for (String host : match.hosts().isEmpty() ? List.of("") : match.hosts()) {
-                Match there = new Match(
-                        host.isEmpty() ? List.of() : List.of(host),
-                        form,
-                        match.methods(),
-                        match.headers(),
-                        match.query(),
-                        match.listeners());
-                String place = host.toLowerCase(Locale.ROOT) + form;
+                Match there = match.at(host.isEmpty() ? List.of() : List.of(host), form);
+                String place =
+                        host.toLowerCase(Locale.ROOT) + (match.pathRegex().isPresent() ? match.pathText() : form);
                 byPlace.computeIfAbsent(place, any -> new ArrayList<>())
                         .add(new RouteSpec(there, spec.route(), spec.versions()));
                 patterns.computeIfAbsent(place, any -> new HashSet<>()).add(PathInterpretation.unnamed(match.path()));
@@ -193,7 +200,48 @@ public final class PathGuards {
             int tie = routes.length + ties.size() - 1;
             together.forEach(spec -> all.add(RouteSpec.of(spec.match(), tie)));
         }
-        return new Forms(RouteTable.of(all), ties);
+        return new Forms(RouteTable.of(all), ties, contenders(specs, reading));
+    }
+
+    /** The routes with an expression, and those with an unusual spelling that an expression outranks. */
+    private static List<Contender> contenders(List<RouteSpec> specs, int reading) {
+        int highest = specs.stream()
+                .map(RouteSpec::match)
+                .filter(match -> match.pathRegex().isPresent())
+                .mapToInt(Match::priority)
+                .max()
+                .orElse(Integer.MIN_VALUE);
+        List<Contender> contenders = new ArrayList<>();
+        for (RouteSpec spec : specs) {
+            Match match = spec.match();
+            if (match.pathRegex().isPresent() || match.priority() < highest && PathInterpretation.cues(match) != 0) {
+                Match form = match.at(match.hosts(), PathInterpretation.normalize(match.path(), reading));
+                contenders.add(new Contender(
+                        routesOf(spec).toArray(),
+                        RouteTable.of(List.of(spec)),
+                        RouteTable.of(List.of(new RouteSpec(form, spec.route(), spec.versions())), reading)));
+            }
+        }
+        return contenders;
+    }
+
+    /** The table of a stricter contender that matches the normal form but not the request as written, or null. */
+    private @Nullable RouteTable contender(Forms read, int route, byte[] path, int end, RequestHead head) {
+        for (int i = 0; i < read.contenders().size(); i++) {
+            Contender one = read.contenders().get(i);
+            if (one.routes.length == 1 && !isStricter(one.routes[0], route)) {
+                continue;
+            }
+            int other = one.lenient.match(path, head.pathStart(), end, head, NoCaptures.NOTED);
+            if (isStricter(other, route) && one.written.match(head, NoCaptures.NOTED) == RouteTable.NONE) {
+                return one.lenient;
+            }
+        }
+        return null;
+    }
+
+    private boolean isStricter(int other, int route) {
+        return other != route && other >= 0 && other < routes.length && !routes[other].isNoStricterThan(routes[route]);
     }
 
     private boolean haveSameGuards(BitSet some) {
@@ -247,13 +295,14 @@ public final class PathGuards {
                     && !read.ties().get(other - routes.length).get(written)) {
                 return AMBIGUOUS;
             }
-            boolean another = other != route && other >= 0 && other < routes.length;
-            if (another && !routes[other].isNoStricterThan(routes[route])) {
+            RouteTable table = isStricter(other, route) ? read.table() : contender(read, route, path, pathEnd, head);
+            if (table != null) {
+                other = table.match(path, start, pathEnd, head, captures);
                 boolean inPlace = (cues & ~(PathInterpretation.CASE | PathInterpretation.TRAILING_SLASH)) == 0;
                 if (!inPlace || !routes[route].isNoStricterThan(routes[other])) {
                     return AMBIGUOUS;
                 }
-                return read.table().match(path, start, pathEnd, head, captures);
+                return other;
             }
             if (reading == 0) {
                 break;
@@ -288,6 +337,9 @@ public final class PathGuards {
 
         @Override
         public void rest(int start) {}
+
+        @Override
+        public void groups(Map<String, String> values) {}
 
         @Override
         public void allow(int methodBits) {}

@@ -1,13 +1,16 @@
 package io.weir.node.decide.route;
 
 import io.weir.config.model.PathHandling.Aspect;
+import io.weir.config.model.Route.Match;
 import io.weir.protocol.http.Octets;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.text.Normalizer;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.Locale;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
@@ -41,6 +44,8 @@ final class PathInterpretation {
     private static final String PARAMETER = "\u0004";
     private static final Pattern NAME = Pattern.compile("\\{[^/}]*}");
 
+    private static final Pattern ESCAPES = Pattern.compile("(?:%[0-9A-F]{2})+");
+    private static final HexFormat HEX = HexFormat.of().withUpperCase();
     private static final byte[] CUES = new byte[256];
 
     static {
@@ -217,6 +222,48 @@ final class PathInterpretation {
             slash = next;
         }
         return out;
+    }
+
+    /** {@link #cues} of a route. Any expression may require capitals or a trailing slash. */
+    static int cues(Match match) {
+        return cues(match.path())
+                | match.pathRegex()
+                        .map(regex -> ESCAPES.matcher(regex.pattern())
+                                .results()
+                                .mapToInt(run -> cues(run.group()))
+                                .reduce(CASE | TRAILING_SLASH, (a, b) -> a | b))
+                        .orElse(0);
+    }
+
+    /** Rewrites the percent-escapes in a regular expression, so that it matches {@link #encoded} normal forms. */
+    static String normalizeEscapes(String regex, int reading) {
+        return ESCAPES.matcher(regex).replaceAll(run -> {
+            byte[] path = Octets.ascii("/-" + run.group() + "-");
+            byte[] form = normalize(path, 0, path.length, reading & ~DECODED_PARAMETERS);
+            return Matcher.quoteReplacement(Pattern.quote(encoded(form, 2, form.length - 1)));
+        });
+    }
+
+    /** A path or its normal form as a client would send it, which is what regular expressions are written for. */
+    static String encoded(byte[] form, int start, int end) {
+        StringBuilder text = new StringBuilder(end - start);
+        int escapeEnd = start;
+        for (int i = start; i < end; i++) {
+            byte b =
+                    switch (form[i]) {
+                        case OPEN -> '{';
+                        case CLOSE -> '}';
+                        case STAR -> '*';
+                        default -> form[i];
+                    };
+            escapeEnd = b == '%' ? i + 3 : escapeEnd;
+            if (Octets.isPath(b)) {
+                text.append(i < escapeEnd ? Character.toUpperCase((char) b) : (char) b);
+            } else {
+                text.append('%').append(HEX.toHexDigits(b));
+            }
+        }
+        return text.toString();
     }
 
     /** {@link #cues} of a route's pattern. */

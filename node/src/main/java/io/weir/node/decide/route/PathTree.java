@@ -143,7 +143,7 @@ final class PathTree {
 
     private static int find(Node node, byte[] buffer, int at, int end, RequestHead head, Captures captures) {
         if (at == end) {
-            int route = node.exact == null ? RouteTable.NONE : node.exact.choose(head, captures);
+            int route = node.exact == null ? RouteTable.NONE : node.exact.choose(buffer, end, head, captures);
             if (route != RouteTable.NONE) {
                 return route;
             }
@@ -154,7 +154,7 @@ final class PathTree {
             }
         }
         boolean border = at == end || buffer[at] == '/';
-        int route = node.rest == null || !border ? RouteTable.NONE : node.rest.choose(head, captures);
+        int route = node.rest == null || !border ? RouteTable.NONE : node.rest.choose(buffer, end, head, captures);
         if (route != RouteTable.NONE) {
             captures.rest(at);
         }
@@ -241,9 +241,9 @@ final class PathTree {
             return to;
         }
 
-        int choose(RequestHead head, Captures captures) {
+        int choose(byte[] path, int end, RequestHead head, Captures captures) {
             for (RouteSelector choice : choices) {
-                int route = choice.choose(head, captures);
+                int route = choice.choose(path, end, head, captures);
                 if (route != RouteTable.NONE) {
                     return route;
                 }
@@ -293,12 +293,13 @@ final class PathTree {
         }
 
         @Override
-        public int choose(RequestHead head, Captures captures) {
+        public int choose(byte[] path, int end, RequestHead head, Captures captures) {
             int best = candidates.length;
             int route = RouteTable.NONE;
             for (int line = head.indexOf(field, 0); line >= 0; line = head.indexOf(field, line + 1)) {
                 for (int position : find(head.buffer(), head.valueStart(line), head.valueEnd(line))) {
-                    int here = position < best ? candidates[position].choose(head, captures) : RouteTable.NONE;
+                    int here =
+                            position < best ? candidates[position].choose(path, end, head, captures) : RouteTable.NONE;
                     if (here != RouteTable.NONE) {
                         best = position;
                         route = here;

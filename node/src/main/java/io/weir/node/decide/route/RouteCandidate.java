@@ -7,18 +7,28 @@ import io.weir.protocol.http.Captures;
 import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.Method;
 import io.weir.protocol.http.RequestHead;
+import io.weir.protocol.http.value.Cookies;
 import io.weir.protocol.http.value.QueryBytes;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A route's conditions other than host and path. Sorted most specific first: by header and query conditions, then
- * methods, then listeners (matching {@code AmbiguousRoutes} in configuration validation). Immutable.
+ * A route's conditions other than host and path. Sorted most specific first: by a path expression, then header,
+ * query and cookie conditions, then methods, then listeners, then values before expressions
+ * (matching {@code AmbiguousRoutes} in configuration validation). Immutable.
  */
 final class RouteCandidate implements RouteSelector, Comparable<RouteCandidate> {
     private static final String[] NO_TEXTS = {};
+    private static final Comparator<RouteCandidate> ORDER = Comparator.<RouteCandidate, Boolean>comparing(
+                    one -> one.regexes == null || !one.regexes.hasPath())
+            .thenComparingInt(one -> -(one.headers.length + one.query.length + one.cookies.length))
+            .thenComparing(one -> one.methodBits == 0)
+            .thenComparing(one -> one.listeners.length == 0)
+            .thenComparingInt(one -> one.regexes == null ? 0 : one.regexes.fieldCount());
 
     private final int route;
     private final @Nullable VersionSelector versions;
@@ -27,9 +37,11 @@ final class RouteCandidate implements RouteSelector, Comparable<RouteCandidate> 
     private final String[] listeners;
     private final FieldTest[] headers;
     private final FieldTest[] query;
+    private final FieldTest[] cookies;
+    private final @Nullable RouteRegexes regexes;
 
     /** @param value null to test only for presence */
-    private record FieldTest(HeaderName field, byte[] name, byte @Nullable [] value) {
+    private record FieldTest(HeaderName field, String text, byte[] name, byte @Nullable [] value) {
         private static final FieldTest[] NONE = {};
 
         static FieldTest[] of(List<Match.FieldMatch> matches) {
@@ -38,6 +50,7 @@ final class RouteCandidate implements RouteSelector, Comparable<RouteCandidate> 
                     : matches.stream()
                             .map(match -> new FieldTest(
                                     HeaderName.of(match.name()),
+                                    match.name(),
                                     match.name().getBytes(StandardCharsets.UTF_8),
                                     match.value()
                                             .map(value -> value.getBytes(StandardCharsets.UTF_8))
@@ -46,7 +59,8 @@ final class RouteCandidate implements RouteSelector, Comparable<RouteCandidate> 
         }
     }
 
-    RouteCandidate(RouteSpec spec) {
+    /** @param reading see {@link RouteRegexes#of} */
+    RouteCandidate(RouteSpec spec, int reading) {
         Match match = spec.match();
         route = spec.route();
         versions = spec.versions();
@@ -57,6 +71,8 @@ final class RouteCandidate implements RouteSelector, Comparable<RouteCandidate> 
         listeners = texts(match.listeners());
         headers = FieldTest.of(match.headers());
         query = FieldTest.of(match.query());
+        cookies = FieldTest.of(match.cookies());
+        regexes = RouteRegexes.of(match, reading);
     }
 
     private static String[] texts(List<String> list) {
@@ -84,12 +100,7 @@ final class RouteCandidate implements RouteSelector, Comparable<RouteCandidate> 
 
     @Override
     public int compareTo(RouteCandidate other) {
-        int byFields = Integer.compare(other.headers.length + other.query.length, headers.length + query.length);
-        if (byFields != 0) {
-            return byFields;
-        }
-        int byMethod = Boolean.compare(other.methodBits != 0, methodBits != 0);
-        return byMethod != 0 ? byMethod : Boolean.compare(other.listeners.length > 0, listeners.length > 0);
+        return ORDER.compare(this, other);
     }
 
     /** The headers for which it requires a specific value. */
@@ -112,13 +123,20 @@ final class RouteCandidate implements RouteSelector, Comparable<RouteCandidate> 
 
     /** Returns the route if all conditions hold. If only the method differs, records the allowed ones in {@code captures}. */
     @Override
-    public int choose(RequestHead head, Captures captures) {
-        if (!onListener(head) || !hasHeaders(head) || !hasQuery(head)) {
+    public int choose(byte[] path, int end, RequestHead head, Captures captures) {
+        if (!onListener(head) || !hasHeaders(head) || !hasQuery(head) || !hasCookies(head)) {
+            return RouteTable.NONE;
+        }
+        Map<String, String> groups = regexes == null ? Map.of() : regexes.match(path, end, head);
+        if (groups == null) {
             return RouteTable.NONE;
         }
         if (methodBits != 0 && !hasMethod(head)) {
             captures.allow(methodBits);
             return RouteTable.NONE;
+        }
+        if (regexes != null) {
+            captures.groups(groups);
         }
         return versions == null ? route : versions.choose(head);
     }
@@ -176,6 +194,18 @@ final class RouteCandidate implements RouteSelector, Comparable<RouteCandidate> 
             }
             byte[] value = test.value;
             if (value != null && !QueryBytes.equalsDecoded(head.buffer(), (int) (range >>> 32), (int) range, value)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private boolean hasCookies(RequestHead head) {
+        for (FieldTest test : cookies) {
+            long range = Cookies.range(head, test.text);
+            byte[] value = test.value;
+            if (range < 0
+                    || value != null && !ByteSlices.equal(head.buffer(), (int) (range >>> 32), (int) range, value)) {
                 return false;
             }
         }

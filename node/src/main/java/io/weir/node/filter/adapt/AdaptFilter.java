@@ -150,8 +150,7 @@ final class AdaptFilter implements Filter {
         }
         boolean usual = (exchange.head().method().bit() & USUAL_WITH_BODY) != 0;
         VersionOperation operation = VersionOperation.of(
-                exchange.head().methodText(),
-                version.naming().rest(exchange.request().path()));
+                exchange.head().methodText(), version.naming().rest(routedPath(exchange)));
         boolean patches = type != null && PATCHES.contains(type.essence());
         return new AdaptInput(
                 patches ? operation.asPartial() : operation,
@@ -259,5 +258,11 @@ final class AdaptFilter implements Filter {
         if (reads || version.chain().readsResponse(operations, BAD)) {
             exchange.response().decode(version.maxBytes());
         }
+    }
+
+    /** With single slashes, so that doubling one does not evade a rule. */
+    private static String routedPath(FilterContext exchange) {
+        String path = exchange.request().path();
+        return exchange.head().hasDoubledSlashes() ? path.replaceAll("//+", "/") : path;
     }
 }

@@ -63,16 +63,7 @@ final class VersionNaming {
     /** The upstream path for a request in the backend's version. */
     String path(String rest) {
         String path = versioning.by() == Api.By.PATH ? begin + "/" + backendVersion + rest : begin + rest;
-        return rewrite.map(rule -> rewritten(path, rule)).orElse(path.isEmpty() ? "/" : path);
-    }
-
-    private static String rewritten(String path, Rewrite rule) {
-        String rest = path.substring(Math.min(rule.prefix().length(), path.length()));
-        String replacement = rule.replacement();
-        String joined = replacement.endsWith("/") && rest.startsWith("/")
-                ? replacement + rest.substring(1)
-                : replacement + rest;
-        return joined.startsWith("/") ? joined : "/" + joined;
+        return rewrite.map(rule -> rule.apply(path)).orElse(path.isEmpty() ? "/" : path);
     }
 
     /** The query with the backend's version, if versioning is by query. */

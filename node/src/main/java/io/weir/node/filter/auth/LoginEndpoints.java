@@ -160,7 +160,7 @@ final class LoginEndpoints {
     /** The request's path and query, sanitized by {@link #onThisHost}. */
     private static String requestedUrl(RequestHead head) {
         String query = head.text(head.queryStart(), head.queryEnd());
-        return onThisHost(head.text(head.pathStart(), head.pathEnd()) + (query.isEmpty() ? "" : "?" + query));
+        return onThisHost(head.forwardedPath() + (query.isEmpty() ? "" : "?" + query));
     }
 
     /** Sanitizes a client-supplied return URL against header injection. */

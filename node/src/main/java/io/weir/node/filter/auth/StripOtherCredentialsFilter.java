@@ -95,7 +95,7 @@ public final class StripOtherCredentialsFilter implements Filter {
                 }
             }
             for (Route route : document.routes()) {
-                add(route.match().hosts(), route.policies());
+                add(route.match().possibleHosts(), route.policies());
             }
             for (Api api : document.apis()) {
                 add(api.hosts(), api.policies());

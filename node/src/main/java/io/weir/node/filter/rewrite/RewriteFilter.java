@@ -91,7 +91,9 @@ public final class RewriteFilter implements Filter {
             return exchange.request().path();
         }
         String filled = path.get().path(exchange);
-        if (!TemplateEscapes.isSafePath(filled)) {
+        // Empty segments come only from the client's own path.
+        String merged = exchange.head().hasDoubledSlashes() ? filled.replaceAll("(?<=[^/]/)/+", "") : filled;
+        if (!TemplateEscapes.isSafePath(merged)) {
             throw TemplateValueException.ofPath();
         }
         return filled;

@@ -28,7 +28,7 @@ final class LeafTest {
             Leaf leaf = new Leaf();
             int count = random.nextInt(40);
             for (int i = 0; i < count; i++) {
-                RouteCandidate candidate = new RouteCandidate(RouteSpec.of(match(random), i));
+                RouteCandidate candidate = new RouteCandidate(RouteSpec.of(match(random), i), RouteRegexes.AS_WRITTEN);
                 candidates.add(candidate);
                 leaf.add(candidate);
             }
@@ -44,10 +44,12 @@ final class LeafTest {
         RouteMatch expected = new RouteMatch();
         int route = RouteTable.NONE;
         for (int i = 0; i < candidates.size() && route == RouteTable.NONE; i++) {
-            route = candidates.get(i).choose(head, expected);
+            route = candidates.get(i).choose(head.buffer(), head.pathEnd(), head, expected);
         }
         RouteMatch actual = new RouteMatch();
-        assertThat(leaf.choose(head, actual)).as("seed %s, %s", seed, head).isEqualTo(route);
+        assertThat(leaf.choose(head.buffer(), head.pathEnd(), head, actual))
+                .as("seed %s, %s", seed, head)
+                .isEqualTo(route);
         if (route == RouteTable.NONE) {
             assertThat(actual.allowedMethods()).as("seed %s, %s", seed, head).isEqualTo(expected.allowedMethods());
         }
@@ -58,20 +60,21 @@ final class LeafTest {
         int tenants = 10_000;
         Leaf leaf = new Leaf();
         for (int i = 0; i < tenants; i++) {
-            leaf.add(new RouteCandidate(RouteSpec.of(match("X-Tenant", "tenant-" + i), i)));
+            leaf.add(new RouteCandidate(RouteSpec.of(match("X-Tenant", "tenant-" + i), i), RouteRegexes.AS_WRITTEN));
         }
         leaf.seal();
         RouteMatch captures = new RouteMatch();
         List<TestHead> heads = new ArrayList<>();
         for (int i = 0; i < tenants; i += 7) {
             TestHead head = TestHead.of("GET / HTTP/1.1\r\nX-Tenant: tenant-" + i);
-            assertThat(leaf.choose(head, captures)).isEqualTo(i);
+            assertThat(leaf.choose(head.buffer(), head.pathEnd(), head, captures))
+                    .isEqualTo(i);
             heads.add(head);
         }
         TestHead[] array = heads.toArray(TestHead[]::new);
         assertThat(Allocations.leastOf(() -> {
                     for (TestHead head : array) {
-                        leaf.choose(head, captures);
+                        leaf.choose(head.buffer(), head.pathEnd(), head, captures);
                     }
                 }))
                 .isZero();

@@ -11,6 +11,7 @@ import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.StringJoiner;
@@ -178,7 +179,8 @@ final class CacheKeyRule {
         boolean versioned = exchange.route().api() != null;
         boolean reads =
                 !route.headers().isEmpty() || dropsParameters && !route.query().isEmpty();
-        if (headers.isEmpty() && cookies.isEmpty() && !consumer && !versioned && !reads) {
+        Map<String, String> groups = route.groups() ? exchange.match().groups() : Map.of();
+        if (headers.isEmpty() && cookies.isEmpty() && groups.isEmpty() && !consumer && !versioned && !reads) {
             return "";
         }
         StringBuilder key = new StringBuilder(exchange.route().name());
@@ -194,6 +196,9 @@ final class CacheKeyRule {
         if (consumer) {
             ConsumerPlan caller = exchange.consumer();
             key.append('\n').append(caller == null ? "" : consumerKey(caller));
+        }
+        if (!groups.isEmpty()) {
+            key.append('\n').append(groups);
         }
         if (reads) {
             read(exchange, route, key);

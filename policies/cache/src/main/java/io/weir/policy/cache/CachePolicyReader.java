@@ -127,7 +127,7 @@ final class CachePolicyReader {
             case CONSUMER_NAME, CONSUMER_GROUPS, CONSUMER_PLAN -> cache.consumer();
             case JWT, REQUEST_ID, CLIENT_ADDRESS -> false;
             case REQUEST_HEADER, QUERY -> true; // RequestInputs adds them
-            case PATH, PATH_REST, REQUEST_METHOD, REQUEST_HOST, REQUEST_PATH, API_NAME, API_VERSION -> true;
+            case PATH, PATH_REST, MATCH, REQUEST_METHOD, REQUEST_HOST, REQUEST_PATH, API_NAME, API_VERSION -> true;
             case RESPONSE_HEADER, RESPONSE_STATUS -> true;
         };
     }

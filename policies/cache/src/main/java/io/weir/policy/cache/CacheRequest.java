@@ -83,7 +83,7 @@ record CacheRequest(
     static CacheRequest byPeer(RequestHead head, PeerCacheRequest ask) {
         String authority = authority(head, ask.secure());
         String query = head.hasQuery() ? "?" + head.text(head.queryStart(), head.queryEnd()) : "";
-        String target = head.text(head.pathStart(), head.pathEnd()) + query;
+        String target = head.forwardedPath() + query;
         return new CacheRequest(
                 primary(ask.secure(), authority, target),
                 ask.discriminator().endsWith(SHARED_ONLY)
@@ -132,7 +132,7 @@ record CacheRequest(
     /** Omits credentials in the query, which are private and do not reach backends. */
     private static String target(FilterContext exchange, CacheKeyRule rule) {
         RequestHead head = exchange.head();
-        String path = head.text(head.pathStart(), head.pathEnd());
+        String path = head.forwardedPath();
         if (!head.hasQuery()) {
             return path;
         }

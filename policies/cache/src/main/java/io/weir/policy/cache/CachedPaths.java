@@ -63,8 +63,7 @@ final class CachedPaths {
     boolean areChangedBy(Route route) {
         Match match = route.match();
         boolean partial = !match.methods().isEmpty() && !match.methods().contains("GET")
-                || !match.headers().isEmpty()
-                || !match.query().isEmpty()
+                || match.fieldCount() > 0
                 || !match.listeners().isEmpty();
         if (!partial || isCached(route.policies())) {
             return false;

@@ -43,7 +43,7 @@ public final class InvalidationFilter implements Filter {
             secure = exchange.isSecure();
             authority = CacheRequest.authority(head, secure);
             String query = head.hasQuery() ? exchange.request().query() : "";
-            target = head.text(head.pathStart(), head.pathEnd()) + (query.isEmpty() ? "" : "?" + query);
+            target = head.forwardedPath() + (query.isEmpty() ? "" : "?" + query);
         }
 
         /** Observes the response if the method is unsafe. */

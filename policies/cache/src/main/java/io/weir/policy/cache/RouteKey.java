@@ -10,9 +10,10 @@ import java.util.List;
  * @param route the route name and a digest of those rules; changing them hides all earlier entries
  * @param headers the headers that the rules read
  * @param query the parameters that the rules read
+ * @param groups whether the rules read groups of the route's regular expressions
  * @param changed whether responses are transformed
  */
-public record RouteKey(String route, List<HeaderName> headers, List<String> query, boolean changed) {
+public record RouteKey(String route, List<HeaderName> headers, List<String> query, boolean groups, boolean changed) {
     private static final char DIGEST = '~';
 
     /** @param digest of the rules; empty: there are none */
@@ -21,6 +22,7 @@ public record RouteKey(String route, List<HeaderName> headers, List<String> quer
                 digest.isEmpty() ? name : name + DIGEST + digest,
                 inputs.headers().stream().sorted().map(HeaderName::of).toList(),
                 inputs.query().stream().sorted().toList(),
+                inputs.groups(),
                 changed);
     }
 

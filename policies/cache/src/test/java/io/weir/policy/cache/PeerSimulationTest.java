@@ -174,7 +174,7 @@ final class PeerSimulationTest {
         private final Lane loop = new Lane(schedule);
         private final CacheStores caches = new CacheStores(() -> schedule.now);
         private final CacheFilter filter = new CacheFilter(
-                POLICY, caches, new RouteKey(ROUTE.name(), List.of(), List.of(), false), ResourceAliases.NONE);
+                POLICY, caches, new RouteKey(ROUTE.name(), List.of(), List.of(), false, false), ResourceAliases.NONE);
         private final PeerCacheServer door = new PeerCacheServer(caches);
         private int floor;
         private int open;

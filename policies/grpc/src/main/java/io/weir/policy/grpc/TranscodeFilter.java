@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.Message;
 import io.weir.config.json.BoundedJsonParser;
 import io.weir.config.json.JsonLimits;
-import io.weir.config.model.Route.Rewrite;
 import io.weir.policy.api.BoundedWork;
 import io.weir.policy.api.ConfigFiles;
 import io.weir.policy.api.Filter;
@@ -27,7 +26,6 @@ import io.weir.protocol.http.Problem;
 import io.weir.protocol.http.RequestHead;
 import io.weir.protocol.http.value.MediaType;
 import java.util.List;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Transcodes JSON over HTTP to gRPC and back. Native gRPC requests pass through. */
@@ -90,16 +88,7 @@ public final class TranscodeFilter implements Filter {
     private static String path(FilterContext exchange) {
         RequestHead head = exchange.head();
         String path = head.text(head.pathStart(), head.pathEnd());
-        Optional<Rewrite> rewrite = exchange.route().rewrite();
-        if (rewrite.isEmpty()) {
-            return path;
-        }
-        String rest = path.substring(Math.min(rewrite.get().prefix().length(), path.length()));
-        String replacement = rewrite.get().replacement();
-        String joined = replacement.endsWith("/") && rest.startsWith("/")
-                ? replacement + rest.substring(1)
-                : replacement + rest;
-        return joined.startsWith("/") ? joined : '/' + joined;
+        return exchange.route().rewrite().map(rewrite -> rewrite.apply(path)).orElse(path);
     }
 
     private static Outcome missed(FilterContext exchange, List<String> allowed) {

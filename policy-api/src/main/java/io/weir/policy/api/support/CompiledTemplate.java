@@ -68,7 +68,7 @@ public final class CompiledTemplate {
                 if (value == null) {
                     return null;
                 }
-                text.append(value);
+                text.append(encoding == EncodingContext.URL ? joined(text, filled, value) : value);
             } else {
                 text.append(literals[i]);
             }
@@ -77,26 +77,40 @@ public final class CompiledTemplate {
     }
 
     /**
-     * Expands a path. Only the trailing wildcard may be missing or empty.
+     * Expands a path. Only groups and the trailing wildcard may be missing or empty.
      *
      * @throws TemplateValueException if another value is missing, empty or invalid
      */
     public String path(FilterContext exchange) throws TemplateValueException {
+        boolean afterEmptyGroup = false;
         StringBuilder text = new StringBuilder();
         for (int i = 0; i < parts.length; i++) {
             if (parts[i] instanceof Template.Filled filled) {
                 String value = encoded(filled, sources[i].of(exchange));
                 boolean ends = filled.variable().kind() == Variable.Kind.PATH_REST && i == parts.length - 1;
                 if (value != null && !value.isEmpty()) {
-                    text.append(value);
+                    text.append(joined(text, filled, value));
+                } else if (filled.variable().kind() == Variable.Kind.MATCH) {
+                    afterEmptyGroup = true;
                 } else if (!ends) {
                     throw TemplateValueException.missing(filled);
                 }
             } else {
-                text.append(literals[i]);
+                text.append(afterEmptyGroup ? withOneSlash(text, literals[i]) : literals[i]);
+                afterEmptyGroup = false;
             }
         }
         return text.toString();
+    }
+
+    private static String joined(StringBuilder before, Template.Filled filled, String value) {
+        return filled.variable().kind() == Variable.Kind.MATCH ? withOneSlash(before, value) : value;
+    }
+
+    private static String withOneSlash(StringBuilder before, String text) {
+        return text.startsWith("/") && !before.isEmpty() && before.charAt(before.length() - 1) == '/'
+                ? text.substring(1)
+                : text;
     }
 
     /** Null when it is missing. */
@@ -188,6 +202,22 @@ public final class CompiledTemplate {
         /** Null if the value is invalid in this context. */
         @Nullable
         String encode(Variable.Kind kind, String value) {
+            return kind == Variable.Kind.MATCH ? group(value) : plain(kind, value);
+        }
+
+        /** A group is percent-encoded already, but may end within an escape, which the text after it would complete. */
+        private @Nullable String group(String value) {
+            if (value.indexOf('%', value.length() - 2) >= 0) {
+                return null;
+            }
+            return switch (this) {
+                case SEGMENT -> value;
+                case URL -> value.replace("&", "%26").replace("@", "%40");
+                case QUERY, FIELD, TEXT -> plain(Variable.Kind.MATCH, PercentEncoding.decodeBytes(value, false));
+            };
+        }
+
+        private @Nullable String plain(Variable.Kind kind, String value) {
             return switch (this) {
                 case QUERY -> value;
                 case TEXT -> TemplateEscapes.text(value);
@@ -229,6 +259,7 @@ public final class CompiledTemplate {
             return switch (variable.kind()) {
                 case PATH -> exchange -> parameter(exchange, name);
                 case PATH_REST -> VariableResolver::rest;
+                case MATCH -> exchange -> exchange.match().groups().get(name);
                 case QUERY -> query(name);
                 case CONSUMER_NAME -> exchange -> consumer(exchange, ConsumerPlan::name);
                 case CONSUMER_GROUPS -> exchange -> consumer(exchange, consumer -> sorted(consumer.groups()));
@@ -270,7 +301,7 @@ public final class CompiledTemplate {
         private static @Nullable String rest(FilterContext exchange) {
             RequestHead head = exchange.head();
             int start = exchange.match().rest();
-            return start < 0 || start + 1 >= head.pathEnd() ? null : head.text(start + 1, head.pathEnd());
+            return start < 0 || start + 1 >= head.pathEnd() ? null : head.forwardedPath(start + 1, head.pathEnd());
         }
 
         private static VariableResolver query(String name) {

@@ -1,0 +1,100 @@
+package io.weir.node.dataplane.exchange;
+
+import com.google.re2j.Matcher;
+import io.weir.config.model.Route;
+import io.weir.policy.api.FilterContext;
+import io.weir.policy.api.RouteMatch;
+import io.weir.protocol.http.Octets;
+import io.weir.protocol.http.RequestHead;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The {@code location} of a route that redirects. A value cannot leave the part of the URL in which it stands. Immutable. */
+final class RedirectTemplate {
+    /** Text and names of variables in turn, beginning and ending with text. */
+    private final List<String> parts = new ArrayList<>();
+
+    private final boolean absolute;
+
+    RedirectTemplate(String location) {
+        int from = 0;
+        for (Matcher variable = Route.Action.Redirect.VARIABLE.matcher(location);
+                variable.find();
+                from = variable.end()) {
+            parts.add(location.substring(from, variable.start()));
+            parts.add(variable.group(1));
+        }
+        parts.add(location.substring(from));
+        absolute = location.startsWith("http") || location.startsWith("//");
+    }
+
+    /** Null if a value would lead to another host than the template means. */
+    @Nullable
+    String fill(FilterContext exchange) {
+        if (parts.size() == 1) {
+            return parts.get(0);
+        }
+        StringBuilder url = new StringBuilder(parts.get(0));
+        for (int i = 1; i < parts.size(); i += 2) {
+            String name = parts.get(i);
+            String value = value(name, exchange);
+            String next = parts.get(i + 1);
+            char last = url.isEmpty() ? ' ' : url.charAt(url.length() - 1);
+            if (name.equals("query") && value.isEmpty() && (last == '?' || last == '&')) {
+                if (next.startsWith("&")) {
+                    next = next.substring(1);
+                } else if (next.isEmpty() || next.startsWith("#")) {
+                    url.setLength(url.length() - 1);
+                }
+            } else if (url.indexOf("?") >= 0) {
+                url.append(
+                        name.equals("query") ? value : value.replace("&", "%26").replace("+", "%2B"));
+            } else if (absolute && url.indexOf("/", url.indexOf("//") + 2) < 0) {
+                if (!fitsHost(value, last)) {
+                    return null;
+                }
+                url.append(value);
+            } else {
+                url.append(value, last == '/' && value.startsWith("/") ? 1 : 0, value.length());
+            }
+            url.append(next);
+        }
+        return absolute ? url.toString() : onThisHost(url);
+    }
+
+    /** Labels where the template begins one, otherwise the path that ends the host. */
+    private static boolean fitsHost(String value, char before) {
+        if (before == '/' || before == '.' || before == '-') {
+            return !value.isEmpty() && value.chars().allMatch(Octets::isUnreserved);
+        }
+        return value.isEmpty() || value.startsWith("/");
+    }
+
+    /** Browsers read what follows two slashes or backslashes as a host. */
+    private static String onThisHost(StringBuilder url) {
+        int start = 0;
+        while (start < url.length() && (url.charAt(start) == '/' || url.charAt(start) == '\\')) {
+            start++;
+        }
+        return "/" + url.substring(start);
+    }
+
+    private static String value(String name, FilterContext exchange) {
+        RequestHead head = exchange.head();
+        RouteMatch match = exchange.match();
+        return switch (name) {
+            case "path" -> head.forwardedPath();
+            case "query" -> head.text(head.queryStart(), head.queryEnd());
+            case "path.**" -> head.forwardedPath(Math.min(match.rest() + 1, head.pathEnd()), head.pathEnd());
+            default -> {
+                String key = name.substring(name.indexOf('.') + 1);
+                if (name.startsWith("match.")) {
+                    yield match.groups().getOrDefault(key, "");
+                }
+                int parameter = exchange.route().parameterNames().indexOf(key);
+                yield head.text(match.start(parameter), match.end(parameter));
+            }
+        };
+    }
+}
