@@ -1,7 +1,14 @@
 package io.weir.config.model;
 
 import io.weir.config.model.Template.Variable;
+import java.time.DayOfWeek;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.ZoneId;
+import java.time.ZonedDateTime;
+import java.time.temporal.ChronoUnit;
+import java.time.temporal.TemporalAdjusters;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -24,41 +31,112 @@ public interface Policy {
     }
 
     /**
-     * A token bucket per key, exact across the cluster ({@code docs/limits.md}).
+     * A token bucket, a quota or both for each key, exact across the cluster ({@code docs/limits.md}).
      *
-     * @param ratePerSecond tokens per second, above 0
-     * @param burst capacity in tokens, at least 1
+     * @param keys the parts of the key, at least one
      * @param plans overrides by consumer plan
+     * @param shadow whether requests above the limit are only counted
      */
     record RateLimit(
             String name,
-            RequestKey key,
-            double ratePerSecond,
-            long burst,
+            List<RequestKey> keys,
+            Allowance allowance,
             WhenOwnerLost whenOwnerLost,
-            Map<String, Quota> plans)
+            Map<String, Allowance> plans,
+            Cost cost,
+            boolean shadow)
             implements Policy {
         public RateLimit {
+            keys = List.copyOf(keys);
             plans = Collections.unmodifiableMap(new LinkedHashMap<>(plans));
         }
 
-        /** Without per-plan limits. */
+        /** A plain token bucket. */
         public RateLimit(String name, RequestKey key, double ratePerSecond, long burst, WhenOwnerLost whenOwnerLost) {
-            this(name, key, ratePerSecond, burst, whenOwnerLost, Map.of());
+            this(name, List.of(key), Allowance.of(ratePerSecond, burst), whenOwnerLost, Map.of(), Cost.ONE, false);
+        }
+
+        public double ratePerSecond() {
+            return allowance.ratePerSecond();
+        }
+
+        public long burst() {
+            return allowance.burst();
         }
 
         /** The limit for one of {@link #plans}. It is named {@code name/plan}, which cannot clash with a configured policy. */
         public RateLimit ofPlan(String plan) {
-            Quota quota = plans.get(plan);
-            if (quota == null) {
+            Allowance own = plans.get(plan);
+            if (own == null) {
                 throw new IllegalArgumentException(name + " has no limit for the plan " + plan);
             }
-            return new RateLimit(name + '/' + plan, key, quota.ratePerSecond(), quota.burst(), whenOwnerLost);
+            return new RateLimit(name + '/' + plan, keys, own, whenOwnerLost, Map.of(), cost, shadow);
+        }
+
+        /** This limit, without plans, as nodes of earlier releases read it. */
+        public RateLimit withLegacyBurst() {
+            long burst = allowance.legacyBurst();
+            Allowance legacy = new Allowance(ratePerSecond(), burst, burst, allowance.quota());
+            return new RateLimit(name, keys, legacy, whenOwnerLost, Map.of(), cost, shadow);
         }
     }
 
-    /** @see RateLimit */
-    record Quota(double ratePerSecond, long burst) {}
+    /**
+     * What one key may use.
+     *
+     * @param ratePerSecond tokens per second; 0 if there is only a quota
+     * @param burst capacity in tokens
+     * @param legacyBurst the capacity in releases whose default was the tokens of one second
+     */
+    record Allowance(double ratePerSecond, long burst, long legacyBurst, Optional<Quota> quota) {
+        public static Allowance of(double ratePerSecond, long burst) {
+            return new Allowance(ratePerSecond, burst, burst, Optional.empty());
+        }
+
+        public boolean hasRate() {
+            return ratePerSecond > 0;
+        }
+    }
+
+    /**
+     * @param tokens taken when a request is admitted
+     * @param responseHeader has the whole cost, of which the rest is charged afterwards
+     */
+    record Cost(int tokens, Optional<String> responseHeader) {
+        public static final Cost ONE = new Cost(1, Optional.empty());
+        public static final int MAX = 1_000_000_000;
+    }
+
+    /** A number of requests in each calendar period of a time zone. */
+    record Quota(long requests, Per per, ZoneId zone) {
+        public enum Per {
+            MINUTE,
+            HOUR,
+            DAY,
+            WEEK,
+            MONTH,
+            YEAR
+        }
+
+        /** The start of the next period. Weeks start on Monday. */
+        public Instant periodEnd(Instant now) {
+            ZonedDateTime time = now.atZone(zone);
+            LocalDate date = time.toLocalDate();
+            ZonedDateTime end =
+                    switch (per) {
+                        case MINUTE -> time.truncatedTo(ChronoUnit.MINUTES).plusMinutes(1);
+                        case HOUR -> time.truncatedTo(ChronoUnit.MINUTES).plusMinutes(60L - time.getMinute());
+                        case DAY -> date.plusDays(1).atStartOfDay(zone);
+                        case WEEK ->
+                            date.with(TemporalAdjusters.next(DayOfWeek.MONDAY)).atStartOfDay(zone);
+                        case MONTH ->
+                            date.with(TemporalAdjusters.firstDayOfNextMonth()).atStartOfDay(zone);
+                        case YEAR ->
+                            date.with(TemporalAdjusters.firstDayOfNextYear()).atStartOfDay(zone);
+                    };
+            return end.toInstant();
+        }
+    }
 
     /** The behaviour for a key while its owner node is unavailable. */
     enum WhenOwnerLost {

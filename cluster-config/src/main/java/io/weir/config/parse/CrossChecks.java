@@ -197,7 +197,7 @@ final class CrossChecks {
                 checkCertificate(authorize, taker);
             }
             if (policy instanceof Policy.RateLimit limit) {
-                checkPath(limit.key(), "\"" + name + "\"", taker);
+                limit.keys().forEach(key -> checkPath(key, "\"" + name + "\"", taker));
             }
         }
     }

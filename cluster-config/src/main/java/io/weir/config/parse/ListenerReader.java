@@ -104,7 +104,7 @@ final class ListenerReader {
 
         /** One second's worth of connections, at least one. */
         private static int defaultBurst(double perSecond) {
-            return (int) Math.min(MAX_BURST, RateLimitReader.defaultBurst(perSecond));
+            return (int) Math.min(MAX_BURST, Math.max(1, (long) Math.ceil(perSecond)));
         }
     }
 

@@ -6,6 +6,7 @@ import io.weir.config.model.FieldEdits;
 import io.weir.config.model.HttpsPolicy;
 import io.weir.config.model.Policy;
 import io.weir.config.model.ProtectionPolicy;
+import io.weir.config.model.RequestKey;
 import io.weir.config.model.RewritePolicy;
 import io.weir.config.model.WebSocketPolicy;
 import java.util.Collection;
@@ -81,8 +82,8 @@ public record PolicyKind<P extends Policy>(
                             "a mapping such as { key: address, rate: 100/s }",
                             RateLimitReader::read,
                             Rule.GUARDS)
-                    .needsConsumer(limit ->
-                            limit.key().requiresConsumer() || !limit.plans().isEmpty()),
+                    .needsConsumer(limit -> limit.keys().stream().anyMatch(RequestKey::requiresConsumer)
+                            || !limit.plans().isEmpty()),
             of(
                     "authenticate",
                     Policy.Authenticate.class,

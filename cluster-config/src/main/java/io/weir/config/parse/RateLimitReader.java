@@ -3,55 +3,143 @@ package io.weir.config.parse;
 import io.weir.config.model.EnumNames;
 import io.weir.config.model.Policy;
 import io.weir.config.model.RequestKey;
+import java.time.DateTimeException;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /** Reads {@code rate-limit} of a policy. */
 final class RateLimitReader {
     private static final String RATE = "a rate such as 100/s, 10/m or 5000/h";
     private static final String PLAN = "a mapping such as { name: gold, rate: 1000/s }";
+    private static final String QUOTA = "a mapping such as { requests: 1000000, per: month }";
+    private static final String COST =
+            "a whole number from 1 to " + Policy.Cost.MAX + ", or { response-header: X-Cost }";
     private static final double FASTEST = 1e9;
     private static final long MAX_BURST = 1_000_000_000;
 
     private RateLimitReader() {}
 
     static Policy.RateLimit read(String name, MappingReader fields) {
-        RequestKey key = fields.required(
-                "key", ValueParsers::requestKey, ValueParsers.KEY, new RequestKey(RequestKey.Kind.ROUTE, ""));
-        Policy.Quota quota = quota(fields);
+        List<RequestKey> keys = keys(fields);
+        Policy.Cost cost = cost(fields);
+        Policy.Allowance allowance = allowance(fields, Policy.Allowance.of(0, 0), cost);
         Policy.WhenOwnerLost lost = fields.renamed("when-owner-lost", "on-owner-unavailable")
                 .value("on-owner-unavailable", RateLimitReader::whenLost, "share, deny or allow")
                 .orElse(Policy.WhenOwnerLost.SHARE);
-        Map<String, Policy.Quota> plans = plans(fields);
-        fields.reserved("window", "calendar", "algorithm", "cost").end();
-        return new Policy.RateLimit(name, key, quota.ratePerSecond(), quota.burst(), lost, plans);
+        Map<String, Policy.Allowance> plans = plans(fields, allowance, cost);
+        boolean shadow = fields.value("mode", RateLimitReader::isShadow, "enforce or shadow")
+                .orElse(false);
+        fields.reserved("window", "calendar", "algorithm").end();
+        return new Policy.RateLimit(name, keys, allowance, lost, plans, cost, shadow);
     }
 
-    private static Policy.Quota quota(MappingReader fields) {
-        double rate = fields.required("rate", RateLimitReader::rate, RATE, 1.0);
-        long burst = fields.value("burst", RateLimitReader::burst, "a whole number from 1 to " + MAX_BURST)
-                .orElse(defaultBurst(rate));
-        return new Policy.Quota(rate, burst);
+    private static List<RequestKey> keys(MappingReader fields) {
+        List<RequestKey> keys = fields.oneOrMore("key", ValueParsers.KEY, ValueParsers::requestKey);
+        if (!fields.has("key")
+                || fields.json("key") instanceof SyntaxNode.Sequence list
+                        && list.items().isEmpty()) {
+            fields.missing("key", ValueParsers.KEY);
+        } else if (Set.copyOf(keys).size() < keys.size()) {
+            fields.mistake("key", "has a part twice", "each part once");
+        }
+        return keys.isEmpty() ? List.of(new RequestKey(RequestKey.Kind.ROUTE, "")) : keys;
     }
 
-    private static Map<String, Policy.Quota> plans(MappingReader fields) {
-        Map<String, Policy.Quota> plans = new LinkedHashMap<>();
+    private static Policy.Cost cost(MappingReader fields) {
+        if (fields.json("cost") instanceof SyntaxNode.Mapping) {
+            MappingReader cost = fields.child("cost", COST).orElseThrow();
+            String header = cost.required("response-header", ValueParsers::headerName, ValueParsers.FIELD, "x");
+            cost.end();
+            return new Policy.Cost(1, Optional.of(header));
+        }
+        return new Policy.Cost(
+                fields.value("cost", text -> ValueParsers.integer(text, 1, Policy.Cost.MAX), COST)
+                        .orElse(1),
+                Optional.empty());
+    }
+
+    /** @param inherited has the rate or the quota that {@code fields} leave out */
+    private static Policy.Allowance allowance(MappingReader fields, Policy.Allowance inherited, Policy.Cost cost) {
+        Optional<String> rate = fields.value("rate", text -> rate(text).map(valid -> text), RATE);
+        Optional<Long> given = fields.value("burst", RateLimitReader::burst, "a whole number from 1 to " + MAX_BURST);
+        Optional<Policy.Quota> quota =
+                fields.child("quota", QUOTA).map(child -> quota(child, cost)).or(inherited::quota);
+        if (!fields.has("rate") && (!fields.has("quota") || given.isPresent())) {
+            fields.missing("rate", RATE);
+        }
+        if (rate.isEmpty()) {
+            return new Policy.Allowance(inherited.ratePerSecond(), inherited.burst(), inherited.legacyBurst(), quota);
+        }
+        double perSecond = rate(rate.get()).orElseThrow();
+        double perPeriod = Double.parseDouble(rate.get().substring(0, rate.get().indexOf('/')));
+        long burst = given.orElse(Math.min(MAX_BURST, (long) Math.ceil(perPeriod)));
+        if (burst < cost.tokens()) {
+            fields.mistake("burst", "is " + burst + ", less than the cost of one request", "at least " + cost.tokens());
+        }
+        long legacyBurst = given.orElse(Math.max(cost.tokens(), (long) Math.ceil(perSecond)));
+        return new Policy.Allowance(perSecond, burst, legacyBurst, quota);
+    }
+
+    private static Policy.Quota quota(MappingReader fields, Policy.Cost cost) {
+        long min = cost.tokens();
+        Policy.Quota quota = new Policy.Quota(
+                fields.required(
+                        "requests",
+                        text -> requests(text, min),
+                        "a whole number from " + min + ", of up to 15 digits",
+                        min),
+                fields.required(
+                        "per",
+                        text -> ValueParsers.oneOf(Policy.Quota.Per.values(), EnumNames::of, text),
+                        "minute, hour, day, week, month or year",
+                        Policy.Quota.Per.MONTH),
+                fields.value("zone", RateLimitReader::zone, "a time zone such as Europe/Zurich or UTC")
+                        .orElse(ZoneOffset.UTC));
+        fields.end();
+        return quota;
+    }
+
+    private static Optional<Long> requests(String text, long min) {
+        return Optional.of(text)
+                .filter(digits -> digits.matches("[0-9]{1,15}"))
+                .map(Long::valueOf)
+                .filter(number -> number >= min);
+    }
+
+    private static Optional<ZoneId> zone(String text) {
+        try {
+            return Optional.of(ZoneId.of(text));
+        } catch (DateTimeException e) {
+            return Optional.empty();
+        }
+    }
+
+    private static Optional<Boolean> isShadow(String text) {
+        return switch (text) {
+            case "shadow" -> Optional.of(true);
+            case "enforce" -> Optional.of(false);
+            default -> Optional.empty();
+        };
+    }
+
+    private static Map<String, Policy.Allowance> plans(
+            MappingReader fields, Policy.Allowance inherited, Policy.Cost cost) {
+        Map<String, Policy.Allowance> plans = new LinkedHashMap<>();
         fields.items("plans", PLAN, (item, at) -> {
             MappingReader plan = MappingReader.of(fields.reading(), item, at, PLAN);
             String name = plan.required("name", ValueParsers::name, "a plan of consumers", "");
-            if (plans.put(name, quota(plan)) != null) {
+            if (plans.put(name, allowance(plan, inherited, cost)) != null) {
                 plan.mistake("name", "appears twice", "each plan once");
             }
             plan.end();
             return name;
         });
         return plans;
-    }
-
-    /** One second's worth of tokens, at least one. */
-    static long defaultBurst(double ratePerSecond) {
-        return Math.max(1, (long) Math.ceil(ratePerSecond));
     }
 
     private static Optional<Double> rate(String text) {

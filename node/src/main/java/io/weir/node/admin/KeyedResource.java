@@ -6,10 +6,12 @@ import io.weir.config.model.Policy;
 import io.weir.config.model.RequestKey;
 import io.weir.config.model.Upstream;
 import io.weir.config.model.Upstream.Sticky;
+import io.weir.node.state.CombinedKey;
 import io.weir.protocol.admin.SessionsView;
 import io.weir.protocol.hash.Sha256;
 import io.weir.protocol.http.value.IpAddress;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
@@ -45,7 +47,7 @@ final class KeyedResource {
                         "policy",
                         "There is no rate-limit policy \"" + name + "\".",
                         "the name of a rate-limit policy, or NAME/PLAN"));
-        byte[] bytes = LimitKey.bytes(policy.key(), key, document.consumers());
+        byte[] bytes = LimitKey.bytes(policy.keys(), key, document.consumers());
         return ports.limits().limit(policy, bytes, key).thenApply(view -> AdminResponses.json(200, view));
     }
 
@@ -68,7 +70,26 @@ final class KeyedResource {
         /** Only IP literals are parsed as addresses, so there is never a DNS lookup. */
         private LimitKey() {}
 
-        static byte[] bytes(RequestKey key, String text, List<Consumer> consumers) {
+        static byte[] bytes(List<RequestKey> keys, String text, List<Consumer> consumers) {
+            if (keys.size() == 1) {
+                return part(keys.get(0), text, consumers);
+            }
+            String[] values = text.split(",", keys.size());
+            if (values.length < keys.size()) {
+                throw AdminException.badRequest(
+                        "key",
+                        "The key has " + keys.size() + " parts.",
+                        "values for " + keys + ", separated by commas");
+            }
+            CombinedKey combined = new CombinedKey();
+            for (int i = 0; i < values.length; i++) {
+                byte[] part = part(keys.get(i), values[i], consumers);
+                combined.add(part, 0, part.length);
+            }
+            return Arrays.copyOf(combined.array(), combined.length());
+        }
+
+        private static byte[] part(RequestKey key, String text, List<Consumer> consumers) {
             byte[] plain = text.getBytes(StandardCharsets.UTF_8);
             return switch (key.kind()) {
                 case HEADER, QUERY, PATH, CLAIM, ROUTE -> plain;

@@ -186,10 +186,10 @@ final class FilterChain implements PolicyModule.Gateway {
 
     Filter rateLimit(Policy.RateLimit policy, RouteFilters route) {
         CompiledRateLimit terms = Objects.requireNonNull(limits.get(policy.name()));
-        return policy.key().kind() == RequestKey.Kind.ROUTE
-                ? new RateLimitFilter(policy.key(), terms, route.key())
+        return policy.keys().stream().anyMatch(key -> key.kind() == RequestKey.Kind.ROUTE)
+                ? new RateLimitFilter(policy.keys(), terms, route.key())
                 : limitFilters.computeIfAbsent(
-                        policy.name(), name -> new RateLimitFilter(policy.key(), terms, NO_ROUTE));
+                        policy.name(), name -> new RateLimitFilter(policy.keys(), terms, NO_ROUTE));
     }
 
     Optional<Filter> sticky(RouteFilters route) {

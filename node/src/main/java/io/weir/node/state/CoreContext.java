@@ -1,7 +1,9 @@
 package io.weir.node.state;
 
 import io.weir.policy.api.FilterContext;
+import io.weir.protocol.http.ParsedResponse;
 import java.time.Duration;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The context with the parts that only the node's own filters and the balancer use. */
@@ -29,4 +31,7 @@ public interface CoreContext extends FilterContext {
 
     /** Sets the timeouts of a WebSocket; a lifetime of zero is unlimited. */
     void limitTunnel(Duration idle, Duration lifetime);
+
+    /** Calls {@code listener} with the head of the upstream response, unless the attempt is retried. */
+    void onUpstreamHead(Consumer<ParsedResponse> listener);
 }

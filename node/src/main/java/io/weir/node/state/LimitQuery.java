@@ -2,6 +2,7 @@ package io.weir.node.state;
 
 import io.weir.config.model.Policy;
 import io.weir.protocol.admin.LimitView;
+import java.util.Map;
 import java.util.concurrent.CompletionStage;
 
 /** Rate limit inspection for the admin API. Thread-safe. */
@@ -33,6 +34,9 @@ public interface LimitQuery {
 
         /** Requests that this node denied. */
         long denials();
+
+        /** Requests that policies in shadow mode would have denied, by policy. */
+        Map<String, Long> shadowDenials();
 
         /** Requests admitted from standing shares. */
         long admittedByShare();

@@ -17,9 +17,16 @@ public interface Limiter {
      */
     void await(byte[] key, int start, int end, Executor loop, Waiter waiter);
 
+    /** Takes further tokens for a request that was admitted, even if that leaves a debt. Copies nothing: {@code key} must not change. */
+    default void charge(byte[] key, long tokens) {
+        throw new UnsupportedOperationException("this limiter has fixed costs");
+    }
+
     enum Admission {
         ADMITTED,
         DENIED,
+        /** A quota could not be counted. Only passed to a {@link Waiter}. */
+        UNDECIDED,
         WAIT
     }
 
@@ -54,6 +61,20 @@ public interface Limiter {
 
     /** Provides limiters during snapshot compilation. A limit's state survives revisions that do not change it. */
     interface Limiters {
+        /** The policy's token bucket. It counts requests, whatever their fixed cost. */
         Limiter of(Policy.RateLimit policy);
+
+        /** The policy's quota. */
+        default Limiter quota(Policy.RateLimit policy) {
+            throw new UnsupportedOperationException("quotas require a cluster");
+        }
+
+        /** Whether some member uses {@link Policy.Allowance#legacyBurst}. Cheap enough for each request. */
+        default boolean hasLegacyMembers() {
+            return false;
+        }
+
+        /** Counts a request that a policy in shadow mode would have denied. */
+        default void shadowDenied(String policy) {}
     }
 }

@@ -20,6 +20,7 @@ import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryUsage;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
@@ -109,6 +110,12 @@ public final class Telemetry implements TrafficRecorder.Factory, AutoCloseable {
                 "Leases that came too late or from an outdated owner",
                 limits::grantsIgnored);
         counter("weir.limit.denials", "Requests denied", limits::denials);
+        Map<String, Long> reported = new HashMap<>();
+        sources.add(to -> limits.shadowDenials().forEach((policy, total) -> {
+            to.counter(Metric.LIMIT_SHADOW_DENIALS, TagSet.of("policy", policy))
+                    .increment(total - reported.getOrDefault(policy, 0L));
+            reported.put(policy, total);
+        }));
         counter("weir.limit.share.admissions", "Requests admitted from fallback shares", limits::admittedByShare);
         gauge(
                 "weir.limit.shares.awake",

@@ -132,7 +132,7 @@ class ConfigReaderTest {
 
         Policy.RateLimit hourly = (Policy.RateLimit) document.policies().get(0);
         assertThat(hourly.ratePerSecond()).isEqualTo(5000 / 3600.0);
-        assertThat(hourly.burst()).isEqualTo(2);
+        assertThat(hourly.burst()).isEqualTo(5000);
         Policy.RateLimit fast = (Policy.RateLimit) document.policies().get(1);
         assertThat(fast)
                 .isEqualTo(new Policy.RateLimit(

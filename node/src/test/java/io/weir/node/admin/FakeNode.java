@@ -112,7 +112,7 @@ final class FakeNode implements ClusterView, ConfigService, HealthService {
     private CompletionStage<LimitView> limit(Policy.RateLimit policy, byte[] key, String keyText) {
         lastKey = key;
         return CompletableFuture.completedFuture(new LimitView(
-                policy.name(), keyText, policy.ratePerSecond(), policy.burst(), 150.5, 20, "node-2", List.of()));
+                policy.name(), keyText, policy.ratePerSecond(), policy.burst(), 150.5, 20, "node-2", List.of(), null));
     }
 
     @Override

@@ -55,6 +55,7 @@ class OpenApiTest {
             Map.entry("Endpoint", UpstreamsReport.Endpoint.class),
             Map.entry("Drained", UpstreamsReport.Drained.class),
             Map.entry("Limit", LimitView.class),
+            Map.entry("Quota", LimitView.Quota.class),
             Map.entry("Lease", LimitView.Lease.class),
             Map.entry("Sessions", SessionsView.class),
             Map.entry("Session", SessionsView.Session.class),

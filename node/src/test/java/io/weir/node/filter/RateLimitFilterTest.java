@@ -101,14 +101,15 @@ final class RateLimitFilterTest {
     void whoHasAPlanHasItsLimit(String plan, String limit) {
         Policy.RateLimit policy = new Policy.RateLimit(
                 "five",
-                new RequestKey(RequestKey.Kind.CONSUMER, ""),
-                5,
-                10,
+                List.of(new RequestKey(RequestKey.Kind.CONSUMER, "")),
+                Policy.Allowance.of(5, 10),
                 Policy.WhenOwnerLost.SHARE,
-                Map.of("gold", new Policy.Quota(100, 200), "free", new Policy.Quota(1 / 60.0, 1)));
+                Map.of("gold", Policy.Allowance.of(100, 200), "free", Policy.Allowance.of(1 / 60.0, 1)),
+                Policy.Cost.ONE,
+                false);
         Map<String, FakeLimiter> asked = new HashMap<>();
         RateLimitFilter filter = new RateLimitFilter(
-                policy.key(),
+                policy.keys(),
                 new CompiledRateLimit(policy, of -> asked.computeIfAbsent(of.name(), any -> new FakeLimiter())),
                 new byte[0]);
         TestExchange exchange = TestExchange.of("GET /").identifiedAs(ConsumerPlan.declared("acme", Set.of(), plan));
@@ -168,7 +169,7 @@ final class RateLimitFilterTest {
         Policy.RateLimit policy =
                 new Policy.RateLimit("five", new RequestKey(kind, name), 5, 10, Policy.WhenOwnerLost.SHARE);
         return new RateLimitFilter(
-                policy.key(),
+                policy.keys(),
                 new CompiledRateLimit(policy, any -> limiter),
                 "the route".getBytes(StandardCharsets.UTF_8));
     }

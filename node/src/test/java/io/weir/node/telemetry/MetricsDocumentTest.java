@@ -103,6 +103,11 @@ class MetricsDocumentTest {
     /** Nothing has happened; the series are there all the same. */
     private static final class NoLimits implements LimitCounters {
         @Override
+        public Map<String, Long> shadowDenials() {
+            return Map.of("trial", 1L);
+        }
+
+        @Override
         public long asks() {
             return 0;
         }

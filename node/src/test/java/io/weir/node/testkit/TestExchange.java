@@ -14,6 +14,7 @@ import io.weir.policy.api.Identity;
 import io.weir.policy.api.RouteMatch;
 import io.weir.policy.api.testkit.StubContext;
 import io.weir.protocol.http.HeaderName;
+import io.weir.protocol.http.ParsedResponse;
 import io.weir.protocol.http.Problem;
 import java.nio.charset.StandardCharsets;
 import java.security.cert.X509Certificate;
@@ -24,6 +25,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** An exchange without a channel: filters act on it, and what they did can be looked at. Its loop is the caller. */
@@ -270,5 +272,10 @@ public final class TestExchange implements StubContext, CoreContext {
     @Override
     public void resume(Filter.Outcome outcome) {
         resumed = outcome;
+    }
+
+    @Override
+    public void onUpstreamHead(Consumer<ParsedResponse> listener) {
+        throw new UnsupportedOperationException();
     }
 }

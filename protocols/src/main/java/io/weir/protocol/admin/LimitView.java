@@ -1,6 +1,8 @@
 package io.weir.protocol.admin;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * {@code GET /v1/limits?policy=&key=}: one bucket.
@@ -11,6 +13,7 @@ import java.util.List;
  * @param leased granted to nodes and not yet expired or returned
  * @param owner the owning node's name or address; empty if unavailable
  * @param leases per node
+ * @param quota null if the policy has none
  */
 public record LimitView(
         String policy,
@@ -20,7 +23,8 @@ public record LimitView(
         double tokens,
         long leased,
         String owner,
-        List<Lease> leases) {
+        List<Lease> leases,
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Quota quota) {
     public LimitView {
         leases = List.copyOf(leases);
     }
@@ -30,4 +34,10 @@ public record LimitView(
      * @param expiresInMillis until the owner counts it as spent
      */
     public record Lease(String node, long tokens, long expiresInMillis) {}
+
+    /**
+     * @param used includes what nodes have reserved
+     * @param resetsAt the end of the period (RFC 3339)
+     */
+    public record Quota(long requests, long used, String resetsAt) {}
 }

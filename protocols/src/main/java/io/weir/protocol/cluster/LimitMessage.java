@@ -29,8 +29,9 @@ public sealed interface LimitMessage extends ClusterMessage {
     /**
      * @param waiting the number of waiting requests, including the next; 0 from nodes that do not report it
      * @param lease the node's current lease, with at most {@code left} tokens; 0 for none
+     * @param charge above 0: not a lease request, but the costs that responses have reported
      */
-    record Ask(int terms, byte[] key, long wanted, long waiting, long lease, long left, long askSent) {}
+    record Ask(int terms, byte[] key, long wanted, long waiting, long lease, long left, long askSent, long charge) {}
 
     /** Ends a lease and returns its unused {@code tokens}. */
     record Back(int terms, byte[] key, long lease, long tokens) {}

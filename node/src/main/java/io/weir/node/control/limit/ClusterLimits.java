@@ -20,14 +20,19 @@ import io.weir.protocol.admin.LimitView;
 import io.weir.protocol.cluster.LimitDeskMessage;
 import io.weir.protocol.cluster.LimitEnvelope;
 import io.weir.protocol.cluster.LimitMessage;
+import io.weir.protocol.cluster.LimitTerms;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.LongAdder;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -50,6 +55,7 @@ import org.jspecify.annotations.Nullable;
 public final class ClusterLimits implements Limiters, LimitQuery, LimitCounters {
     private static final Duration OWNER_TIMEOUT = Duration.ofSeconds(1);
     private static final Duration PLACEMENT_TIMEOUT = Duration.ofSeconds(30);
+    private static final LimitMessage.Bucket NO_BUCKET = new LimitMessage.Bucket(0, 0, "", List.of());
     private static final EntityTypeKey<LimitPartitionCommand> TYPE =
             EntityTypeKey.create(LimitPartitionCommand.class, "weir-limit");
 
@@ -57,6 +63,8 @@ public final class ClusterLimits implements Limiters, LimitQuery, LimitCounters 
     private final NodeLeases book;
     private final LimitNodeContext node;
     private final LeaseWaitQueue room;
+    private final ClusterQuotas quotas;
+    private final Map<String, LongAdder> shadowDenials = new ConcurrentHashMap<>();
     private final ActorRef<LimitEnvelope> region;
     private final AtomicBoolean called = new AtomicBoolean();
     private final AtomicBoolean pingWanted = new AtomicBoolean();
@@ -64,10 +72,12 @@ public final class ClusterLimits implements Limiters, LimitQuery, LimitCounters 
     private final AtomicBoolean placing = new AtomicBoolean();
     private volatile long placeUntilNanos;
     private volatile boolean placed = true;
+    private volatile boolean legacyMembers;
     private volatile @Nullable ActorRef<LimitAgentCommand> agent;
 
-    private ClusterLimits(ActorSystem<?> system, LimitTimes times) {
+    private ClusterLimits(ActorSystem<?> system, LimitTimes times, InstantSource clock) {
         this.system = system;
+        this.quotas = new ClusterQuotas(system, clock);
         String self = Cluster.get(system).selfMember().uniqueAddress().toString();
         this.book = new NodeLeases(self, times, this::wakeAgent);
         this.room = new LeaseWaitQueue(book);
@@ -90,7 +100,15 @@ public final class ClusterLimits implements Limiters, LimitQuery, LimitCounters 
 
     /** Usable at once. Until the node is a member, waiting requests are decided as if the owner were unavailable. */
     public static ClusterLimits start(ActorSystem<?> system) {
-        ClusterLimits limits = new ClusterLimits(system, LimitTimes.DEFAULT);
+        return start(system, InstantSource.system());
+    }
+
+    /** @param clock determines the periods of quotas */
+    static ClusterLimits start(ActorSystem<?> system, InstantSource clock) {
+        ClusterLimits limits = new ClusterLimits(system, LimitTimes.DEFAULT, clock);
+        Duration interval = Duration.ofNanos(LimitTimes.DEFAULT.ping());
+        system.scheduler()
+                .scheduleWithFixedDelay(interval, interval, limits::findLegacyMembers, system.executionContext());
         ActorRef<LimitAgentCommand> desk = system.systemActorOf(limits.agent(), "weir-limit-desk", Props.empty());
         limits.agent = desk;
         CoordinatedShutdown.get(system.classicSystem())
@@ -170,12 +188,53 @@ public final class ClusterLimits implements Limiters, LimitQuery, LimitCounters 
 
     @Override
     public Limiter of(Policy.RateLimit policy) {
-        return new ClusterLimiter(book.table(LimitSpec.of(policy)), room, this::wakeAgent);
+        findLegacyMembers();
+        return new ClusterLimiter(book, book.table(LimitSpec.of(policy)), room, this::wakeAgent);
+    }
+
+    @Override
+    public Limiter quota(Policy.RateLimit policy) {
+        return quotas.limiter(policy);
+    }
+
+    private void findLegacyMembers() {
+        boolean found = false;
+        for (var member : Cluster.get(system).state().getMembers()) {
+            found |= !member.hasRole(LimitTerms.PERIOD_BURST);
+        }
+        legacyMembers = found;
+    }
+
+    @Override
+    public boolean hasLegacyMembers() {
+        return legacyMembers;
+    }
+
+    @Override
+    public void shadowDenied(String policy) {
+        LongAdder known = shadowDenials.get(policy);
+        (known != null ? known : shadowDenials.computeIfAbsent(policy, name -> new LongAdder())).increment();
+    }
+
+    @Override
+    public Map<String, Long> shadowDenials() {
+        Map<String, Long> totals = new HashMap<>();
+        shadowDenials.forEach((policy, count) -> totals.put(policy, count.sum()));
+        return totals;
     }
 
     @Override
     public CompletionStage<LimitView> limit(Policy.RateLimit policy, byte[] key, String keyText) {
-        LimitSpec limit = LimitSpec.of(policy);
+        Policy.RateLimit current = legacyMembers ? policy.withLegacyBurst() : policy;
+        CompletionStage<LimitMessage.Bucket> bucket = policy.allowance().hasRate()
+                ? bucket(LimitSpec.of(current), key)
+                : CompletableFuture.completedFuture(NO_BUCKET);
+        return policy.allowance().quota().isEmpty()
+                ? bucket.thenApply(found -> view(current, keyText, found, null))
+                : bucket.thenCombine(quotas.view(policy, key), (found, quota) -> view(current, keyText, found, quota));
+    }
+
+    private CompletionStage<LimitMessage.Bucket> bucket(LimitSpec limit, byte[] key) {
         CompletionStage<LimitMessage.Bucket> reply = AskPattern.ask(
                 region,
                 (ActorRef<LimitMessage.Bucket> replyTo) -> new LimitEnvelope(
@@ -183,23 +242,25 @@ public final class ClusterLimits implements Limiters, LimitQuery, LimitCounters 
                         new LimitMessage.Inspect(LimitWire.terms(limit), key, replyTo)),
                 OWNER_TIMEOUT,
                 system.scheduler());
-        return reply.handle((bucket, failure) ->
-                view(limit, keyText, failure == null ? bucket : new LimitMessage.Bucket(0, 0, "", List.of())));
+        return reply.exceptionally(failure -> NO_BUCKET);
     }
 
-    private static LimitView view(LimitSpec limit, String keyText, LimitMessage.Bucket bucket) {
+    private static LimitView view(
+            Policy.RateLimit limit, String keyText, LimitMessage.Bucket bucket, LimitView.@Nullable Quota quota) {
+        int cost = limit.cost().tokens();
         return new LimitView(
                 limit.name(),
                 keyText,
                 limit.ratePerSecond(),
                 limit.burst(),
-                bucket.tokens(),
-                bucket.leased(),
+                bucket.tokens() * cost,
+                bucket.leased() * cost,
                 LimitWire.hostPort(bucket.owner()),
                 bucket.leases().stream()
                         .map(lease -> new LimitView.Lease(
-                                LimitWire.hostPort(lease.node()), lease.tokens(), lease.endsInMillis()))
-                        .toList());
+                                LimitWire.hostPort(lease.node()), lease.tokens() * cost, lease.endsInMillis()))
+                        .toList(),
+                quota);
     }
 
     @Override
@@ -249,11 +310,13 @@ public final class ClusterLimits implements Limiters, LimitQuery, LimitCounters 
 
     /** One limit on this node. Admission is a lookup and a compare-and-set; only {@link #await} involves the limit agent. */
     static final class ClusterLimiter implements Limiter {
+        private final NodeLeases book;
         private final LimitCellTable table;
         private final LeaseWaitQueue room;
         private final Runnable wakeAgent;
 
-        ClusterLimiter(LimitCellTable table, LeaseWaitQueue room, Runnable callDesk) {
+        ClusterLimiter(NodeLeases book, LimitCellTable table, LeaseWaitQueue room, Runnable callDesk) {
+            this.book = book;
             this.table = table;
             this.room = room;
             this.wakeAgent = callDesk;
@@ -282,6 +345,11 @@ public final class ClusterLimits implements Limiters, LimitQuery, LimitCounters 
         public void await(byte[] key, int start, int end, Executor loop, Waiter waiter) {
             room.enter(table, Arrays.copyOfRange(key, start, end), loop, waiter, System.nanoTime());
             wakeAgent.run();
+        }
+
+        @Override
+        public void charge(byte[] key, long tokens) {
+            book.charge(table, key, tokens, System.nanoTime());
         }
 
         /** Time to refill a bucket that has at least {@code left} tokens. */

@@ -182,7 +182,8 @@ final class LimitAgent extends AbstractBehavior<LimitAgentCommand> {
                         ask.waiting(),
                         ask.leaseId(),
                         ask.left(),
-                        ask.askSent()));
+                        ask.askSent(),
+                        ask.charge()));
             } else if (message instanceof LeaseMessage.Return back) {
                 returns.add(new LimitMessage.Back(
                         terms.index(back.key().limit()), back.key().bytes(), back.leaseId(), back.tokens()));

@@ -37,7 +37,8 @@ final class LimitWire {
                 limit.name(),
                 limit.ratePerSecond(),
                 limit.burst(),
-                limit.whenOwnerLost().name().toLowerCase(Locale.ROOT));
+                limit.whenOwnerLost().name().toLowerCase(Locale.ROOT),
+                limit.fraction());
     }
 
     static LimitSpec limit(LimitTerms terms) {
@@ -45,7 +46,8 @@ final class LimitWire {
                 terms.name(),
                 terms.ratePerSecond(),
                 terms.burst(),
-                WhenOwnerLost.valueOf(terms.whenOwnerLost().toUpperCase(Locale.ROOT)));
+                WhenOwnerLost.valueOf(terms.whenOwnerLost().toUpperCase(Locale.ROOT)),
+                terms.fraction());
     }
 
     static List<LimitSpec> limits(List<LimitTerms> terms) {

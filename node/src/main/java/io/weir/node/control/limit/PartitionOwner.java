@@ -147,7 +147,8 @@ final class PartitionOwner {
                                     ask.waiting(),
                                     ask.lease(),
                                     ask.left(),
-                                    ask.askSent()),
+                                    ask.askSent(),
+                                    ask.charge()),
                             now)
                     .ifPresent(grant -> grants.add(wire(ask.terms(), grant)));
         }

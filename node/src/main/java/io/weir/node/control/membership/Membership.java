@@ -12,6 +12,7 @@ import io.weir.node.control.shared.ReplicatedValue;
 import io.weir.node.state.ClusterView;
 import io.weir.protocol.cluster.ConfigAgentMessage;
 import io.weir.protocol.cluster.EntryMessage;
+import io.weir.protocol.cluster.LimitTerms;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
@@ -116,6 +117,7 @@ public final class Membership {
         roles.add(ClusterMembers.NAME_ROLE + settings.name());
         roles.add(EntryMessage.COMPARES);
         roles.add(ConfigAgentMessage.READS_YAML);
+        roles.add(LimitTerms.PERIOD_BURST);
         roles.add(durable.role());
         Duration drainBound = settings.shutdownGrace().plusSeconds(1);
         return ConfigFactory.parseMap(

@@ -71,6 +71,15 @@ public final class ReplicatedValue<D extends ReplicatedData> {
         });
     }
 
+    /** Like {@link #update}, but waits for a majority only. */
+    public CompletionStage<Void> updateMajority(UnaryOperator<D> change) {
+        return write(new Replicator.WriteMajority(QUORUM_TIMEOUT), change).thenAccept(response -> {
+            if (!(response instanceof Replicator.UpdateSuccess<D>)) {
+                throw new NotReplicatedException(key.id(), response);
+            }
+        });
+    }
+
     /** Changes the value, and reports the nodes whose copy is {@code applied} and those that are missing. */
     public CompletionStage<ReplicationResult> updateAndReport(UnaryOperator<D> change, Predicate<D> applied) {
         return write(new Replicator.WriteAll(QUORUM_TIMEOUT), change)

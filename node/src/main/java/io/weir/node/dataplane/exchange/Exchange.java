@@ -37,6 +37,7 @@ import io.weir.protocol.grpc.GrpcCode;
 import io.weir.protocol.http.HeaderTable;
 import io.weir.protocol.http.Method;
 import io.weir.protocol.http.ParsedRequest;
+import io.weir.protocol.http.ParsedResponse;
 import io.weir.protocol.http.Problem;
 import io.weir.protocol.http.RequestHead;
 import io.weir.protocol.http.RequestParser;
@@ -45,6 +46,7 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -107,6 +109,10 @@ public final class Exchange implements CoreContext, FilterContext.Background {
     private @Nullable Problem denied;
     private @Nullable UpstreamPlan target;
     private @Nullable String stuckTo;
+
+    @Nullable
+    Consumer<ParsedResponse> headListener;
+
     private int nextFilter;
     private boolean expectsContinue;
     private boolean keepAlive;
@@ -137,6 +143,7 @@ public final class Exchange implements CoreContext, FilterContext.Background {
         denied = null;
         target = null;
         stuckTo = null;
+        headListener = null;
         webSocket = false;
         tunnelIdleNanos = WebSocketPolicy.IDLE.toNanos();
         tunnelLifetimeNanos = 0;
@@ -815,6 +822,11 @@ public final class Exchange implements CoreContext, FilterContext.Background {
     @Override
     public @Nullable String stuckTo() {
         return stuckTo;
+    }
+
+    @Override
+    public void onUpstreamHead(Consumer<ParsedResponse> listener) {
+        headListener = headListener == null ? listener : headListener.andThen(listener);
     }
 
     @Override

@@ -275,6 +275,9 @@ final class Forwarder implements ConnectionRequester, ResponseSink {
             retry();
             return;
         }
+        if (exchange.headListener != null) {
+            exchange.headListener.accept(head);
+        }
         WatchedResponse watch = exchange.response.watched;
         if (watch != null && watch.head(head, framing, exchange)) {
             replaced(head.status(), ended);

@@ -14,9 +14,15 @@ public sealed interface LeaseMessage {
      * @param waiting the waiting requests, including the next; 0 from nodes that do not report it
      * @param leaseId the current lease, or 0
      * @param left the most that it may still spend of that lease
+     * @param charge above 0: not a lease request, but tokens to deduct. It is resent with the same {@code askSent} until its receipt arrives
      */
-    record Ask(BucketKey key, String node, long wanted, long waiting, long leaseId, long left, long askSent)
-            implements LeaseMessage {}
+    record Ask(
+            BucketKey key, String node, long wanted, long waiting, long leaseId, long left, long askSent, long charge)
+            implements LeaseMessage {
+        public Ask(BucketKey key, String node, long wanted, long waiting, long leaseId, long left, long askSent) {
+            this(key, node, wanted, waiting, leaseId, left, askSent, 0);
+        }
+    }
 
     /** Node to owner: the lease is over, {@code tokens} of it were not used and never will be. */
     record Return(BucketKey key, String node, long leaseId, long tokens) implements LeaseMessage {}
@@ -46,6 +52,15 @@ public sealed interface LeaseMessage {
             implements LeaseMessage {
         static Grant recall(BucketKey key, long incarnation, long leaseId, long askSent) {
             return new Grant(key, incarnation, leaseId, 0, 0, 0, askSent, 0);
+        }
+
+        /** Confirms a charge. */
+        static Grant receipt(Ask charge, long incarnation) {
+            return new Grant(charge.key(), incarnation, 0, 0, -1, 0, charge.askSent(), 0);
+        }
+
+        boolean isReceipt() {
+            return lifeNanos < 0;
         }
 
         boolean isRecall() {

@@ -167,6 +167,36 @@ public final class LimitCell {
         }
     }
 
+    /** Deducts tokens from the share if the owner is missing, and returns whether it is. Control side only. */
+    boolean chargeShare(long tokens, long nowNanos) {
+        LastPing heard = owner.heard;
+        MembershipState standing = book.membership();
+        boolean lost = heard == null ? standing.isIsolated(nowNanos) : OwnerWatch.isLost(heard, book.times(), nowNanos);
+        if (!lost || !key.limit().shared()) {
+            return false;
+        }
+        long wakes = heard == null
+                ? standing.isolatedSince()
+                : heard.lastNanos() + book.times().wake();
+        int slots = StandingShares.slots(key, standing.self, heard == null ? standing.members : heard.members());
+        double nanos = 1e9 * tokens * slots / key.limit().ratePerSecond();
+        while (slots > 0) {
+            long seen = (long) SHARE_EMPTY.getVolatile(this);
+            long empty = later(seen, later(wakes, nowNanos - key.limit().fillNanos()));
+            long next = nowNanos + (long) Math.min((double) MAX_RESET_NANOS, empty - nowNanos + nanos);
+            if (SHARE_EMPTY.compareAndSet(this, seen, next)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Whether a charge is too small to change an admission soon, so that it can be sent with others. */
+    boolean canDefer(long tokens, long nowNanos) {
+        Lease held = lease;
+        return held != null && held.isLive(nowNanos) && held.left() > 0 && tokens < held.rest / 100;
+    }
+
     private static long later(long one, long other) {
         return one - other > 0 ? one : other;
     }

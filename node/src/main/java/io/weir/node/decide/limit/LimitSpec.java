@@ -9,10 +9,26 @@ import io.weir.config.model.Policy.WhenOwnerLost;
  *
  * @param ratePerSecond tokens per second, above 0
  * @param burst capacity in tokens, at least 1
+ * @param fraction further capacity, below one token
  */
-public record LimitSpec(String name, double ratePerSecond, long burst, WhenOwnerLost whenOwnerLost) {
+public record LimitSpec(String name, double ratePerSecond, long burst, WhenOwnerLost whenOwnerLost, double fraction) {
+    public LimitSpec(String name, double ratePerSecond, long burst, WhenOwnerLost whenOwnerLost) {
+        this(name, ratePerSecond, burst, whenOwnerLost, 0);
+    }
+
+    /** Scales the bucket by the fixed cost, so that a token is one request and no lease holds a part of one. */
     public static LimitSpec of(Policy.RateLimit policy) {
-        return new LimitSpec(policy.name(), policy.ratePerSecond(), policy.burst(), policy.whenOwnerLost());
+        int cost = policy.cost().tokens();
+        return new LimitSpec(
+                policy.name(),
+                policy.ratePerSecond() / cost,
+                policy.burst() / cost,
+                policy.whenOwnerLost(),
+                (double) (policy.burst() % cost) / cost);
+    }
+
+    double capacity() {
+        return burst + fraction;
     }
 
     /** How long an empty bucket takes to fill; at most 73 years. */

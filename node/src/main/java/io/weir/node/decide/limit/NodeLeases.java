@@ -55,6 +55,10 @@ public final class NodeLeases {
     private final NodeCounts counts = new NodeCounts();
     private List<LeaseMessage> outbox = new ArrayList<>();
     private int cells;
+    private final ConcurrentLinkedQueue<Cost> costs = new ConcurrentLinkedQueue<>();
+    private final PendingCharges charges;
+
+    private record Cost(BucketKey key, long tokens) {}
 
     private record Installed(LimitCell cell, Lease lease) {}
 
@@ -64,6 +68,7 @@ public final class NodeLeases {
         this.times = times;
         this.owners = new OwnerTracker(membership, times);
         this.wakeUp = poke;
+        this.charges = new PendingCharges(self, times);
     }
 
     /** The cells of a limit. Any thread. */
@@ -81,6 +86,25 @@ public final class NodeLeases {
         return table.add(bytes, nowNanos);
     }
 
+    /** Takes further tokens for a request that was admitted. Any thread; {@code key} must not change. */
+    public void charge(LimitCellTable table, byte[] key, long tokens, long nowNanos) {
+        LimitCell cell = table.find(key, 0, key.length);
+        costs.add(new Cost(cell == null ? BucketKey.of(table.limit(), key) : cell.key, tokens));
+        if (cell == null || !cell.canDefer(tokens, nowNanos)) {
+            wakeUp.run();
+        }
+    }
+
+    private void sendCharges(long nowNanos) {
+        for (Cost cost = costs.poll(); cost != null; cost = costs.poll()) {
+            LimitCell cell = cell(table(cost.key().limit()), cost.key().bytes(), nowNanos);
+            if (cell == null || !cell.chargeShare(cost.tokens(), nowNanos)) {
+                charges.add(cost.key(), cost.tokens(), nowNanos);
+            }
+        }
+        charges.send(outbox, nowNanos);
+    }
+
     /** Adds waiting requests to the cell. */
     public void await(LimitCell cell, long count) {
         cell.demand.waiting += count;
@@ -94,6 +118,8 @@ public final class NodeLeases {
 
     /** Processes signals from loops, waiting requests and replaced leases. Returns the messages for owners. */
     public List<LeaseMessage> process(long nowNanos) {
+        // Charges go first, so that the owner decides the next request with them.
+        sendCharges(nowNanos);
         for (LimitCell cell = calls.poll(); cell != null; cell = calls.poll()) {
             process(cell, nowNanos);
         }
@@ -176,6 +202,10 @@ public final class NodeLeases {
 
     /** Handles a grant. Returns the cell if it exists and the grant was new. */
     public @Nullable LimitCell granted(Grant grant, long nowNanos) {
+        if (grant.isReceipt()) {
+            charges.confirm(grant);
+            return null;
+        }
         LimitCellTable table = tables.get(grant.key().limit());
         byte[] bytes = grant.key().bytes();
         LimitCell cell = table == null ? null : table.find(bytes, 0, bytes.length);

@@ -31,11 +31,22 @@ final class OwnerBucket {
 
     private static final int MAX_RECALLS = 2;
 
+    /** How long a full bucket is kept to recognize a resent charge. */
+    private static final long CHARGE_NANOS = 5_000_000_000L;
+
     private final BucketKey key;
     private final List<GrantedLease> loans = new ArrayList<>(2);
     private final Map<String, Demand> demands = new HashMap<>(4);
     private final List<Parked> parked = new ArrayList<>(0);
+
+    /** The send time of each node's last charge. */
+    private Map<String, Long> charges = Map.of();
+
+    private long chargedNanos;
+
+    /** Negative while charges have left a debt. */
     private double tokens;
+
     private long leased;
     private long settledNanos;
     /** The fraction of the rate reserved for silent members, and the remaining capacity. */
@@ -84,13 +95,13 @@ final class OwnerBucket {
     /** An unused bucket: empty when the timeline began and refilled since. */
     OwnerBucket(BucketKey key, SilenceTimeline timeline) {
         this.key = key;
-        this.capacity = key.limit().burst();
+        this.capacity = key.limit().capacity();
         this.settledNanos = timeline.begin();
     }
 
     OwnerBucket(HandoverState.Carried carried, long nowNanos) {
         this.key = carried.key();
-        this.capacity = key.limit().burst();
+        this.capacity = key.limit().capacity();
         this.tokens = carried.tokens();
         this.settledNanos = nowNanos;
         carried.leases()
@@ -148,7 +159,7 @@ final class OwnerBucket {
 
     private void fill(SilenceTimeline timeline, int segment, long untilNanos) {
         long passed = untilNanos - settledNanos;
-        capacity = key.limit().burst() - timeline.held(segment, key, passed > 0 ? untilNanos : settledNanos);
+        capacity = key.limit().capacity() - timeline.held(segment, key, passed > 0 ? untilNanos : settledNanos);
         tokens = Math.min(tokens, capacity);
         if (passed > 0) {
             double room = Math.max(0, capacity - leased - tokens);
@@ -166,7 +177,7 @@ final class OwnerBucket {
     Decision take(String node, long wanted, long nowNanos) {
         demands.put(node, new Demand(wanted, nowNanos));
         long whole = (long) tokens;
-        if (whole == 0) {
+        if (whole <= 0) {
             return new Decision(0, pause());
         }
         long taken = Math.min(wanted, fairShare(node, wanted, whole, nowNanos));
@@ -190,9 +201,22 @@ final class OwnerBucket {
             // Only an expired or returned lease can free capacity.
             return RETRY_NANOS;
         }
-        long next = (long) Math.ceil((1 - tokens) / rate);
+        long next = (long) Math.min(Long.MAX_VALUE / 4.0, Math.ceil((1 - tokens) / rate));
         long batch = (long) Math.min(BATCH_NANOS, key.limit().burst() / rate / 4);
         return Math.max(next, batch);
+    }
+
+    /** Deducts a charge, unless it is a resend. Call {@link #settle} first. */
+    void charge(Ask ask, long nowNanos) {
+        if (charges.isEmpty()) {
+            charges = new HashMap<>(4);
+        }
+        Long last = charges.get(ask.node());
+        if (last == null || ask.askSent() - last > 0) {
+            charges.put(ask.node(), ask.askSent());
+            tokens -= (double) ask.charge();
+        }
+        chargedNanos = nowNanos;
     }
 
     /** Whether this is a resend of a request that was already granted. */
@@ -292,7 +316,7 @@ final class OwnerBucket {
 
     /** Whether the bucket can be evicted without losing state. Call {@link #settle} first. */
     boolean isEvictable(SilenceTimeline timeline, long nowNanos) {
-        if (!loans.isEmpty()) {
+        if (!loans.isEmpty() || !charges.isEmpty() && nowNanos - chargedNanos < CHARGE_NANOS) {
             return false;
         }
         OwnerBucket fresh = new OwnerBucket(key, timeline);

@@ -240,11 +240,18 @@ public final class OwnerState {
      */
     public Optional<Grant> ask(Ask ask, long nowNanos) {
         advance(nowNanos);
-        if (!serves(nowNanos) || isGivenUp(ask)) {
+        if (!serves(nowNanos) || ask.charge() == 0 && isGivenUp(ask)) {
             return Optional.empty();
         }
         OwnerBucket bucket = bucket(ask.key());
         bucket.settle(timeline, nowNanos);
+        if (ask.charge() > 0) {
+            bucket.charge(ask, nowNanos);
+            if (bucket.tokens() < 0) {
+                bucket.awaitsReturns(0, nowNanos, loan -> recall(ask.key(), loan));
+            }
+            return Optional.of(Grant.receipt(ask, incarnation));
+        }
         bucket.unpark(ask.node());
         if (bucket.lower(ask.leaseId(), ask.left())) {
             replyToParked(bucket, nowNanos);
@@ -277,7 +284,7 @@ public final class OwnerState {
                 return Optional.empty();
             }
             decision = new OwnerBucket.Decision(decision.tokens(), 0);
-        } else if (decision.pauseNanos() > 0 && mayBeEmptyByCaution(ask, nowNanos)) {
+        } else if (decision.pauseNanos() > 0 && bucket.tokens() >= 0 && mayBeEmptyByCaution(ask, nowNanos)) {
             decision = new OwnerBucket.Decision(decision.tokens(), -decision.pauseNanos());
         }
         if (decision.tokens() == 0) {

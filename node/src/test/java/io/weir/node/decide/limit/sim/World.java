@@ -30,6 +30,7 @@ final class World {
     private final boolean tracing;
     private final List<String> trace = new ArrayList<>();
     private long placedAfter;
+    private long cost = 1;
     private Runnable onAdmission = () -> {};
     private BiConsumer<SimNode, BucketKey> onDenial = (node, key) -> {};
 
@@ -127,6 +128,10 @@ final class World {
                     + setting);
         }
         onAdmission.run();
+        if (cost > 1) {
+            scheduler.after(Setting.MS, node, () -> node.book()
+                    .charge(node.book().table(key.limit()), key.bytes(), cost - 1, node.now()));
+        }
     }
 
     /** Handovers take less than half a second, and nothing that is handed over gets lost. */
@@ -142,6 +147,11 @@ final class World {
     /** The cluster is new: the partition gets its first owner so much later than the nodes begin. */
     void placeAfter(long nanos) {
         placedAfter = nanos;
+    }
+
+    /** Each response reports this cost. */
+    void reportCost(long tokens) {
+        cost = tokens;
     }
 
     /** Called at each denial. */

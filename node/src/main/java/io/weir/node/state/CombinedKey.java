@@ -1,0 +1,30 @@
+package io.weir.node.state;
+
+import java.nio.ByteBuffer;
+
+/** Builds the key of a limit from several values. Each is preceded by its length, so that no two combinations are equal. Reusable. */
+public final class CombinedKey {
+    private ByteBuffer bytes = ByteBuffer.allocate(256);
+
+    public void clear() {
+        bytes.clear();
+    }
+
+    public void add(byte[] value, int start, int end) {
+        int needed = Integer.BYTES + end - start;
+        if (bytes.remaining() < needed) {
+            bytes = ByteBuffer.allocate(2 * (bytes.position() + needed)).put(bytes.flip());
+        }
+        bytes.putInt(end - start).put(value, start, end - start);
+    }
+
+    /** Has the key in its first {@link #length} bytes, until the next change. */
+    @SuppressWarnings("ByteBufferBackingArray") // allocated here, without an offset
+    public byte[] array() {
+        return bytes.array();
+    }
+
+    public int length() {
+        return bytes.position();
+    }
+}
