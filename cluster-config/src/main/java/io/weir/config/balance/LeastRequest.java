@@ -1,5 +1,7 @@
 package io.weir.config.balance;
 
+import io.weir.protocol.hash.Rendezvous;
+
 /**
  * Picks the endpoint with the fewest active requests per weight. Small sets are scanned. For large sets the better of
  * two random picks is nearly as good (Mitzenmacher, "The Power of Two Choices", 2001) and keeps event loops from all
@@ -14,18 +16,25 @@ public final class LeastRequest implements Balancer {
         return count < DRAW_FROM ? scan(weights, count, request) : draw(weights, count, request);
     }
 
+    /** Endpoints with the same load are drawn by weight (reservoir sampling), so that weights count on idle endpoints too. */
     private static int scan(int[] weights, int count, Request request) {
         int best = -1;
         long bestLoad = 0;
-        int first = count == 0 ? 0 : (int) ((Integer.toUnsignedLong((int) request.random()) * count) >>> 32);
-        for (int k = 0; k < count; k++) {
-            int i = first + k < count ? first + k : first + k - count;
-            if (weights[i] > 0) {
-                long under = request.load(i);
-                if (best < 0 || lighter(under, weights[i], bestLoad, weights[best])) {
-                    best = i;
-                    bestLoad = under;
-                }
+        long tiedWeight = 0;
+        for (int i = 0; i < count; i++) {
+            if (weights[i] == 0) {
+                continue;
+            }
+            long load = request.load(i);
+            if (best < 0 || lighter(load, weights[i], bestLoad, weights[best])) {
+                tiedWeight = 0;
+            } else if (lighter(bestLoad, weights[best], load, weights[i])) {
+                continue;
+            }
+            tiedWeight += weights[i];
+            if ((Rendezvous.mix(request.random() + i) >>> 1) % tiedWeight < weights[i]) {
+                best = i;
+                bestLoad = load;
             }
         }
         return best;
@@ -43,8 +52,8 @@ public final class LeastRequest implements Balancer {
         return other >= 0 && lighter(request.load(other), weights[other], request.load(one), kept) ? other : one;
     }
 
-    /** Compares load per weight, including the new request: {@code (a + 1) / wa < (b + 1) / wb}. */
+    /** Compares load per weight: {@code a / wa < b / wb}. */
     private static boolean lighter(long a, int weightA, long b, int weightB) {
-        return (a + 1) * weightB < (b + 1) * weightA;
+        return a * weightB < b * weightA;
     }
 }

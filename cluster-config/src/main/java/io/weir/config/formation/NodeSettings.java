@@ -38,7 +38,9 @@ public record NodeSettings(
         Config pekko,
         Optional<HostPort> healthAddress,
         Duration shutdownDelay,
-        IsolationMode isolated) {
+        IsolationMode isolated,
+        String zone,
+        Dns dns) {
 
     /** Without a separate health endpoint or shutdown delay. */
     public NodeSettings(
@@ -67,7 +69,9 @@ public record NodeSettings(
                 pekko,
                 Optional.empty(),
                 Duration.ZERO,
-                IsolationMode.SERVE);
+                IsolationMode.SERVE,
+                "",
+                new Dns(List.of(), Duration.ofSeconds(1), Duration.ofSeconds(5)));
     }
 
     /** A copy for a standalone node, without peer discovery. */
@@ -94,7 +98,9 @@ public record NodeSettings(
                 pekko,
                 healthAddress,
                 shutdownDelay,
-                isolated);
+                isolated,
+                zone,
+                dns);
     }
 
     /**
@@ -257,4 +263,11 @@ public record NodeSettings(
         EPOLL,
         NIO
     }
+
+    /**
+     * How the names of endpoints are looked up.
+     *
+     * @param servers empty: those of the system
+     */
+    public record Dns(List<HostPort> servers, Duration minTtl, Duration maxTtl) {}
 }

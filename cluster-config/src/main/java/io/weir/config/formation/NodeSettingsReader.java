@@ -9,6 +9,8 @@ import io.weir.config.model.EnumNames;
 import io.weir.config.model.HostPort;
 import io.weir.config.parse.Quantities;
 import io.weir.config.parse.ServerUrls;
+import io.weir.config.parse.ValueParsers;
+import io.weir.protocol.http.value.IpAddress;
 import java.net.InetAddress;
 import java.net.URI;
 import java.net.UnknownHostException;
@@ -59,7 +61,10 @@ public final class NodeSettingsReader {
                 said.hasPath("pekko") ? said.withOnlyPath("pekko") : ConfigFactory.empty(),
                 reader.value("weir.health.address", Quantities::hostPort, "host:port, e.g. 0.0.0.0:8181"),
                 reader.duration("weir.shutdown.delay"),
-                reader.required("weir.isolated", IsolationMode::of, IsolationMode.WORDS, IsolationMode.SERVE));
+                reader.required("weir.isolated", IsolationMode::of, IsolationMode.WORDS, IsolationMode.SERVE),
+                reader.value("weir.node.zone", Quantities::name, ValueParsers.NAME)
+                        .orElse(""),
+                dns(reader));
         if (!problems.isEmpty()) {
             throw new SettingsException(problems);
         }
@@ -67,6 +72,22 @@ public final class NodeSettingsReader {
     }
 
     /** Stable across restarts, and distinct for nodes on one machine. */
+    private NodeSettings.Dns dns(SettingReader reader) {
+        NodeSettings.Dns dns = new NodeSettings.Dns(
+                reader.list(
+                        "weir.dns.servers",
+                        text -> seed(text)
+                                .or(() -> Optional.of(new HostPort(text, 53)))
+                                .filter(server -> IpAddress.parse(server.host()) != null),
+                        "an IP address, optionally with a port"),
+                reader.duration("weir.dns.min-ttl"),
+                reader.duration("weir.dns.max-ttl"));
+        if (dns.minTtl().compareTo(dns.maxTtl()) > 0) {
+            problems.add("weir.dns.min-ttl: is longer than weir.dns.max-ttl (expected at most that)");
+        }
+        return dns;
+    }
+
     private static String defaultName(String hostName, int offset) {
         String host = hostName.replaceAll("[^A-Za-z0-9._-]", "-").replaceAll("^[^A-Za-z0-9]+", "");
         String base = host.isEmpty() ? "node" : host.substring(0, Math.min(80, host.length()));

@@ -1,6 +1,8 @@
 package io.weir.config.model;
 
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /** The whole gateway configuration. Resources refer to each other by name; names are unique per list. */
 public record GatewayConfig(
@@ -33,5 +35,13 @@ public record GatewayConfig(
      */
     public record Defaults(boolean deniesWithoutRule, PathHandling paths) {
         public static final Defaults NONE = new Defaults(false, PathHandling.NONE);
+    }
+
+    /** The names of endpoints that have to be looked up. */
+    public Set<String> dnsNames() {
+        return upstreams.stream()
+                .flatMap(upstream -> upstream.endpoints().stream())
+                .flatMap(endpoint -> endpoint.dnsName().stream())
+                .collect(Collectors.toUnmodifiableSet());
     }
 }

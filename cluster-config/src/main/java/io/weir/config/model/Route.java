@@ -21,7 +21,11 @@ public record Route(
     /** The action of a route for requests that passed its policies. */
     public sealed interface Action {
         /** To one of the upstreams, by weight. */
-        record Forward(List<Target> targets) implements Action {
+        record Forward(List<Target> targets, Upstream.Overrides overrides) implements Action {
+            public Forward(List<Target> targets) {
+                this(targets, Upstream.Overrides.NONE);
+            }
+
             public Forward {
                 targets = List.copyOf(targets);
             }

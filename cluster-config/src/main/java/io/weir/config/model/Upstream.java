@@ -17,6 +17,7 @@ import java.util.Set;
  *
  * @param proxyProtocol the PROXY header to send for TCP listeners, if any
  * @param paths overrides {@link Defaults#paths}
+ * @param host the {@code Host} that endpoints get: {@link #CLIENT_HOST}, {@link #ENDPOINT_HOST} or a name; empty is the client's too
  */
 public record Upstream(
         String name,
@@ -30,7 +31,11 @@ public record Upstream(
         UpstreamLimits limits,
         Optional<UpstreamTls> tls,
         Optional<ProxyProtocol> proxyProtocol,
-        PathHandling paths) {
+        PathHandling paths,
+        Optional<String> host) {
+    public static final String CLIENT_HOST = "client";
+    public static final String ENDPOINT_HOST = "endpoint";
+
     public Upstream {
         endpoints = List.copyOf(endpoints);
     }
@@ -60,7 +65,25 @@ public record Upstream(
                 limits,
                 tls,
                 proxyProtocol,
-                PathHandling.NONE);
+                PathHandling.NONE,
+                Optional.empty());
+    }
+
+    /** Whether endpoints get another {@code Host} than the client's. */
+    public boolean replacesHost() {
+        return !host.orElse(CLIENT_HOST).equals(CLIENT_HOST);
+    }
+
+    /** The name in {@code host}, possibly with a port. */
+    public Optional<String> fixedHost() {
+        return host.filter(name -> replacesHost() && !name.equals(ENDPOINT_HOST));
+    }
+
+    /** The name in SNI, which the endpoint's certificate must have. */
+    public String serverName(Endpoint endpoint) {
+        return tls.flatMap(UpstreamTls::serverName)
+                .or(() -> fixedHost().map(name -> name.replaceAll(":\\d+$|[\\[\\]]", "")))
+                .orElseGet(endpoint::host);
     }
 
     /**
@@ -159,13 +182,19 @@ public record Upstream(
 
     /**
      * @param connect until the connection is open
-     * @param response from the request's last byte to the response head
+     * @param response from the request's last byte to the response head; zero means none
      * @param idle between two bytes of a response, and how long an unused connection is kept
      * @param total the whole exchange, including retries; zero means none
      */
     public record UpstreamTimeouts(Duration connect, Duration response, Duration idle, Duration total) {
         public static final UpstreamTimeouts DEFAULT = new UpstreamTimeouts(
                 Duration.ofSeconds(1), Duration.ofSeconds(15), Duration.ofSeconds(60), Duration.ZERO);
+        /** Stands for no limit, and can still be added to a time. */
+        private static final Duration UNLIMITED = Duration.ofDays(3650);
+
+        public Duration responseLimit() {
+            return response.isZero() ? UNLIMITED : response;
+        }
     }
 
     /**
@@ -202,9 +231,18 @@ public record Upstream(
      * @param statuses response statuses to retry, e.g. 503
      * @param codes gRPC codes to retry if no response data preceded them, whether or not the call is idempotent
      * @param budgetPercent limits retries to this percentage of active requests; 3 concurrent retries are always allowed
+     * @param perTry limits each attempt until its response head; zero means none
+     * @param backoff the first delay between attempts; it doubles up to {@code maxBackoff}
      */
     public record Retry(
-            int attempts, Set<Condition> on, Set<Integer> statuses, Set<GrpcCode> codes, int budgetPercent) {
+            int attempts,
+            Set<Condition> on,
+            Set<Integer> statuses,
+            Set<GrpcCode> codes,
+            int budgetPercent,
+            Duration perTry,
+            Duration backoff,
+            Duration maxBackoff) {
         /** Two retries on other endpoints, after a connect failure or a reset before the response. */
         public static final Retry DEFAULT =
                 new Retry(2, Set.of(Condition.CONNECT_FAILURE, Condition.RESET), Set.of(), Set.of(), 20);
@@ -213,6 +251,18 @@ public record Upstream(
             CONNECT_FAILURE,
             RESET,
             TIMEOUT
+        }
+
+        public Retry(int attempts, Set<Condition> on, Set<Integer> statuses, Set<GrpcCode> codes, int budgetPercent) {
+            this(
+                    attempts,
+                    on,
+                    statuses,
+                    codes,
+                    budgetPercent,
+                    Duration.ZERO,
+                    Duration.ofMillis(25),
+                    Duration.ofMillis(250));
         }
 
         public Retry {
@@ -224,10 +274,41 @@ public record Upstream(
 
     /** Session persistence: a signed cookie that names the endpoint, or a learned key owned by the session partitions. */
     public sealed interface Sticky {
-        /** @param name cookie name */
-        record Cookie(String name) implements Sticky {}
+        /**
+         * @param attributes of {@code Set-Cookie}, each after {@code "; "}, without {@code Secure}
+         * @param alwaysSecure also without TLS, as browsers require for {@code SameSite=None} and for prefixed names
+         */
+        record Cookie(String name, String attributes, boolean alwaysSecure) implements Sticky {
+            public Cookie(String name) {
+                this(name, "; Path=/; HttpOnly; SameSite=Lax", false);
+            }
+
+            public Cookie {
+                alwaysSecure |= name.startsWith("__Secure-") || name.startsWith("__Host-");
+            }
+
+            public String header(String value, boolean https) {
+                return name + "=" + value + attributes + (https || alwaysSecure ? "; Secure" : "");
+            }
+        }
 
         /** @param idle the time after which an unused assignment expires */
         record Learned(RequestKey key, Duration idle) implements Sticky {}
+    }
+
+    /** The timeouts and the retry policy that a route has in place of those of its upstreams. */
+    public record Overrides(
+            Optional<Duration> response, Optional<Duration> idle, Optional<Duration> total, Optional<Retry> retry) {
+        public static final Overrides NONE =
+                new Overrides(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
+
+        public UpstreamTimeouts timeouts(Upstream upstream) {
+            UpstreamTimeouts usual = upstream.timeouts();
+            return new UpstreamTimeouts(
+                    usual.connect(),
+                    response.orElse(usual.response()),
+                    idle.orElse(usual.idle()),
+                    total.orElse(usual.total()));
+        }
     }
 }

@@ -4,6 +4,7 @@ import io.weir.config.model.Api;
 import io.weir.config.model.Api.Adaptation;
 import io.weir.config.model.Route.Action;
 import io.weir.config.model.Route.Rewrite;
+import io.weir.config.model.Upstream;
 import io.weir.config.parse.ReadContext.NameRegistry;
 import io.weir.config.parse.RouteReader.ActionReader;
 import java.time.LocalDate;
@@ -99,7 +100,10 @@ final class ApiReader {
                     adapted.put(name, from.place("from"));
                     return AdaptationReader.read(from);
                 });
-        Action.Forward to = adapt.isPresent() ? AdaptedVersions.NOWHERE : ActionReader.forward(fields);
+        Upstream.Overrides overrides = UpstreamReader.overrides(fields);
+        Action.Forward to = adapt.isPresent()
+                ? AdaptedVersions.NOWHERE
+                : new Action.Forward(ActionReader.forward(fields).targets(), overrides);
         if (adapt.isPresent()) {
             AdaptedVersions.refuse(fields, "to");
             AdaptedVersions.refuse(fields.renamed("rewrite", "path-rewrite"), "path-rewrite");
@@ -122,7 +126,7 @@ final class ApiReader {
                 HeaderEditsReader.read(fields, "request-headers", HeaderEditTarget.REQUEST),
                 HeaderEditsReader.read(fields, "response-headers", HeaderEditTarget.RESPONSE),
                 adapt);
-        fields.reserved("timeouts", "retry", "openapi", "metadata").end();
+        fields.reserved("openapi", "metadata").end();
         return version;
     }
 

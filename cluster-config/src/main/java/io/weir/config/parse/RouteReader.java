@@ -6,6 +6,7 @@ import io.weir.config.model.Route;
 import io.weir.config.model.Route.Action;
 import io.weir.config.model.Route.Match;
 import io.weir.config.model.Route.Rewrite;
+import io.weir.config.model.Upstream;
 import io.weir.config.parse.ConfigLocation.ConfigPath;
 import io.weir.config.parse.MappingReader.NumberFields;
 import io.weir.config.parse.ReadContext.NameRegistry;
@@ -42,7 +43,7 @@ final class RouteReader {
                         Optional.empty(),
                         priority));
         List<String> policies = policies(fields);
-        Action action = fields.reading().names().once(ActionReader.read(fields));
+        Action action = fields.reading().names().once(ActionReader.withOverrides(ActionReader.read(fields), fields));
         if (action instanceof Action.Redirect redirect) {
             checkVariables(fields, redirect, match);
         }
@@ -60,8 +61,7 @@ final class RouteReader {
                 rewrite,
                 HeaderEditsReader.read(fields, "request-headers", HeaderEditTarget.REQUEST),
                 HeaderEditsReader.read(fields, "response-headers", HeaderEditTarget.RESPONSE));
-        fields.reserved("timeouts", "retry", "cache", "mirror", "cors", "hedge", "metadata")
-                .end();
+        fields.reserved("cache", "mirror", "cors", "hedge", "metadata").end();
         fields.reading().checks().route(route, fields.place("policies"), fields.place());
         return route;
     }
@@ -274,6 +274,11 @@ final class RouteReader {
         private static final int MAX_BODY_LENGTH = 64 * 1024;
 
         private ActionReader() {}
+
+        static Action withOverrides(Action action, MappingReader fields) {
+            Upstream.Overrides overrides = UpstreamReader.overrides(fields);
+            return action instanceof Action.Forward forward ? new Action.Forward(forward.targets(), overrides) : action;
+        }
 
         /** Exactly one of the three. */
         static Action read(MappingReader fields) {

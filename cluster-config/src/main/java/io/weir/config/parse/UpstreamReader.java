@@ -27,16 +27,25 @@ import java.util.EnumMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Reads one of {@code upstreams}. */
 final class UpstreamReader {
     /** The prefix of gRPC codes in a list of retry conditions. */
     private static final String GRPC = "grpc-";
 
+    private static final String ENDPOINT = ValueParsers.ADDRESS + ", unix:/PATH or srv:NAME";
+    private static final String COOKIE = "a cookie name, e.g. weir-orders";
+    /** The kernel takes 108 bytes, macOS 104, each with a terminator. */
+    private static final Pattern SOCKET = Pattern.compile("unix:/[!-~]{1,102}");
+
+    private static final Pattern SRV = Pattern.compile("srv:(?=.{1,253}$)([\\w-]{1,63}\\.)*[a-zA-Z][\\w-]{0,62}");
     private static final Duration MIN = Duration.ofMillis(1);
     /** Without {@code hash}, which has a key. */
     private static final Balance.Kind[] WORDS = Arrays.stream(Balance.Kind.values())
@@ -74,7 +83,8 @@ final class UpstreamReader {
                         .orElse(UpstreamLimits.DEFAULT),
                 UpstreamTlsReader.read(fields),
                 ProxyProtocolReader.sends(fields, health),
-                PathHandlingReader.read(fields));
+                PathHandlingReader.read(fields),
+                fields.value("host", UpstreamReader::host, "client, endpoint or a host name, optionally with a port"));
         fields.reserved("zone", "metadata", "slow-start", "priorities", "discovery", "mirror", "hedge")
                 .reserved("outlier", "circuit-breaker", "adaptive-concurrency", "subset")
                 .end();
@@ -102,20 +112,46 @@ final class UpstreamReader {
     }
 
     private static Endpoint endpoint(ReadContext reading, SyntaxNode item, ConfigPath path) {
-        HostPort none = new HostPort("", 0);
+        Endpoint none = new Endpoint(new HostPort("", 0), 1);
         if (item instanceof SyntaxNode.Scalar scalar) {
-            Optional<HostPort> address = ValueParsers.hostPort(scalar.text(), 1);
+            Optional<Endpoint> address = address(scalar.text());
             if (address.isEmpty()) {
-                reading.mistakes().add(new ConfigLocation(item.at(), path), "is " + item.kind(), ValueParsers.ADDRESS);
+                reading.mistakes().add(new ConfigLocation(item.at(), path), "is " + item.kind(), ENDPOINT);
             }
-            return new Endpoint(address.orElse(none), 1);
+            return address.orElse(none);
         }
-        MappingReader fields = MappingReader.of(reading, item, path, ValueParsers.ADDRESS);
-        Endpoint endpoint = new Endpoint(
-                fields.required("address", text -> ValueParsers.hostPort(text, 1), ValueParsers.ADDRESS, none),
-                NumberFields.integer(fields, "weight", 1, 0, 1000));
-        fields.reserved("zone", "metadata", "priority", "sni").end();
-        return endpoint;
+        MappingReader fields = MappingReader.of(reading, item, path, ENDPOINT);
+        Endpoint address = fields.required("address", UpstreamReader::address, ENDPOINT, none);
+        int weight = NumberFields.integer(fields, "weight", 1, 0, 1000);
+        boolean backup =
+                fields.value("backup", ValueParsers::bool, ValueParsers.TRUTH).orElse(false);
+        int priority = NumberFields.integer(fields, "priority", backup ? Endpoint.BACKUP : 0, 0, 1000);
+        String zone =
+                fields.value("zone", ValueParsers::name, ValueParsers.NAME).orElse("");
+        fields.reserved("metadata", "sni").end();
+        if (backup && fields.has("priority")) {
+            fields.mistake(
+                    "priority", "is set for a backup, which comes after all priorities", "one of backup and priority");
+        }
+        return new Endpoint(address.kind(), address.address(), weight, priority, zone);
+    }
+
+    private static Optional<Endpoint> address(String text) {
+        String rest = text.substring(text.indexOf(':') + 1);
+        if (SOCKET.matcher(text).matches()) {
+            return Optional.of(new Endpoint(Endpoint.Kind.UNIX, new HostPort(rest, 0), 1, 0, ""));
+        }
+        if (SRV.matcher(text).matches()) {
+            return Optional.of(
+                    new Endpoint(Endpoint.Kind.SRV, new HostPort(rest.toLowerCase(Locale.ROOT), 0), 1, 0, ""));
+        }
+        return ValueParsers.hostPort(text, 1).map(address -> new Endpoint(address, 1));
+    }
+
+    private static Optional<String> host(String text) {
+        return ValueParsers.hostPort(text, 1)
+                .or(() -> ValueParsers.hostPort(text + ":1", 1))
+                .map(valid -> text.toLowerCase(Locale.ROOT));
     }
 
     private static Balance balance(MappingReader fields) {
@@ -146,7 +182,9 @@ final class UpstreamReader {
     }
 
     private static Optional<Sticky> sticky(MappingReader fields) {
-        Optional<String> cookie = fields.value("cookie", ValueParsers::headerName, "a cookie name, e.g. weir-orders");
+        Optional<Sticky> cookie = fields.json("cookie") instanceof SyntaxNode.Mapping
+                ? fields.child("cookie", COOKIE).map(UpstreamReader::cookie)
+                : fields.value("cookie", ValueParsers::headerName, COOKIE).map(Sticky.Cookie::new);
         Optional<RequestKey> learned = upstreamKey(fields.renamed("learned", "key"), "key");
         Duration idle = NumberFields.duration(fields, "idle", Duration.ofMinutes(30), Duration.ofSeconds(1));
         fields.end();
@@ -156,14 +194,67 @@ final class UpstreamReader {
         if (fields.has("cookie") && fields.has("idle")) {
             fields.mistake("idle", "has no effect for a cookie, which is stateless", "idle only with key");
         }
-        return cookie.<Sticky>map(Sticky.Cookie::new).or(() -> learned.map(key -> new Sticky.Learned(key, idle)));
+        return cookie.or(() -> learned.map(key -> new Sticky.Learned(key, idle)));
+    }
+
+    private static Sticky.Cookie cookie(MappingReader fields) {
+        String name = fields.required("name", ValueParsers::headerName, COOKIE, "weir");
+        String path = fields.value(
+                        "path",
+                        text -> Optional.of(text).filter(one -> one.matches("/[!-:<-~]*")),
+                        "a path such as /shop")
+                .orElse("/");
+        Optional<String> domain = fields.value(
+                "domain",
+                text -> UpstreamTlsReader.host(text.replaceFirst("^\\.", "")),
+                "a domain such as example.com");
+        String sameSite = fields.value(
+                        "same-site",
+                        text -> Stream.of("Lax", "Strict", "None")
+                                .filter(text::equalsIgnoreCase)
+                                .findFirst(),
+                        "lax, strict or none")
+                .orElse("Lax");
+        Duration maxAge = NumberFields.duration(fields, "max-age", Duration.ZERO, Duration.ofSeconds(1));
+        fields.end();
+        if (name.startsWith("__Host-") && (domain.isPresent() || !path.equals("/"))) {
+            fields.mistake(
+                    "name",
+                    "begins with __Host-, so browsers reject the cookie with a domain or a path",
+                    "another name, or no domain and no path");
+        }
+        String attributes = "; Path=" + path
+                + domain.map(one -> "; Domain=" + one).orElse("")
+                + (maxAge.isZero() ? "" : "; Max-Age=" + maxAge.toSeconds()) + "; HttpOnly; SameSite=" + sameSite;
+        return new Sticky.Cookie(name, attributes, sameSite.equals("None"));
+    }
+
+    /** Reads {@code timeouts} and {@code retry} of a route or of a version of an API. */
+    static Upstream.Overrides overrides(MappingReader route) {
+        Optional<MappingReader> timeouts = route.child("timeouts", "a mapping such as { response: 60s }");
+        Upstream.Overrides overrides = new Upstream.Overrides(
+                timeouts.flatMap(fields -> timeout(fields, "response", Duration.ZERO)),
+                timeouts.flatMap(fields -> timeout(fields, "idle", MIN)),
+                timeouts.flatMap(fields -> timeout(fields, "total", Duration.ZERO)),
+                route.child("retry", "a mapping such as { attempts: 2 }").map(UpstreamReader::retry));
+        timeouts.ifPresent(MappingReader::end);
+        for (String field : List.of("timeouts", "retry")) {
+            if (route.has(field) && !route.has("to")) {
+                route.mistake(field, "has no effect without an upstream", field + " only beside to");
+            }
+        }
+        return overrides.equals(Upstream.Overrides.NONE) ? Upstream.Overrides.NONE : overrides;
+    }
+
+    private static Optional<Duration> timeout(MappingReader fields, String field, Duration min) {
+        return Optional.of(NumberFields.duration(fields, field, min, min)).filter(value -> fields.has(field));
     }
 
     private static UpstreamTimeouts timeouts(MappingReader fields) {
         UpstreamTimeouts normal = UpstreamTimeouts.DEFAULT;
         UpstreamTimeouts timeouts = new UpstreamTimeouts(
                 NumberFields.duration(fields, "connect", normal.connect(), MIN),
-                NumberFields.duration(fields, "response", normal.response(), MIN),
+                NumberFields.duration(fields, "response", normal.response(), Duration.ZERO),
                 NumberFields.duration(fields, "idle", normal.idle(), MIN),
                 NumberFields.duration(fields, "total", normal.total(), Duration.ZERO));
         fields.end();
@@ -194,13 +285,19 @@ final class UpstreamReader {
             boolean known = status.isPresent() || condition.isPresent() || code.isPresent();
             return known ? Optional.of(text) : Optional.empty();
         });
+        Duration perTry = NumberFields.duration(fields, "per-try", Duration.ZERO, Duration.ZERO);
+        Duration backoff = NumberFields.duration(fields, "backoff", normal.backoff(), MIN);
+        Set<Retry.Condition> usual = perTry.isZero() ? normal.on() : Set.of(Retry.Condition.values());
         Retry retry = new Retry(
                 NumberFields.integer(fields, "attempts", normal.attempts(), 0, 10),
-                fields.has("on") ? conditions : normal.on(),
+                fields.has("on") ? conditions : usual,
                 statuses,
                 codes,
-                NumberFields.percent(fields, "budget", normal.budgetPercent()));
-        fields.reserved("backoff", "per-try-timeout", "hedge").end();
+                NumberFields.percent(fields, "budget", normal.budgetPercent()),
+                perTry,
+                backoff,
+                NumberFields.duration(fields, "max-backoff", backoff.multipliedBy(10), backoff));
+        fields.reserved("hedge").end();
         return retry;
     }
 

@@ -11,6 +11,7 @@ import io.weir.config.model.Policy;
 import io.weir.config.model.Route;
 import io.weir.config.model.Route.Action;
 import io.weir.config.model.Upstream;
+import io.weir.protocol.http.value.IpAddress;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HashMap;
@@ -46,6 +47,7 @@ public final class Warnings {
         }
         List<Warning> all = new ArrayList<>(
                 bounded(denied.stream().map(line -> new Warning("", line)).toList()));
+        all.addAll(bounded(hosts(document)));
         all.addAll(bounded(LoginWarnings.of(document)));
         all.addAll(bounded(AmbiguityWarnings.of(document)));
         all.addAll(bounded(ofPatterns(document)));
@@ -110,6 +112,30 @@ public final class Warnings {
                 .findFirst();
         byPrefix.putIfAbsent(prefix, route);
         return rival;
+    }
+
+    /** A server that is addressed by name usually rejects the client's {@code Host}. */
+    private static List<Warning> hosts(GatewayConfig document) {
+        Set<String> forTcp = new HashSet<>();
+        document.listeners().stream()
+                .flatMap(listener -> listener.tcp().stream())
+                .forEach(tcp -> {
+                    forTcp.addAll(tcp.byName().values());
+                    tcp.to().ifPresent(forTcp::add);
+                });
+        return document.upstreams().stream()
+                .filter(upstream ->
+                        upstream.tls().isPresent() && upstream.host().isEmpty() && !forTcp.contains(upstream.name()))
+                .flatMap(upstream -> upstream.endpoints().stream()
+                        .map(upstream::serverName)
+                        .filter(name -> !name.equals("localhost") && IpAddress.parse(name) == null)
+                        .limit(1)
+                        .map(name -> new Warning(
+                                "",
+                                "upstream \"" + upstream.name() + "\" uses TLS for " + name
+                                        + " but sends the client's Host header; set `host: " + name
+                                        + "`, or `host: client` to keep it")))
+                .toList();
     }
 
     private static List<Warning> bounded(List<Warning> warnings) {

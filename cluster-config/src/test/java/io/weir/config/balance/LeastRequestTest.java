@@ -16,8 +16,8 @@ final class LeastRequestTest {
     @CsvSource({
         "5 3 9,  1 1 1, 1,  the least is under way there",
         "5 3 0,  1 1 0, 1,  the third is out",
-        "4 9 9,  1 4 1, 1,  10 for a weight of 4 is less than 5 for 1",
-        "0 0 0,  1 2 1, 1,  the first request counts for the heavy one",
+        "4 9 9,  1 4 1, 1,  9 for a weight of 4 is less than 4 for 1",
+        "1 1 1,  1 2 1, 1,  the heavy one has the least for its weight",
         "0 3 9,  0 0 0, -1, all are out",
         "7,      1,     0,  there is no other",
     })
@@ -83,5 +83,19 @@ final class LeastRequestTest {
 
     private static int[] ints(String text) {
         return Arrays.stream(text.split(" ", -1)).mapToInt(Integer::parseInt).toArray();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"11 10 10", "3 1", "5 1 1 1 1 1 1 1 0 2"})
+    void idleEndpointsAreUsedByWeight(String text) {
+        int[] weights = ints(text);
+        int[] picked = new int[weights.length];
+        Random random = new Random(1);
+        for (int i = Arrays.stream(weights).sum() * 2_000; i > 0; i--) {
+            picked[pick(weights, endpoint -> 0, random.nextLong())]++;
+        }
+        for (int i = 0; i < weights.length; i++) {
+            assertThat(picked[i]).isBetween(weights[i] * 1_850, weights[i] * 2_150);
+        }
     }
 }

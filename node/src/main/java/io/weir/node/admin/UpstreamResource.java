@@ -6,9 +6,11 @@ import io.weir.node.decide.health.DrainMode;
 import io.weir.node.state.ConfigService;
 import io.weir.node.state.HealthService;
 import io.weir.node.state.HealthService.EndpointHealth;
+import io.weir.node.state.HostResolver;
 import io.weir.protocol.admin.UpstreamsReport;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
@@ -35,7 +37,7 @@ final class UpstreamResource {
         return AdminResponses.ok(new UpstreamsReport(health.viewHash(), upstreams));
     }
 
-    private static UpstreamsReport.Upstream upstream(Upstream upstream, List<EndpointHealth> endpoints) {
+    private UpstreamsReport.Upstream upstream(Upstream upstream, List<EndpointHealth> endpoints) {
         String balance = EnumNames.of(upstream.balance().kind());
         return new UpstreamsReport.Upstream(
                 upstream.name(),
@@ -52,7 +54,23 @@ final class UpstreamResource {
                                 endpoint.inFlight(),
                                 endpoint.reasons(),
                                 endpoint.probers()))
+                        .toList(),
+                upstream.endpoints().stream()
+                        .flatMap(endpoint -> endpoint.dnsName().stream())
+                        .distinct()
+                        .map(this::name)
                         .toList());
+    }
+
+    private UpstreamsReport.Name name(String name) {
+        Optional<HostResolver.LastLookup> last = health.names().lastLookup(name);
+        return new UpstreamsReport.Name(
+                name,
+                health.names().addresses(name).stream()
+                        .map(HostResolver.Address::text)
+                        .toList(),
+                last.map(lookup -> lookup.at().toString()).orElse(""),
+                last.map(HostResolver.LastLookup::error).orElse(""));
     }
 
     CompletionStage<HttpResponse> drain(AdminRequest call) {

@@ -17,6 +17,7 @@ import io.weir.node.control.cache.ClusterPeers;
 import io.weir.node.control.cache.ClusterPurges;
 import io.weir.node.control.certificates.CertificateManager;
 import io.weir.node.control.config.ConfigControl;
+import io.weir.node.control.dns.ClusterDns;
 import io.weir.node.control.health.ClusterHealth;
 import io.weir.node.control.limit.ClusterLimits;
 import io.weir.node.control.membership.Membership;
@@ -65,6 +66,7 @@ final class ControlWiring {
     private final ClusterPurges purges;
     private final ClusterTraffic traffic;
     private final ClusterPeers peers;
+    private final ClusterDns dns;
 
     ControlWiring(NodeSettings settings, Membership membership, Snapshots snapshots, Telemetry telemetry)
             throws IOException {
@@ -87,6 +89,7 @@ final class ControlWiring {
                 .scheduleWithFixedDelay(
                         READ_VERSIONS, READ_VERSIONS, telemetry::readVersions, system.executionContext());
         peers = ClusterPeers.start(system, caches);
+        dns = ClusterDns.start(system, settings.dns(), snapshots);
         tokens = ClusterTokens.start(system);
         audit = ClusterAudit.start(system, settings.name(), settings.dataDir());
     }
@@ -116,6 +119,10 @@ final class ControlWiring {
 
     Caches caches() {
         return caches;
+    }
+
+    ClusterDns dns() {
+        return dns;
     }
 
     ClusterPeers peers() {
@@ -158,9 +165,10 @@ final class ControlWiring {
                 settings.isolated() == IsolationMode.REFUSE_CREDENTIALS,
                 new ClusterResync(membership, config, revocations, purges, tokens)));
         ClusterHealth health =
-                ClusterHealth.start(system, settings.name(), snapshots, dataPlane, dataPlane, sessions::returning);
+                ClusterHealth.start(system, settings.name(), snapshots, dataPlane, dataPlane, sessions::returning, dns);
         telemetry.watch(membership.view(), config, health);
         telemetry.watch(limits, sessions::ownedHere, sessions::cachedHere);
+        telemetry.watchDns(dns::failures);
         telemetry.watchMarks(replays::rememberedHere);
         telemetry.watchCaches(caches::stats);
         telemetry.watch(keys.certificates()::daysLeft, keys.certificates()::failures);

@@ -24,7 +24,6 @@ import io.weir.node.dataplane.tls.TlsEngine;
 import io.weir.node.dataplane.tls.TlsResources;
 import io.weir.node.filter.CompilerPorts;
 import io.weir.node.filter.EndpointPicker.EndpointPickers;
-import io.weir.node.filter.HostResolver;
 import io.weir.node.filter.SnapshotCompiler;
 import io.weir.node.filter.auth.token.IdentityProviders;
 import io.weir.node.filter.auth.token.OidcAdminRoles;
@@ -245,7 +244,7 @@ final class WeirNode implements RejoinLoop.Node {
                 new DataPlane.Settings(
                         settings.transport(), Runtime.getRuntime().availableProcessors(), settings.portOffset()),
                 snapshots,
-                new EndpointPickers(control.signer()),
+                new EndpointPickers(control.signer(), settings.zone()),
                 telemetry,
                 tls);
         try {
@@ -293,7 +292,7 @@ final class WeirNode implements RejoinLoop.Node {
                 statuses,
                 control.limits(),
                 control.sessions(),
-                HostResolver.SYSTEM,
+                control.dns(),
                 certificates,
                 backendTls,
                 secrets,

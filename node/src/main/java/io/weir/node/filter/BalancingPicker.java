@@ -19,6 +19,7 @@ final class BalancingPicker implements EndpointPicker, Balancer.Request {
     private static final byte[] NO_ROUTE = new byte[0];
 
     private final CookieSigner signer;
+    private final String zone;
     private final long seed;
     private @Nullable BalancerState[] turns = new BalancerState[0];
     private int[] weights = new int[16];
@@ -35,8 +36,8 @@ final class BalancingPicker implements EndpointPicker, Balancer.Request {
         final long[] names;
         final @Nullable KeyReader key;
 
-        BalancerState(UpstreamPlan upstream, long seed) {
-            endpoints = upstream.endpoints();
+        BalancerState(UpstreamPlan upstream, EndpointPlan[] endpoints, long seed) {
+            this.endpoints = endpoints;
             balancer = upstream.model().balance().kind().balancer(endpoints.length, seed);
             names = new long[endpoints.length];
             for (int i = 0; i < names.length; i++) {
@@ -50,7 +51,8 @@ final class BalancingPicker implements EndpointPicker, Balancer.Request {
         }
     }
 
-    BalancingPicker(CookieSigner signer, long seed) {
+    BalancingPicker(CookieSigner signer, String zone, long seed) {
+        this.zone = zone;
         this.signer = signer;
         this.seed = Rendezvous.mix(seed);
     }
@@ -63,11 +65,11 @@ final class BalancingPicker implements EndpointPicker, Balancer.Request {
         boolean panic = Eligibility.panic(upstream);
         Sticky.Cookie cookie = upstream.model().sticky().orElse(null) instanceof Sticky.Cookie c ? c : null;
         String session = cookie == null ? exchange.stuckTo() : cookieSession(upstream, cookie, exchange);
-        EndpointPlan kept = session == null ? null : sessionEndpoint(upstream, session, excludedMask, panic);
+        EndpointPlan kept = session == null ? null : Eligibility.ofSession(endpoints, session, excludedMask, panic);
         if (kept != null && (panic || !kept.status().movesSessions())) {
             return kept;
         }
-        weigh(excludedMask, panic);
+        weigh(upstream, excludedMask, panic);
         BalancerState state = turns(upstream);
         this.random = Rendezvous.mix(random);
         key = key(state, exchange);
@@ -79,7 +81,7 @@ final class BalancingPicker implements EndpointPicker, Balancer.Request {
         EndpointPlan chosen = endpoints[index];
         if (cookie != null) {
             String value = signer.sign(upstream.name(), chosen.id());
-            exchange.setSessionCookie(cookie.name() + "=" + value + "; Path=/; HttpOnly; SameSite=Lax");
+            exchange.setSessionCookie(cookie.header(value, exchange.isSecure()));
         }
         return chosen;
     }
@@ -89,7 +91,7 @@ final class BalancingPicker implements EndpointPicker, Balancer.Request {
             UpstreamPlan upstream, byte[] client, LoopLoad loopLoad, long excludedMask, int random) {
         endpoints = upstream.endpoints();
         load = loopLoad;
-        weigh(excludedMask, Eligibility.panic(upstream));
+        weigh(upstream, excludedMask, Eligibility.panic(upstream));
         BalancerState state = turns(upstream);
         this.random = Rendezvous.mix(random);
         key = Rendezvous.hash(client, 0, client.length);
@@ -98,36 +100,19 @@ final class BalancingPicker implements EndpointPicker, Balancer.Request {
         return index < 0 ? null : endpoints[index];
     }
 
-    /** The endpoint of the session, if it can serve. */
-    private @Nullable EndpointPlan sessionEndpoint(
-            UpstreamPlan upstream, String session, long excludedMask, boolean panic) {
-        int index = Eligibility.indexOf(upstream, session);
-        boolean serves = index >= 0
-                && !excluded(excludedMask, index)
-                && (panic || endpoints[index].status().usable());
-        return serves ? endpoints[index] : null;
-    }
-
     private @Nullable String cookieSession(UpstreamPlan upstream, Sticky.Cookie cookie, CoreContext exchange) {
         String value = Cookies.value(exchange.head(), cookie.name());
         return value == null ? null : signer.verify(upstream.name(), value);
     }
 
-    private void weigh(long excludedMask, boolean panic) {
+    private void weigh(UpstreamPlan upstream, long excludedMask, boolean panic) {
         int count = endpoints.length;
         if (weights.length < count) {
             weights = new int[Math.max(count, weights.length * 2)];
         }
-        for (int i = 0; i < count; i++) {
-            EndpointPlan endpoint = endpoints[i];
-            EndpointStatus status = endpoint.status();
-            boolean in = !excluded(excludedMask, i) && !status.draining() && (panic || status.usable());
-            weights[i] = in ? endpoint.weight() : 0;
-        }
-    }
-
-    private static boolean excluded(long mask, int index) {
-        return (mask >>> index & 1) != 0; // Java shifts by index % 64, as pick specifies.
+        // A key has the same endpoint on all nodes, whatever their zones.
+        Eligibility.weigh(
+                endpoints, excludedMask, panic, upstream.model().balance().key().isPresent() ? "" : zone, weights);
     }
 
     /** A request without the key gets a random endpoint. */
@@ -164,8 +149,8 @@ final class BalancingPicker implements EndpointPicker, Balancer.Request {
             turns = Arrays.copyOf(turns, upstream.id() + 8);
         }
         BalancerState state = turns[upstream.id()];
-        if (state == null || state.endpoints != upstream.endpoints()) {
-            state = new BalancerState(upstream, seed);
+        if (state == null || state.endpoints != endpoints) {
+            state = new BalancerState(upstream, endpoints, seed);
             turns[upstream.id()] = state;
         }
         return state;

@@ -4,6 +4,7 @@ import io.weir.node.filter.auth.token.IdentityProviders;
 import io.weir.node.state.Certificates;
 import io.weir.node.state.EndpointPlan.BackendTls;
 import io.weir.node.state.EndpointStatus.EndpointStatuses;
+import io.weir.node.state.HostResolver;
 import io.weir.node.state.HttpCalls;
 import io.weir.node.state.Limiter.Limiters;
 import io.weir.node.state.ReplayDetector;

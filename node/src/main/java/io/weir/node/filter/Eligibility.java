@@ -1,47 +1,102 @@
 package io.weir.node.filter;
 
 import io.weir.node.state.EndpointPlan;
-import io.weir.node.state.EndpointStatus;
 import io.weir.node.state.UpstreamPlan;
+import org.jspecify.annotations.Nullable;
 
-/** Decides which endpoints are eligible. */
+/** Decides which endpoints may get a request: by health, priority and zone. */
 final class Eligibility {
     private Eligibility() {}
 
-    /** Whether usable endpoints are below the panic threshold, where the health checks are probably at fault. */
+    /**
+     * Whether so few endpoints are healthy that the health checks are probably at fault, and all are used. With several
+     * priorities that is only assumed when none is healthy: a backup is there for the failure of all others.
+     */
     static boolean panic(UpstreamPlan upstream) {
+        EndpointPlan[] endpoints = upstream.endpoints();
         int serving = 0;
         int usable = 0;
-        for (EndpointPlan endpoint : upstream.endpoints()) {
-            EndpointStatus status = endpoint.status();
-            if (endpoint.weight() > 0 && !status.draining()) {
+        boolean tiered = false;
+        for (EndpointPlan endpoint : endpoints) {
+            tiered |= endpoint.origin().priority() != endpoints[0].origin().priority();
+            if (isServing(endpoint)) {
                 serving++;
-                if (status.usable()) {
-                    usable++;
-                }
+                usable += endpoint.status().usable() ? 1 : 0;
             }
         }
-        return (long) usable * 100 < (long) serving * upstream.model().health().panicPercent();
+        return (!tiered || usable == 0)
+                && (long) usable * 100
+                        < (long) serving * upstream.model().health().panicPercent();
     }
 
-    /** The index of the endpoint with this id, or -1. */
-    static int indexOf(UpstreamPlan upstream, String id) {
-        EndpointPlan[] endpoints = upstream.endpoints();
+    private static boolean isServing(EndpointPlan endpoint) {
+        return endpoint.weight() > 0 && !endpoint.status().draining();
+    }
+
+    private static boolean isAvailable(EndpointPlan[] endpoints, int index, long excluded, boolean panic) {
+        return !isExcluded(excluded, index)
+                && isServing(endpoints[index])
+                && (panic || endpoints[index].status().usable());
+    }
+
+    private static boolean isExcluded(long mask, int index) {
+        return (mask >>> index & 1) != 0; // Java shifts by index % 64, as EndpointPicker specifies
+    }
+
+    /** The first priority with an available endpoint. */
+    private static int priority(EndpointPlan[] endpoints, long excluded, boolean panic) {
+        int first = Integer.MAX_VALUE;
+        for (int i = 0; i < endpoints.length && first > 0; i++) {
+            if (isAvailable(endpoints, i, excluded, panic)) {
+                first = Math.min(first, endpoints[i].origin().priority());
+            }
+        }
+        return first;
+    }
+
+    /**
+     * Sets the weights of the endpoints that may be picked, and 0 for the others.
+     *
+     * @param zone preferred while at least half of its weight is available; empty: none
+     */
+    static void weigh(EndpointPlan[] endpoints, long excluded, boolean panic, String zone, int[] weights) {
+        int priority = priority(endpoints, excluded, panic);
+        long inZone = 0;
+        long availableInZone = 0;
         for (int i = 0; i < endpoints.length; i++) {
-            if (endpoints[i].id().equals(id)) {
-                return i;
+            EndpointPlan.Origin origin = endpoints[i].origin();
+            boolean due = origin.priority() == priority;
+            weights[i] = due && isAvailable(endpoints, i, excluded, panic) ? endpoints[i].weight() : 0;
+            if (due && !zone.isEmpty() && zone.equals(origin.zone())) {
+                inZone += endpoints[i].weight();
+                availableInZone += weights[i];
             }
         }
-        return -1;
+        if (!panic && availableInZone > 0 && availableInZone * 2 >= inZone) {
+            for (int i = 0; i < endpoints.length; i++) {
+                weights[i] = zone.equals(endpoints[i].origin().zone()) ? weights[i] : 0;
+            }
+        }
     }
 
-    /** Whether the endpoint exists, is usable and is not being drained of its sessions. */
-    static boolean keepsSession(UpstreamPlan upstream, String id) {
-        int index = indexOf(upstream, id);
-        if (index < 0) {
-            return false;
+    /** The endpoint of a session, if it is healthy and no endpoint of an earlier priority is. */
+    static @Nullable EndpointPlan ofSession(EndpointPlan[] endpoints, String id, long excluded, boolean panic) {
+        for (int i = 0; i < endpoints.length; i++) {
+            EndpointPlan endpoint = endpoints[i];
+            if (endpoint.isCalled(id)) {
+                boolean serves = !isExcluded(excluded, i)
+                        && (panic || endpoint.status().usable())
+                        && endpoint.origin().priority() <= priority(endpoints, excluded, panic);
+                return serves ? endpoint : null;
+            }
         }
-        EndpointStatus status = upstream.endpoints()[index].status();
-        return status.usable() && !status.movesSessions() || panic(upstream);
+        return null;
+    }
+
+    /** Whether a session stays with its endpoint. */
+    static boolean keepsSession(UpstreamPlan upstream, String id) {
+        boolean panic = panic(upstream);
+        EndpointPlan endpoint = ofSession(upstream.endpoints(), id, 0, panic);
+        return endpoint != null && (panic || !endpoint.status().movesSessions());
     }
 }

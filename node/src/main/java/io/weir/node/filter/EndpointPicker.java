@@ -31,14 +31,17 @@ public interface EndpointPicker {
     /** Creates one picker per event loop, so that balancing state is not shared. Thread-safe. */
     final class EndpointPickers {
         private final CookieSigner signer;
+        private final String zone;
 
-        public EndpointPickers(CookieSigner signer) {
+        /** @param zone of this node; empty: none */
+        public EndpointPickers(CookieSigner signer, String zone) {
+            this.zone = zone;
             this.signer = signer;
         }
 
         /** @param seed differs from loop to loop, so that they do not all begin with the first endpoint */
         public EndpointPicker forLoop(long seed) {
-            return new BalancingPicker(signer, seed);
+            return new BalancingPicker(signer, zone, seed);
         }
     }
 }

@@ -1,6 +1,5 @@
 package io.weir.node.filter;
 
-import io.weir.config.model.Endpoint;
 import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.Listener;
 import io.weir.config.model.Listener.ListenerTcp;
@@ -8,18 +7,14 @@ import io.weir.config.model.Upstream;
 import io.weir.config.size.HeapGuard.HeapFullException;
 import io.weir.node.decide.tls.ServerNameTable;
 import io.weir.node.filter.auth.AuthenticationState;
-import io.weir.node.state.EndpointPlan;
 import io.weir.node.state.Snapshot;
 import io.weir.node.state.Snapshot.TcpPlan;
 import io.weir.node.state.UpstreamPlan;
 import io.weir.policy.api.StagingException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 
 /** Compiles a valid configuration into a snapshot. May block on DNS, so must not run on an event loop. Thread-safe. */
 public final class SnapshotCompiler {
@@ -73,31 +68,14 @@ public final class SnapshotCompiler {
     }
 
     private Map<String, UpstreamPlan> upstreams(GatewayConfig document) {
-        Map<String, Optional<InetAddress>> resolved = new HashMap<>();
+        ports.resolver().prefetch(document.dnsNames());
         Map<String, UpstreamPlan> plans = new LinkedHashMap<>();
         for (Upstream upstream : document.upstreams()) {
-            EndpointPlan[] endpoints = upstream.endpoints().stream()
-                    .map(endpoint -> endpoint(upstream, endpoint, resolved))
-                    .toArray(EndpointPlan[]::new);
-            plans.put(upstream.name(), new UpstreamPlan(plans.size(), upstream.name(), upstream, endpoints));
+
+            plans.put(
+                    upstream.name(),
+                    new UpstreamPlan(plans.size(), upstream.name(), upstream, new EndpointTable(upstream, ports)));
         }
         return plans;
-    }
-
-    private EndpointPlan endpoint(Upstream upstream, Endpoint endpoint, Map<String, Optional<InetAddress>> resolved) {
-        String host = endpoint.address().host();
-        int port = endpoint.address().port();
-        InetSocketAddress address = resolved.computeIfAbsent(
-                        host, name -> Optional.ofNullable(ports.resolver().resolve(name)))
-                .map(found -> new InetSocketAddress(found, port))
-                .orElseGet(() -> InetSocketAddress.createUnresolved(host, port));
-        return new EndpointPlan(
-                upstream.name(),
-                endpoint.id(),
-                address,
-                endpoint.weight(),
-                ports.statuses().of(upstream.name(), endpoint.id()),
-                upstream.protocol(),
-                ports.backendTls().of(upstream, endpoint));
     }
 }

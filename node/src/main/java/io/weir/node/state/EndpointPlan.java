@@ -4,13 +4,14 @@ import io.weir.config.model.Endpoint;
 import io.weir.config.model.Upstream;
 import io.weir.config.model.Upstream.UpstreamProtocol;
 import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import org.jspecify.annotations.Nullable;
 
 /**
  * One endpoint of an upstream.
  *
- * @param id {@code host:port}: its identity on every node and across revisions
- * @param address resolved when the snapshot was compiled
+ * @param id its identity on every node and across revisions: as configured, or {@code address:port} for one of several addresses
+ * @param address of a Unix socket or a host; unresolved while a name has no address
  * @param weight 0 takes no new traffic
  * @param status shared with the control plane, survives revisions
  * @param tls null: in plain text
@@ -18,14 +19,54 @@ import org.jspecify.annotations.Nullable;
 public record EndpointPlan(
         String upstream,
         String id,
-        InetSocketAddress address,
+        SocketAddress address,
         int weight,
         EndpointStatus status,
         UpstreamProtocol protocol,
-        @Nullable BackendTls tls) {
+        @Nullable BackendTls tls,
+        Origin origin) {
+    /**
+     * Where an endpoint comes from.
+     *
+     * @param name the address in the configuration, shared by all addresses of a name
+     * @param addressText {@code address:port}; empty while a name has no address
+     * @param authority the {@code Host} of probes, and of requests if {@code replacesHost}
+     * @param addresses how many the name has
+     * @param fallback {@code ::1} for {@code localhost}, else null
+     */
+    public record Origin(
+            String name,
+            String addressText,
+            String authority,
+            boolean replacesHost,
+            int priority,
+            String zone,
+            int addresses,
+            @Nullable SocketAddress fallback) {}
+
+    public EndpointPlan(
+            String upstream,
+            String id,
+            InetSocketAddress address,
+            int weight,
+            EndpointStatus status,
+            UpstreamProtocol protocol,
+            @Nullable BackendTls tls) {
+        this(upstream, id, address, weight, status, protocol, tls, new Origin(id, id, id, false, 0, "", 1, null));
+    }
+
     /** A plaintext HTTP/1.1 endpoint. */
     public EndpointPlan(String upstream, String id, InetSocketAddress address, int weight, EndpointStatus status) {
         this(upstream, id, address, weight, status, UpstreamProtocol.HTTP_1_1, null);
+    }
+
+    public boolean isUnresolved() {
+        return address instanceof InetSocketAddress inet && inet.isUnresolved();
+    }
+
+    /** Sessions and drains outlive a change of the id, which happens when a name gets a second address or loses it. */
+    public boolean isCalled(String other) {
+        return origin.name.equals(other) || origin.addressText.equals(other);
     }
 
     /** An opaque handle to an endpoint's TLS setup, implemented by the data plane. Thread-safe. */

@@ -15,6 +15,7 @@ public final class EndpointStatus {
     private volatile boolean draining;
     private volatile boolean movesSessions;
     private volatile int remoteInFlight;
+    private volatile boolean usesFallback;
 
     EndpointStatus(String upstream, String endpoint, int slot) {
         this.upstream = upstream;
@@ -53,6 +54,15 @@ public final class EndpointStatus {
     /** In-flight exchanges from all other nodes, as last gossiped. */
     public int remoteInFlight() {
         return remoteInFlight;
+    }
+
+    /** Whether this node connects to {@link EndpointPlan.Origin#fallback}. */
+    public boolean usesFallback() {
+        return usesFallback;
+    }
+
+    public void setUsesFallback(boolean value) {
+        usesFallback = value;
     }
 
     public void setUsable(boolean value) {

@@ -14,6 +14,11 @@ public interface HealthService {
     /** A 16-digit hex hash of this node's health statuses. */
     String viewHash();
 
+    /** The addresses of the endpoints that are names. */
+    default HostResolver names() {
+        return HostResolver.NONE;
+    }
+
     /** The hash each node last reported, by node name; equal hashes mean that the nodes agree. */
     Map<String, String> viewHashes();
 

@@ -3,6 +3,7 @@ package io.weir.node.state;
 import io.weir.config.model.FieldEdits;
 import io.weir.config.model.Route.Action;
 import io.weir.config.model.Route.Rewrite;
+import io.weir.config.model.Upstream;
 import io.weir.config.model.Upstream.UpstreamTimeouts;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
@@ -39,12 +40,17 @@ public record RoutePlan(
         @Nullable String api,
         @Nullable String version)
         implements FilterContext.RouteInfo {
+    public Upstream.Overrides overrides() {
+        return action instanceof Action.Forward forward ? forward.overrides() : Upstream.Overrides.NONE;
+    }
+
     @Override
     public long maxResponseNanos() {
         long max = 0;
         for (UpstreamPlan upstream : targets.upstreams()) {
-            UpstreamTimeouts timeouts = upstream.model().timeouts();
-            max = Math.max(max, timeouts.connect().plus(timeouts.response()).toNanos());
+            UpstreamTimeouts timeouts = overrides().timeouts(upstream.model());
+            max = Math.max(
+                    max, timeouts.connect().plus(timeouts.responseLimit()).toNanos());
         }
         return max;
     }

@@ -7,6 +7,7 @@ import java.util.function.Consumer;
 /** The current snapshot: written by the control plane on activation, read once per exchange. Thread-safe. */
 public final class Snapshots {
     private final List<Consumer<Snapshot>> listeners = new CopyOnWriteArrayList<>();
+    private final List<Consumer<Snapshot>> endpointListeners = new CopyOnWriteArrayList<>();
     private final StalenessGuard freshness = new StalenessGuard();
     private volatile Snapshot current = Snapshot.EMPTY;
 
@@ -28,5 +29,19 @@ public final class Snapshots {
     public void activate(Snapshot next) {
         current = next;
         listeners.forEach(listener -> listener.accept(next));
+        refreshEndpoints();
+    }
+
+    /** As {@link #onActivate}, and also when the addresses of endpoints have changed. */
+    public synchronized void onEndpoints(Consumer<Snapshot> listener) {
+        endpointListeners.add(listener);
+        listener.accept(current);
+    }
+
+    /** Takes up the addresses that names have now. */
+    public synchronized void refreshEndpoints() {
+        Snapshot now = current;
+        now.upstreams().values().forEach(UpstreamPlan::refresh);
+        endpointListeners.forEach(listener -> listener.accept(now));
     }
 }

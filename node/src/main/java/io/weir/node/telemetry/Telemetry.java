@@ -131,6 +131,10 @@ public final class Telemetry implements TrafficRecorder.Factory, AutoCloseable {
         gauge("weir.signature.marks", "Signed requests recorded on this node for replay protection", marks);
     }
 
+    public void watchDns(LongSupplier failures) {
+        counter("weir.dns.failures", "Look-ups of the names of endpoints that failed", failures);
+    }
+
     /** Registers the cache metrics. Call once. */
     public void watchCaches(Supplier<List<Caches.Stats>> figures) {
         sources.add(new CacheMetrics(figures));

@@ -8,10 +8,10 @@ import io.weir.config.model.Route;
 import io.weir.config.parse.ConfigReader;
 import io.weir.config.parse.PolicyKind;
 import io.weir.node.state.EndpointStatus.EndpointStatuses;
+import io.weir.node.state.HostResolver;
 import io.weir.node.testkit.FakePorts;
 import io.weir.node.testkit.TestHead;
 import io.weir.policy.api.RouteMatch;
-import java.net.InetAddress;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
@@ -128,8 +128,8 @@ class FilterOrderTest {
     }
 
     private static String filters(GatewayConfig document, String head) {
-        SnapshotCompiler compiler = new SnapshotCompiler(FakePorts.compiler(
-                new EndpointStatuses(), FakePorts.NO_LIMITS, host -> InetAddress.getLoopbackAddress()));
+        SnapshotCompiler compiler = new SnapshotCompiler(
+                FakePorts.compiler(new EndpointStatuses(), FakePorts.NO_LIMITS, HostResolver.NONE));
         return Arrays.stream(Objects.requireNonNull(
                                 compiler.compile(1, "", document).routing().match(TestHead.of(head), new RouteMatch()))
                         .filters())

@@ -8,6 +8,7 @@ import io.weir.config.model.Policy;
 import io.weir.config.model.Route.Action;
 import io.weir.config.parse.ConfigReader;
 import io.weir.node.state.EndpointStatus.EndpointStatuses;
+import io.weir.node.state.HostResolver;
 import io.weir.node.state.Limiter;
 import io.weir.node.state.Limiter.LimitStatus;
 import io.weir.node.state.RoutePlan;
@@ -17,7 +18,6 @@ import io.weir.node.testkit.FakePorts;
 import io.weir.node.testkit.TestHead;
 import io.weir.policy.api.RouteMatch;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,7 +36,7 @@ final class SnapshotCompilerTest {
     private final List<Policy.RateLimit> limits = new ArrayList<>();
     private final EndpointStatuses statuses = new EndpointStatuses();
     private final SnapshotCompiler compiler =
-            new SnapshotCompiler(FakePorts.compiler(statuses, this::limiter, host -> InetAddress.getLoopbackAddress()));
+            new SnapshotCompiler(FakePorts.compiler(statuses, this::limiter, HostResolver.NONE));
     private final RouteMatch match = new RouteMatch();
 
     @ParameterizedTest(name = "{0} {1}: {2} with {3}")
@@ -133,11 +133,13 @@ final class SnapshotCompilerTest {
                     endpoints: [known.example:80, unknown.example:80]
                 """);
         SnapshotCompiler picky = new SnapshotCompiler(FakePorts.compiler(
-                statuses, this::limiter, host -> host.startsWith("known") ? InetAddress.getLoopbackAddress() : null));
+                statuses,
+                this::limiter,
+                host -> host.startsWith("known") ? List.of(HostResolver.Address.of("127.0.0.1")) : List.of()));
         UpstreamPlan first = upstream(picky.compile(1, "", document));
         UpstreamPlan second = upstream(picky.compile(2, "", document));
-        assertThat(first.endpoints()[0].address().isUnresolved()).isFalse();
-        assertThat(first.endpoints()[1].address().isUnresolved()).isTrue();
+        assertThat(first.endpoints()[0].isUnresolved()).isFalse();
+        assertThat(first.endpoints()[1].isUnresolved()).isTrue();
         assertThat(second.endpoints()[0].status()).isSameAs(first.endpoints()[0].status());
     }
 

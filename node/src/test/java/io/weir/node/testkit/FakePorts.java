@@ -1,12 +1,12 @@
 package io.weir.node.testkit;
 
 import io.weir.node.filter.CompilerPorts;
-import io.weir.node.filter.HostResolver;
 import io.weir.node.filter.auth.token.IdentityProviders;
 import io.weir.node.state.Certificates;
 import io.weir.node.state.CookieSigner;
 import io.weir.node.state.EndpointPlan.BackendTls;
 import io.weir.node.state.EndpointStatus.EndpointStatuses;
+import io.weir.node.state.HostResolver;
 import io.weir.node.state.HttpCalls;
 import io.weir.node.state.Limiter;
 import io.weir.node.state.Limiter.LimitStatus;

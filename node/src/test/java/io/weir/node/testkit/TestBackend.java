@@ -37,10 +37,14 @@ public final class TestBackend implements AutoCloseable {
     }
 
     private TestBackend(InetAddress address, ServerSocketFactory sockets, Script script) {
+        this(new InetSocketAddress(address, 0), sockets, script);
+    }
+
+    private TestBackend(InetSocketAddress address, ServerSocketFactory sockets, Script script) {
         this.script = script;
         try {
             server = sockets.createServerSocket();
-            server.bind(new InetSocketAddress(address, 0), 256);
+            server.bind(address, 256);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -50,6 +54,14 @@ public final class TestBackend implements AutoCloseable {
     /** Plays {@code script} on each connection. */
     public static TestBackend playing(Script script) {
         return on(InetAddress.getLoopbackAddress(), script);
+    }
+
+    /** Responds with its own IP address. */
+    public static TestBackend at(String ip, int port) {
+        return new TestBackend(
+                new InetSocketAddress(ip, port),
+                ServerSocketFactory.getDefault(),
+                connection -> connection.answerAll(request -> ok(ip)));
     }
 
     public static TestBackend on(InetAddress address, Script script) {

@@ -14,13 +14,13 @@ import io.weir.node.dataplane.tls.TlsEngine;
 import io.weir.node.dataplane.tls.TlsResources;
 import io.weir.node.filter.CompilerPorts;
 import io.weir.node.filter.EndpointPicker.EndpointPickers;
-import io.weir.node.filter.HostResolver;
 import io.weir.node.filter.SnapshotCompiler;
 import io.weir.node.state.Certificates;
 import io.weir.node.state.EndpointObservations.EndpointObservation;
 import io.weir.node.state.EndpointPlan;
 import io.weir.node.state.EndpointStatus.EndpointStatuses;
 import io.weir.node.state.ExchangeRecord;
+import io.weir.node.state.HostResolver;
 import io.weir.node.state.Limiter.Limiters;
 import io.weir.node.state.RoutePlan;
 import io.weir.node.state.Snapshot;
@@ -48,7 +48,7 @@ import org.jspecify.annotations.Nullable;
 /** A data plane with real sockets and a document, without a control plane. */
 public final class TestGateway implements AutoCloseable {
     private final EndpointStatuses statuses = new EndpointStatuses();
-    private final Snapshots snapshots = new Snapshots();
+    private final Snapshots snapshots;
     private final List<EndedExchange> ended = new CopyOnWriteArrayList<>();
     private final List<TlsHandshakeOutcome> handshakes = new CopyOnWriteArrayList<>();
     private final List<TlsHandshakeOutcome> backendHandshakes = new CopyOnWriteArrayList<>();
@@ -71,13 +71,25 @@ public final class TestGateway implements AutoCloseable {
 
     private TestGateway(
             Transport transport, int loops, Limiters limiters, TlsResources tls, UnaryOperator<CompilerPorts> change) {
+        this(transport, loops, limiters, tls, change, new Snapshots(), HostResolver.NONE);
+    }
+
+    private TestGateway(
+            Transport transport,
+            int loops,
+            Limiters limiters,
+            TlsResources tls,
+            UnaryOperator<CompilerPorts> change,
+            Snapshots snapshots,
+            HostResolver resolver) {
+        this.snapshots = snapshots;
         backendTls = new BackendTlsCompiler(tls, Runnable::run);
-        compiler = new SnapshotCompiler(change.apply(
-                FakePorts.compiler(statuses, limiters, HostResolver.SYSTEM, tls.certificates(), backendTls)));
+        compiler = new SnapshotCompiler(
+                change.apply(FakePorts.compiler(statuses, limiters, resolver, tls.certificates(), backendTls)));
         plane = DataPlane.start(
                 new DataPlane.Settings(transport, loops, 0),
                 snapshots,
-                new EndpointPickers(FakePorts.PLAIN_COOKIES),
+                new EndpointPickers(FakePorts.PLAIN_COOKIES, "here"),
                 loop -> new Recording(),
                 tls);
     }
@@ -191,6 +203,20 @@ public final class TestGateway implements AutoCloseable {
     private static TlsResources tls(Certificates certificates) {
         return new TlsResources(
                 TlsEngine.best(), certificates, TicketKeys.NODE_LOCAL, new LocalSecrets(Path.of(""), System.getenv()));
+    }
+
+    /** With one loop, and addresses for the names of endpoints. */
+    public static TestGateway resolving(Snapshots snapshots, HostResolver resolver, String document) {
+        return start(
+                new TestGateway(
+                        Transport.AUTO,
+                        1,
+                        FakePorts.NO_LIMITS,
+                        tls(Certificates.NONE),
+                        UnaryOperator.identity(),
+                        snapshots,
+                        resolver),
+                document);
     }
 
     /** With certificates for its listeners. */

@@ -12,7 +12,7 @@ public record UpstreamsReport(String healthView, List<Upstream> upstreams) {
      * @param balance e.g. {@code least-request}
      * @param tls {@code none}, {@code verified}, or {@code unverified} if certificate verification is disabled
      */
-    public record Upstream(String name, String balance, String tls, List<Endpoint> endpoints) {
+    public record Upstream(String name, String balance, String tls, List<Endpoint> endpoints, List<Name> names) {
         public Upstream {
             endpoints = List.copyOf(endpoints);
         }
@@ -51,4 +51,12 @@ public record UpstreamsReport(String healthView, List<Upstream> upstreams) {
             missing = List.copyOf(missing);
         }
     }
+
+    /**
+     * An endpoint that is a DNS name.
+     *
+     * @param lookedUpAt the time of this node's last look-up; empty before the first
+     * @param error of that look-up; empty if it succeeded
+     */
+    public record Name(String name, List<String> addresses, String lookedUpAt, String error) {}
 }

@@ -15,6 +15,9 @@ import org.jspecify.annotations.Nullable;
     @JsonSubTypes.Type(value = SessionMessage.Remembered.class, name = "remembered")
 })
 public sealed interface SessionMessage extends ClusterMessage {
+    /** The role of members that read encrypted sticky cookies. */
+    String DECRYPTS_COOKIES = "decrypts-cookies";
+
     /**
      * A compare-and-set.
      *

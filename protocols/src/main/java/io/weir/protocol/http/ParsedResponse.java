@@ -1,5 +1,8 @@
 package io.weir.protocol.http;
 
+import java.nio.charset.StandardCharsets;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,6 +17,8 @@ public final class ParsedResponse {
     public static final int BAD = -1;
 
     private static final byte[] VERSION = Octets.ascii("HTTP/1.");
+    private static final String LENGTH = "Content-Length:";
+    private static final Pattern DIGITS = Pattern.compile("[ \t]*+(\\d++)[ \t]*+");
     private static final int REASON = 13;
 
     private final HeaderTable headers = new HeaderTable();
@@ -48,6 +53,60 @@ public final class ParsedResponse {
             }
         }
         return MORE;
+    }
+
+    /**
+     * As {@link #parse}, but repairs a head whose lines all end in LF, and equal repetitions of {@code Content-Length}. A bare LF
+     * among CRLFs stays an error: that is how a response is split.
+     */
+    public int parseLenient(byte[] bytes, int limit) {
+        int end = parse(bytes, limit);
+        return end == BAD && (fault == HeadFault.BARE_LINE_FEED || fault == HeadFault.BAD_CONTENT_LENGTH)
+                ? repair(new String(bytes, 0, limit, StandardCharsets.ISO_8859_1))
+                : end;
+    }
+
+    private int repair(String text) {
+        String lineEnd = text.startsWith("\r", text.indexOf('\n') - 1) ? "\r\n" : "\n";
+        StringBuilder head = new StringBuilder();
+        String length = null;
+        for (int start = 0, end; (end = text.indexOf('\n', start) + 1) > 0; start = end) {
+            String line = text.substring(start, Math.max(start, end - lineEnd.length()));
+            if (!text.startsWith(lineEnd, start + line.length()) || line.indexOf('\r') >= 0) {
+                return bad(HeadFault.BARE_LINE_FEED);
+            }
+            if (line.isEmpty()) {
+                byte[] repaired = head.append(length == null ? "" : LENGTH + " " + length + "\r\n")
+                        .append("\r\n")
+                        .toString()
+                        .getBytes(StandardCharsets.ISO_8859_1);
+                return parse(repaired, repaired.length) > 0 ? end : BAD;
+            }
+            if (start == 0 && statusLine(line.length()) != null) {
+                return bad(HeadFault.BAD_STATUS_LINE);
+            }
+            if (!line.regionMatches(true, 0, LENGTH, 0, LENGTH.length())) {
+                head.append(line).append("\r\n");
+                continue;
+            }
+            for (String item : line.substring(LENGTH.length()).split(",", -1)) {
+                Matcher digits = DIGITS.matcher(item);
+                if (!digits.matches() || length != null && !length.equals(digits.group(1))) {
+                    return bad(HeadFault.BAD_CONTENT_LENGTH);
+                }
+                length = digits.group(1);
+            }
+        }
+        return MORE;
+    }
+
+    /** A copy with one more header line, given without its line end. */
+    public ParsedResponse with(String line) {
+        byte[] bytes = (new String(buffer, 0, headers.end(), StandardCharsets.ISO_8859_1) + line + "\r\n\r\n")
+                .getBytes(StandardCharsets.ISO_8859_1);
+        ParsedResponse copy = new ParsedResponse();
+        copy.parse(bytes, bytes.length);
+        return copy;
     }
 
     private int bad(HeadFault reason) {

@@ -6,6 +6,7 @@ import io.weir.node.decide.health.HealthView;
 import io.weir.node.state.EndpointObservations;
 import io.weir.node.state.EndpointStatus;
 import io.weir.node.state.HealthService;
+import io.weir.node.state.HostResolver;
 import io.weir.node.state.Probes;
 import io.weir.node.state.ReplicationResult;
 import io.weir.node.state.Snapshots;
@@ -40,8 +41,10 @@ public final class ClusterHealth implements HealthService {
 
     private final HealthResults board;
     private final Drains drains;
+    private final HostResolver resolver;
 
-    private ClusterHealth(HealthResults board, Drains drains) {
+    private ClusterHealth(HealthResults board, Drains drains, HostResolver resolver) {
+        this.resolver = resolver;
         this.board = board;
         this.drains = drains;
     }
@@ -57,14 +60,15 @@ public final class ClusterHealth implements HealthService {
             Snapshots snapshots,
             Probes probes,
             EndpointObservations observations,
-            Consumer<EndpointStatus> returning) {
+            Consumer<EndpointStatus> returning,
+            HostResolver resolver) {
         HealthResults board = new HealthResults();
         HealthPorts ports = new HealthPorts(nodeName, probes, observations, returning);
         ActorRef<HealthCommand> monitor = system.systemActorOf(monitor(ports, board), "weir-health", Props.empty());
-        snapshots.onActivate(snapshot -> monitor.tell(new HealthCommand.SnapshotActivated(snapshot)));
+        snapshots.onEndpoints(snapshot -> monitor.tell(new HealthCommand.SnapshotActivated(snapshot)));
         observations.onConsecutiveFailures(endpoint -> monitor.tell(new HealthCommand.Failing(endpoint)));
         Drains drains = Drains.start(system, drained -> monitor.tell(new HealthCommand.DrainsChanged(drained)));
-        return new ClusterHealth(board, drains);
+        return new ClusterHealth(board, drains, resolver);
     }
 
     private static Behavior<HealthCommand> monitor(HealthPorts ports, HealthResults board) {
@@ -102,6 +106,11 @@ public final class ClusterHealth implements HealthService {
     }
 
     @Override
+    public HostResolver names() {
+        return resolver;
+    }
+
+    @Override
     public String viewHash() {
         return board.viewHash();
     }
@@ -113,10 +122,17 @@ public final class ClusterHealth implements HealthService {
 
     @Override
     public CompletionStage<Optional<ReplicationResult>> drain(String upstream, String endpoint, DrainMode drain) {
-        if (!board.has(upstream, endpoint)) {
+        Set<String> names = board.namesOf(upstream, endpoint);
+        if (names.isEmpty()) {
             return CompletableFuture.completedFuture(Optional.empty());
         }
-        return drains.set(HealthView.key(upstream, endpoint), drain).thenApply(Optional::of);
+        return drains.set(
+                        (drain == DrainMode.NO ? names : Set.of(endpoint))
+                                .stream()
+                                        .map(name -> HealthView.key(upstream, name))
+                                        .toList(),
+                        drain)
+                .thenApply(Optional::of);
     }
 
     /** Endpoints drained by operators. Durable distributed data, written to all members before the operator gets a response. */
@@ -138,12 +154,20 @@ public final class ClusterHealth implements HealthService {
         }
 
         /** Completes when each member has confirmed or failed to. Unreachable members catch up later. */
-        CompletionStage<ReplicationResult> set(String key, DrainMode drain) {
+        CompletionStage<ReplicationResult> set(List<String> keys, DrainMode drain) {
             boolean drains = drain != DrainMode.NO;
             boolean moves = drain == DrainMode.SESSIONS_MOVE;
             return value.updateAndReport(
-                    all -> all.put(value.self(), key, drains).put(value.self(), DrainMode.moveKey(key), moves),
-                    all -> is(all, key, drains) && is(all, DrainMode.moveKey(key), moves));
+                    all -> {
+                        LWWMap<String, Boolean> changed = all;
+                        for (String key : keys) {
+                            changed = changed.put(value.self(), key, drains)
+                                    .put(value.self(), DrainMode.moveKey(key), moves);
+                        }
+                        return changed;
+                    },
+                    all -> keys.stream()
+                            .allMatch(key -> is(all, key, drains) && is(all, DrainMode.moveKey(key), moves)));
         }
 
         private static boolean is(LWWMap<String, Boolean> all, String key, boolean value) {

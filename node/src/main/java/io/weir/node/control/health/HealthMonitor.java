@@ -17,6 +17,7 @@ import io.weir.protocol.cluster.HealthMessage.NodeHealthPart;
 import io.weir.protocol.cluster.HealthMessage.NodeLoad;
 import io.weir.protocol.cluster.HealthMessage.Report;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -133,7 +134,7 @@ final class HealthMonitor extends AbstractBehavior<HealthCommand> {
             if (active == null) {
                 continue;
             }
-            if (!endpoint.isProbedBy(self, live, active.probers())) {
+            if (!endpoint.isEjected() && !endpoint.isProbedBy(self, live, active.probers())) {
                 if (endpoint.isKnown()) {
                     changing(endpoint, endpoint::stopProbing);
                 } else {
@@ -306,18 +307,22 @@ final class HealthMonitor extends AbstractBehavior<HealthCommand> {
     }
 
     private void updateStatus() {
-        HealthView view = new HealthView(observed, live, drained);
+        HealthView view = new HealthView(observed, live, drainedIds());
         Map<String, HealthStatus> verdicts = new TreeMap<>();
         for (UpstreamPlan upstream : snapshot.upstreams().values()) {
-            List<String> endpoints = java.util.Arrays.stream(upstream.endpoints())
-                    .map(EndpointPlan::id)
-                    .toList();
+            List<String> endpoints =
+                    Arrays.stream(upstream.endpoints()).map(EndpointPlan::id).toList();
             int probers = upstream.model()
                     .health()
                     .active()
                     .map(Health.Active::probers)
                     .orElse(0);
-            view.verdicts(upstream.name(), endpoints, probers)
+            boolean tiered = Arrays.stream(upstream.endpoints())
+                            .map(plan -> plan.origin().priority())
+                            .distinct()
+                            .count()
+                    > 1;
+            view.verdicts(upstream.name(), endpoints, probers, tiered)
                     .forEach((endpoint, verdict) -> verdicts.put(HealthView.key(upstream.name(), endpoint), verdict));
         }
         watched.forEach((key, endpoint) -> {
@@ -328,6 +333,26 @@ final class HealthMonitor extends AbstractBehavior<HealthCommand> {
         });
         board.verdicts(snapshot, verdicts, live);
         log.update(verdicts, System.nanoTime());
+    }
+
+    /** An operator may have drained an endpoint by its name or by its address. */
+    private Set<String> drainedIds() {
+        Set<String> ids = new HashSet<>();
+        if (!drained.isEmpty()) {
+            watched.forEach((key, endpoint) -> {
+                EndpointPlan plan = endpoint.plan();
+                for (String name : List.of(plan.origin().name(), plan.origin().addressText())) {
+                    String called = HealthView.key(plan.upstream(), name);
+                    if (drained.contains(called)) {
+                        ids.add(key);
+                    }
+                    if (drained.contains(DrainMode.moveKey(called))) {
+                        ids.add(DrainMode.moveKey(key));
+                    }
+                }
+            });
+        }
+        return ids;
     }
 
     private void updateStatus(EndpointStatus status, HealthStatus verdict) {

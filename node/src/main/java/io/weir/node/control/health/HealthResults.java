@@ -11,6 +11,7 @@ import io.weir.node.state.Snapshot;
 import io.weir.node.state.UpstreamPlan;
 import io.weir.protocol.cluster.HealthMessage.NodeLoad;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -18,6 +19,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The monitor's latest results. Readable from any thread, written only by the monitor. */
 final class HealthResults {
@@ -49,8 +52,14 @@ final class HealthResults {
         return hashes;
     }
 
-    boolean has(String upstream, String endpoint) {
-        return judged.verdicts().containsKey(HealthView.key(upstream, endpoint));
+    /** All names under which the endpoints called {@code endpoint} may be drained; empty if there is none. */
+    Set<String> namesOf(String upstream, String endpoint) {
+        return Stream.ofNullable(judged.snapshot().upstreams().get(upstream))
+                .flatMap(plan -> Arrays.stream(plan.endpoints()))
+                .filter(plan -> plan.isCalled(endpoint))
+                .flatMap(plan -> Stream.of(plan.origin().name(), plan.origin().addressText()))
+                .filter(name -> !name.isEmpty())
+                .collect(Collectors.toSet());
     }
 
     List<EndpointHealth> endpoints() {

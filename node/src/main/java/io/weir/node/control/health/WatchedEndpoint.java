@@ -20,6 +20,9 @@ final class WatchedEndpoint {
     private boolean probing;
     private long nextProbeNanos;
     private boolean ejected;
+    /** Probes have seen the outage that led to the ejection, so they can also see its end. */
+    private boolean probeFailed;
+
     private long ejectedUntilNanos;
     private int inFlight;
     private Set<String> chosenOf = Set.of();
@@ -46,8 +49,12 @@ final class WatchedEndpoint {
         return settings.active();
     }
 
-    /** Applies a new configuration revision, keeping the observed state. */
+    /** Applies a new configuration revision, or a new address, which starts without a history. */
     void replace(EndpointPlan newPlan, Health newSettings) {
+        if (!plan.address().equals(newPlan.address())) {
+            history = ProbeHistory.UNKNOWN;
+            ejected = false;
+        }
         plan = newPlan;
         settings = newSettings;
     }
@@ -85,6 +92,17 @@ final class WatchedEndpoint {
     void probed(boolean healthy, String why) {
         probing = false;
         settings.active().ifPresent(active -> history = history.next(healthy, why, active.rise(), active.fall()));
+        if (!healthy) {
+            probeFailed = true;
+        } else if (probeFailed && history.state() == ProbeHistory.State.UP) {
+            probeFailed = false;
+            ejected = false;
+        }
+    }
+
+    /** The node that has ejected an endpoint probes it, whether or not it is one of its probers. */
+    boolean isEjected() {
+        return ejected;
     }
 
     /** Whether probes have determined a state yet. */
@@ -94,12 +112,14 @@ final class WatchedEndpoint {
 
     /** Clears the history when another member takes over, so that it is not stale if probing returns here. */
     void stopProbing() {
+        probeFailed = false;
         history = ProbeHistory.UNKNOWN;
     }
 
     void eject(long nowNanos) {
         Duration ejection = settings.passive().ejection();
         if (settings.passive().consecutiveFailures() > 0) {
+            nextProbeNanos = ejected ? nextProbeNanos : nowNanos;
             ejected = true;
             ejectedUntilNanos = nowNanos + ejection.toNanos();
         }

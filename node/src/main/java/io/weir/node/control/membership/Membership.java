@@ -13,6 +13,7 @@ import io.weir.node.state.ClusterView;
 import io.weir.protocol.cluster.ConfigAgentMessage;
 import io.weir.protocol.cluster.EntryMessage;
 import io.weir.protocol.cluster.LimitTerms;
+import io.weir.protocol.cluster.SessionMessage;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
@@ -118,6 +119,7 @@ public final class Membership {
         roles.add(EntryMessage.COMPARES);
         roles.add(ConfigAgentMessage.READS_YAML);
         roles.add(LimitTerms.PERIOD_BURST);
+        roles.add(SessionMessage.DECRYPTS_COOKIES);
         roles.add(durable.role());
         Duration drainBound = settings.shutdownGrace().plusSeconds(1);
         return ConfigFactory.parseMap(

@@ -2,6 +2,7 @@ package io.weir.node.dataplane.exchange;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
+import io.netty.channel.Channel;
 import io.weir.node.dataplane.body.BodyReader;
 import io.weir.node.dataplane.loop.HeadBuffer;
 import io.weir.node.dataplane.tls.TlsConnection;
@@ -77,4 +78,9 @@ public interface ClientStream {
 
     /** Aborts the response in a way that the client can detect. */
     void abort();
+
+    /** The client's connection; null for a request without a client. */
+    default @Nullable Channel channel() {
+        return null;
+    }
 }

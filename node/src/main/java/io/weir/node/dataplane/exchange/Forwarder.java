@@ -2,11 +2,13 @@ package io.weir.node.dataplane.exchange;
 
 import io.netty.buffer.ByteBuf;
 import io.weir.node.dataplane.body.BodyReader;
-import io.weir.node.dataplane.exchange.LoopExchanges.UpstreamState;
+import io.weir.node.dataplane.exchange.LoopExchanges.ForwardingRules;
 import io.weir.node.dataplane.exchange.ResponseHeadWriter.EventStream;
 import io.weir.node.dataplane.exchange.ResponseHeadWriter.RelocatedHead;
 import io.weir.node.dataplane.loop.DirectBuffers;
 import io.weir.node.dataplane.loop.LoopContext;
+import io.weir.node.dataplane.upstream.BoundConnections;
+import io.weir.node.dataplane.upstream.Http1UpstreamConnection;
 import io.weir.node.dataplane.upstream.ResponseSink;
 import io.weir.node.dataplane.upstream.UpstreamFailure;
 import io.weir.node.dataplane.upstream.UpstreamPools.ConnectionRequester;
@@ -49,6 +51,10 @@ final class Forwarder implements ConnectionRequester, ResponseSink {
     private boolean relocates;
 
     private long endBefore;
+    private long attemptEndsBefore;
+    /** The connection is authenticated for this client. */
+    private boolean bound;
+
     private boolean busy;
     private ResponseLength responseLength = ResponseLength.KNOWN;
     private @Nullable WebSocketTunnel tunnel;
@@ -74,22 +80,25 @@ final class Forwarder implements ConnectionRequester, ResponseSink {
 
     void start() {
         UpstreamPlan target = exchange.upstream();
-        UpstreamState entered = traffic.upstreamState(target);
-        attempts.begin(entered);
+        attempts.begin(traffic.upstreamState(target));
+        long total = rules().totalNanos;
         exchange.changes.applyRouteEdits();
-        endBefore = entered.totalNanos == 0 ? Long.MAX_VALUE : exchange.record.startNanos + entered.totalNanos;
+        endBefore = total == 0 ? Long.MAX_VALUE : exchange.record.startNanos + total;
         endBefore = Math.min(endBefore, exchange.call.deadline());
         upload.prepare(target.model().protocol());
         attempt();
     }
 
-    private UpstreamState upstreamState() {
-        return attempts.upstreamState();
+    private ForwardingRules rules() {
+        return attempts.rules();
     }
 
     private void attempt() {
-        UpstreamState entered = upstreamState();
-        EndpointPlan endpoint = attempts.next();
+        ForwardingRules rules = rules();
+        Http1UpstreamConnection own = exchange.record.retries == 0
+                ? BoundConnections.take(exchange.client().channel(), rules.plan)
+                : null;
+        EndpointPlan endpoint = own == null ? attempts.next() : own.endpoint();
         if (endpoint == null) {
             leave();
             exchange.respondWithProblem(DataPlaneProblems.NO_ENDPOINT);
@@ -101,8 +110,14 @@ final class Forwarder implements ConnectionRequester, ResponseSink {
         upload.rewind();
         loop.counters().begun(endpoint.status());
         ticket++;
-        setDeadline(System.nanoTime() + entered.connectNanos);
-        traffic.pools().acquire(entered.plan, endpoint, this, ticket);
+        long now = System.nanoTime();
+        attemptEndsBefore = rules.perTryNanos == 0 ? Long.MAX_VALUE : now + rules.perTryNanos;
+        setDeadline(Math.min(now + rules.connectNanos, attemptEndsBefore));
+        if (own == null) {
+            traffic.pools().acquire(rules.plan, endpoint, this, ticket);
+        } else {
+            onConnection(own);
+        }
     }
 
     /** Capped by the overall exchange deadline. */
@@ -116,12 +131,20 @@ final class Forwarder implements ConnectionRequester, ResponseSink {
     }
 
     @Override
+    public boolean isRepeatable() {
+        return exchange.changes.retriedMethod().isIdempotent()
+                && exchange.bodyReader().ended()
+                && rules().retries.repeatsAfterReset();
+    }
+
+    @Override
     public void onNoConnection(UpstreamFailure failure) {
         fail(failure);
     }
 
     @Override
     public void onConnection(UpstreamStream taken) {
+        bound = taken.useFor(exchange.client().channel(), exchange.request);
         connection = taken;
         relocates = true;
         exchange.enter(Phase.FORWARD);
@@ -133,7 +156,8 @@ final class Forwarder implements ConnectionRequester, ResponseSink {
             return;
         }
         upload.begin(taken);
-        RequestHeadWriter.write(loop.headBytes(), exchange, upload.isChunked(), taken.framesBodies());
+        RequestHeadWriter.write(
+                loop.headBytes(), exchange, endpoint().origin(), upload.isChunked(), taken.framesBodies());
         attempts.sent(taken.isReused());
         taken.sendHead(loop.headBytes(), upload.isEmpty());
         upload.start();
@@ -180,14 +204,12 @@ final class Forwarder implements ConnectionRequester, ResponseSink {
         } else if (exchange.phase() == Phase.RESPOND) {
             setDeadline(System.nanoTime() + idleTimeout(canReadMore()));
         } else if (upload.isSent()) {
-            setDeadline(System.nanoTime() + upstreamState().idleNanos);
+            setDeadline(System.nanoTime() + rules().idleNanos);
         }
     }
 
     private long idleTimeout(boolean takesMore) {
-        return takesMore
-                ? upstreamState().idleNanos
-                : exchange.client().settings().bodyNanos();
+        return takesMore ? rules().idleNanos : exchange.client().settings().bodyNanos();
     }
 
     private void endTranslation() {
@@ -201,7 +223,12 @@ final class Forwarder implements ConnectionRequester, ResponseSink {
     /** Called when the whole request has been sent. */
     void requestSent() {
         if (exchange.phase() == Phase.FORWARD) {
-            setDeadline(System.nanoTime() + upstreamState().responseNanos);
+            long now = System.nanoTime();
+            // The time of an upload is the client's, and does not count against the attempt.
+            long perTry = rules().perTryNanos == 0
+                    ? Long.MAX_VALUE
+                    : attemptEndsBefore + now - exchange.record.upstreamStartNanos;
+            setDeadline(Math.min(now + rules().responseNanos, perTry));
         }
     }
 
@@ -219,7 +246,7 @@ final class Forwarder implements ConnectionRequester, ResponseSink {
     void awaitMoreOfBody() {
         boolean forClient = exchange.phase() == Phase.FORWARD && isBackendWritable();
         setDeadline(
-                System.nanoTime() + (forClient ? exchange.client().settings().bodyNanos() : upstreamState().idleNanos));
+                System.nanoTime() + (forClient ? exchange.client().settings().bodyNanos() : rules().idleNanos));
     }
 
     /** Aborts the upload, so that the upstream cannot mistake a partial body for a complete one. */
@@ -279,6 +306,9 @@ final class Forwarder implements ConnectionRequester, ResponseSink {
             exchange.headListener.accept(head);
         }
         WatchedResponse watch = exchange.response.watched;
+        if (watch != null && bound) { // personal, although the request has no credentials
+            head = head.with("Cache-Control: private");
+        }
         if (watch != null && watch.head(head, framing, exchange)) {
             replaced(head.status(), ended);
             return;
@@ -442,7 +472,7 @@ final class Forwarder implements ConnectionRequester, ResponseSink {
             translation.resume();
         } else if (taken != null) {
             taken.setReading(true);
-            setDeadline(System.nanoTime() + upstreamState().idleNanos);
+            setDeadline(System.nanoTime() + rules().idleNanos);
         }
     }
 
@@ -481,7 +511,7 @@ final class Forwarder implements ConnectionRequester, ResponseSink {
             case CONNECT, CONNECT_TIMEOUT, TLS, RESET, MALFORMED, TIMEOUT -> {}
         }
         attemptFailed();
-        if (attempts.shouldRetry(failure, isReplayable())) {
+        if (attempts.shouldRetry(failure, endpoint(), isReplayable())) {
             retry();
         } else {
             leave();
@@ -506,7 +536,7 @@ final class Forwarder implements ConnectionRequester, ResponseSink {
 
     private void attemptAfter(long delay) {
         long waiting = ++ticket;
-        setDeadline(System.nanoTime() + delay + upstreamState().connectNanos);
+        setDeadline(System.nanoTime() + delay + rules().connectNanos);
         loop.events()
                 .schedule(
                         () -> {
@@ -523,7 +553,7 @@ final class Forwarder implements ConnectionRequester, ResponseSink {
         attempts.failed(endpoint);
         if (busy) {
             busy = false;
-            loop.counters().failed(endpoint, upstreamState().maxFailuresInARow, loop.ejected());
+            loop.counters().failed(endpoint, rules().maxFailuresInARow, loop.ejected());
         }
     }
 

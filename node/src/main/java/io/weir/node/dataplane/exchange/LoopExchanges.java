@@ -1,5 +1,6 @@
 package io.weir.node.dataplane.exchange;
 
+import io.weir.config.model.Upstream;
 import io.weir.config.model.Upstream.UpstreamTimeouts;
 import io.weir.node.dataplane.fields.HeaderListReader;
 import io.weir.node.dataplane.fields.HeaderListWriter;
@@ -20,6 +21,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -99,7 +101,7 @@ public final class LoopExchanges {
 
     /** The upstream's retry policy. */
     public RetryRules retries(UpstreamPlan plan) {
-        return upstreamState(plan).retries;
+        return upstreamState(plan).rules.retries;
     }
 
     @SuppressWarnings("ReferenceEquality") // one object for each upstream of a revision
@@ -313,33 +315,61 @@ public final class LoopExchanges {
         void abort();
     }
 
-    /** Per-loop state of one upstream. The counts outlive revisions. Confined to its loop. */
+    /** One loop's retry budget and active requests for an upstream. Outlives revisions. */
     static final class UpstreamState {
         final RetryBudget budget = new RetryBudget();
         int active;
         UpstreamPlan plan;
-        RetryRules retries;
-        long connectNanos;
-        long responseNanos;
-        long idleNanos;
-        long totalNanos;
-        int maxFailuresInARow;
+        private ForwardingRules rules;
+        /** By identity: hashing the values would cost each request. Equal overrides are one object already. */
+        private final IdentityHashMap<Upstream.Overrides, ForwardingRules> overridden = new IdentityHashMap<>(2);
 
         UpstreamState(UpstreamPlan plan) {
             this.plan = plan;
-            this.retries = new RetryRules(plan.model().retry());
-            update(plan);
+            this.rules = new ForwardingRules(plan, Upstream.Overrides.NONE);
         }
 
         void update(UpstreamPlan newPlan) {
             plan = newPlan;
-            retries = new RetryRules(newPlan.model().retry());
-            UpstreamTimeouts timeouts = newPlan.model().timeouts();
+            rules = new ForwardingRules(newPlan, Upstream.Overrides.NONE);
+            overridden.clear();
+        }
+
+        @SuppressWarnings("ReferenceEquality") // the reader returns the constant
+        ForwardingRules rules(Upstream.Overrides overrides) {
+            ForwardingRules known = overrides == Upstream.Overrides.NONE ? rules : overridden.get(overrides);
+            if (known == null) {
+                known = new ForwardingRules(plan, overrides);
+                overridden.put(overrides, known);
+            }
+            return known;
+        }
+    }
+
+    /** The timeouts and retry rules of a route at one upstream. Immutable. */
+    static final class ForwardingRules {
+        final UpstreamPlan plan;
+        final RetryRules retries;
+        final long connectNanos;
+        final long responseNanos;
+        final long idleNanos;
+        /** 0 means none, as for {@link #perTryNanos}. */
+        final long totalNanos;
+
+        final long perTryNanos;
+        final int maxFailuresInARow;
+
+        ForwardingRules(UpstreamPlan plan, Upstream.Overrides overrides) {
+            this.plan = plan;
+            Upstream.Retry retry = overrides.retry().orElse(plan.model().retry());
+            UpstreamTimeouts timeouts = overrides.timeouts(plan.model());
+            retries = new RetryRules(retry);
             connectNanos = timeouts.connect().toNanos();
-            responseNanos = timeouts.response().toNanos();
+            responseNanos = timeouts.responseLimit().toNanos();
             idleNanos = timeouts.idle().toNanos();
             totalNanos = timeouts.total().toNanos();
-            maxFailuresInARow = newPlan.model().health().passive().consecutiveFailures();
+            perTryNanos = retry.perTry().toNanos();
+            maxFailuresInARow = plan.model().health().passive().consecutiveFailures();
         }
     }
 }

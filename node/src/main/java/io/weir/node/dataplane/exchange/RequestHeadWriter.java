@@ -1,6 +1,7 @@
 package io.weir.node.dataplane.exchange;
 
 import io.weir.node.dataplane.loop.HeadBuffer;
+import io.weir.node.state.EndpointPlan;
 import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.HeaderTable;
 import io.weir.protocol.http.KnownHeader;
@@ -31,17 +32,20 @@ final class RequestHeadWriter {
      * @param chunked whether the body is sent chunked
      * @param trailers whether the protocol carries response trailers, so that they are worth requesting
      */
-    static void write(HeadBuffer out, Exchange exchange, boolean chunked, boolean trailers) {
+    static void write(
+            HeadBuffer out, Exchange exchange, EndpointPlan.Origin endpoint, boolean chunked, boolean trailers) {
         ParsedRequest request = exchange.request;
         PreparedRoute sheet = exchange.sheet();
         RequestChanges changes = exchange.changes;
         ClientPeer peer = exchange.client().peer();
         byte[] buffer = request.buffer();
         target(out.clear(), exchange, sheet);
-        out.add(VERSION)
-                .add(HOST)
-                .add(buffer, request.authorityStart(), request.authorityEnd())
-                .line();
+        out.add(VERSION).add(HOST);
+        if (endpoint.replacesHost()) {
+            out.add(endpoint.authority()).line();
+        } else {
+            out.add(buffer, request.authorityStart(), request.authorityEnd()).line();
+        }
         boolean trusted = peer.trusted();
         fields(out, request, sheet, changes, exchange.call, trusted);
         CookieLines.write(out, request, sheet, changes);

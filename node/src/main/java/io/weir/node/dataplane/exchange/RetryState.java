@@ -1,6 +1,7 @@
 package io.weir.node.dataplane.exchange;
 
 import io.weir.config.model.Upstream.Retry;
+import io.weir.node.dataplane.exchange.LoopExchanges.ForwardingRules;
 import io.weir.node.dataplane.exchange.LoopExchanges.UpstreamState;
 import io.weir.node.dataplane.loop.LoopContext;
 import io.weir.node.dataplane.upstream.UpstreamFailure;
@@ -9,6 +10,7 @@ import io.weir.node.state.EndpointPlan;
 import io.weir.node.state.UpstreamPlan;
 import io.weir.protocol.grpc.GrpcCode;
 import io.weir.protocol.http.ParsedResponse;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -17,8 +19,6 @@ import org.jspecify.annotations.Nullable;
  * its loop.
  */
 final class RetryState {
-    private static final long FIRST_BACKOFF_NANOS = 25_000_000L;
-    private static final long MAX_BACKOFF_NANOS = 250_000_000L;
 
     private final Exchange exchange;
     private final LoopContext loop;
@@ -27,7 +27,13 @@ final class RetryState {
     private @Nullable UpstreamFailure lastFailure;
     private long excluded;
     private long pushbackNanos;
+    private @Nullable ForwardingRules rules;
     private int failures;
+    /** Failed connections after which another address of the same name was tried. */
+    private int otherAddresses;
+
+    private int backoffs;
+    private boolean backsOff;
     private boolean onBudget;
     private boolean sent;
     private boolean reused;
@@ -44,6 +50,10 @@ final class RetryState {
         excluded = 0;
         pushbackNanos = 0;
         failures = 0;
+        rules = null;
+        otherAddresses = 0;
+        backoffs = 0;
+        backsOff = false;
         onBudget = false;
         sent = false;
         reused = false;
@@ -51,10 +61,15 @@ final class RetryState {
 
     void begin(UpstreamState entered) {
         upstreamState = entered;
+        rules = entered.rules(exchange.route().overrides());
         entered.active++;
     }
 
-    UpstreamState upstreamState() {
+    ForwardingRules rules() {
+        return Objects.requireNonNull(rules, "the exchange is not forwarded");
+    }
+
+    private UpstreamState upstreamState() {
         UpstreamState known = upstreamState;
         if (known == null) {
             throw new IllegalStateException("the exchange is not forwarded");
@@ -69,7 +84,7 @@ final class RetryState {
         next = null;
         sent = false;
         reused = false;
-        return known == null ? pick(upstreamState().plan) : known;
+        return known == null ? pick(rules().plan) : known;
     }
 
     /**
@@ -97,11 +112,23 @@ final class RetryState {
 
     void failed(EndpointPlan endpoint) {
         failures++;
-        excluded |= bit(endpoint);
+        excluded |= rules().plan.bit(endpoint);
     }
 
     /** Whether to retry after this failure. */
-    boolean shouldRetry(UpstreamFailure failure, boolean replayable) {
+    boolean shouldRetry(UpstreamFailure failure, EndpointPlan endpoint, boolean replayable) {
+        boolean unreachable = failure == UpstreamFailure.CONNECT || failure == UpstreamFailure.CONNECT_TIMEOUT;
+        if (unreachable
+                && replayable
+                && RetryRules.triesOtherAddress(endpoint.origin().addresses(), otherAddresses)) {
+            next = endpoint.origin().fallback() == null ? pick(rules().plan) : endpoint;
+            if (next != null) {
+                otherAddresses++;
+                failures--;
+                backsOff = false;
+                return true;
+            }
+        }
         Retry.Condition condition = condition(failure);
         boolean wanted = retries()
                 .afterFailure(condition, exchange.changes.retriedMethod(), failures, sent, replayable, false)
@@ -112,7 +139,20 @@ final class RetryState {
                 && failure != UpstreamFailure.TOO_LARGE
                 && wanted
                 && (free || takesBudget())
-                && findsAnother();
+                && (findsAnother() || triesSameAgain(failure));
+    }
+
+    /** A backend that restarts refuses or drops connections for a moment. With {@code per-try}, a slow attempt is repeated too. */
+    private boolean triesSameAgain(UpstreamFailure failure) {
+        boolean passing = failure == UpstreamFailure.CONNECT
+                || failure == UpstreamFailure.RESET
+                || failure == UpstreamFailure.TIMEOUT && rules().perTryNanos > 0;
+        if (!passing || !takesBudget()) {
+            return false;
+        }
+        excluded = 0;
+        backsOff = true;
+        return pick(rules().plan) != null; // picked again after the delay, when the name may have moved
     }
 
     void remember(UpstreamFailure failure) {
@@ -134,7 +174,7 @@ final class RetryState {
         } else {
             return false;
         }
-        excluded |= bit(endpoint);
+        excluded |= rules().plan.bit(endpoint);
         return wanted && takesBudget() && findsAnother();
     }
 
@@ -142,16 +182,17 @@ final class RetryState {
     private boolean pushbackAllowsRetry(ParsedResponse head) {
         long millis = GrpcCall.pushbackMillis(head);
         pushbackNanos = TimeUnit.MILLISECONDS.toNanos(Math.max(0, millis));
-        return millis >= 0 && pushbackNanos <= upstreamState().responseNanos;
+        return millis >= 0 && pushbackNanos <= rules().responseNanos;
     }
 
     private RetryRules retries() {
-        return upstreamState().retries;
+        return rules().retries;
     }
 
     /** Without another endpoint a retry is pointless, and the upstream's response is better than none. */
     private boolean findsAnother() {
-        next = pick(upstreamState().plan);
+        backsOff = exchange.record.retries > otherAddresses;
+        next = pick(rules().plan);
         return next != null;
     }
 
@@ -168,7 +209,7 @@ final class RetryState {
     private boolean takesBudget() {
         UpstreamState entered = upstreamState();
         releaseBudget();
-        onBudget = entered.budget.acquire(entered.plan.model().retry().budgetPercent(), entered.active);
+        onBudget = entered.budget.acquire(retries().budgetPercent(), entered.active);
         return onBudget;
     }
 
@@ -179,26 +220,11 @@ final class RetryState {
         }
     }
 
-    /** The retry delay: none the first time, then growing backoff with jitter. */
+    /** The retry delay: none before the first retry at another endpoint, then growing backoff with jitter. */
     long delayNanos() {
         long told = pushbackNanos;
         pushbackNanos = 0;
-        return told > 0 ? told : exchange.record.retries == 1 ? 0 : backoff();
-    }
-
-    private long backoff() {
-        long max = Math.min(MAX_BACKOFF_NANOS, FIRST_BACKOFF_NANOS << (exchange.record.retries - 2));
-        return max / 2 + (loop.random() >>> 1) % (max / 2);
-    }
-
-    @SuppressWarnings("ReferenceEquality") // one object for each endpoint of a revision
-    private long bit(EndpointPlan endpoint) {
-        EndpointPlan[] all = upstreamState().plan.endpoints();
-        int index = 0;
-        while (all[index] != endpoint) {
-            index++;
-        }
-        return 1L << index;
+        return told > 0 ? told : backsOff ? retries().backoffNanos(backoffs++, loop.random()) : 0;
     }
 
     /** Releases this exchange from the upstream. */

@@ -273,7 +273,8 @@ public final class Http1ClientConnection extends ChannelInboundHandlerAdapter im
         return known;
     }
 
-    Channel channel() {
+    @Override
+    public Channel channel() {
         Channel known = channel;
         if (known == null) {
             throw new IllegalStateException("not connected");

@@ -346,6 +346,10 @@ public final class Http2ClientConnection extends Http2ConnectionHandler implemen
         own.close();
     }
 
+    Channel channel() {
+        return context().channel();
+    }
+
     private ChannelHandlerContext context() {
         ChannelHandlerContext known = context;
         if (known == null) {

@@ -3,6 +3,7 @@ package io.weir.node.dataplane.http2;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
 import io.netty.handler.codec.http2.Http2CodecUtil;
 import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2Exception;
@@ -285,6 +286,11 @@ final class Http2ClientStream extends TimerEntry implements ClientStream {
     @Override
     public ListenerState.Settings settings() {
         return connection.settings();
+    }
+
+    @Override
+    public Channel channel() {
+        return connection.channel();
     }
 
     @Override

@@ -1,6 +1,11 @@
 package io.weir.node.dataplane.loop;
 
+import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoop;
 import io.netty.channel.IoHandle;
 import io.netty.channel.IoHandler;
 import io.netty.channel.IoHandlerContext;
@@ -11,19 +16,31 @@ import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.ServerChannel;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.epoll.Epoll;
+import io.netty.channel.epoll.EpollDomainSocketChannel;
 import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.epoll.EpollIoOps;
 import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.epoll.EpollSocketChannel;
+import io.netty.channel.nio.AbstractNioChannel;
 import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.nio.NioDomainSocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.channel.unix.DomainSocketAddress;
+import io.netty.channel.unix.UnixChannel;
 import io.netty.channel.uring.IoUring;
+import io.netty.channel.uring.IoUringDomainSocketChannel;
 import io.netty.channel.uring.IoUringIoHandler;
 import io.netty.channel.uring.IoUringServerSocketChannel;
 import io.netty.channel.uring.IoUringSocketChannel;
 import io.netty.util.concurrent.ThreadAwareExecutor;
 import io.weir.config.formation.NodeSettings.Transport;
+import io.weir.node.state.EndpointPlan;
+import java.io.IOException;
+import java.net.SocketAddress;
+import java.net.UnixDomainSocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.channels.ReadableByteChannel;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
@@ -42,12 +59,59 @@ public record IoTransport(
         IoHandlerFactory handlers,
         Class<? extends ServerChannel> server,
         Class<? extends Channel> client,
+        Class<? extends Channel> unixClient,
         boolean sharesPorts) {
 
     private static final Logger LOG = LoggerFactory.getLogger(IoTransport.class);
 
     /** How much output is buffered for a slow peer before reading from the other side pauses. */
     public static final WriteBufferWaterMark WATER_MARK = new WriteBufferWaterMark(64 * 1024, 256 * 1024);
+
+    /** Opens a connection to an endpoint. After a failure, the next one goes to its other loopback address, if it has one. */
+    public ChannelFuture connect(EventLoop loop, EndpointPlan endpoint, int timeoutMillis, ChannelHandler handler) {
+        Bootstrap bootstrap = new Bootstrap()
+                .group(loop)
+                .option(ChannelOption.WRITE_BUFFER_WATER_MARK, WATER_MARK)
+                .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, timeoutMillis)
+                .handler(handler);
+        if (endpoint.address() instanceof UnixDomainSocketAddress unix) {
+            return bootstrap
+                    .channel(unixClient)
+                    .connect(
+                            unixClient == NioDomainSocketChannel.class
+                                    ? unix
+                                    : new DomainSocketAddress(unix.getPath().toString()));
+        }
+        bootstrap.channel(client).option(ChannelOption.TCP_NODELAY, true).option(ChannelOption.SO_KEEPALIVE, true);
+        SocketAddress fallback = endpoint.origin().fallback();
+        if (fallback == null) {
+            return bootstrap.connect(endpoint.address());
+        }
+        boolean second = endpoint.status().usesFallback();
+        return bootstrap.connect(second ? fallback : endpoint.address()).addListener(done -> {
+            if (!done.isSuccess()) {
+                endpoint.status().setUsesFallback(!second);
+            }
+        });
+    }
+
+    /**
+     * Asks the kernel whether an idle connection has ended, before the event loop has noticed. Unexpected data counts as an end
+     * too, and is consumed.
+     *
+     * @param scratch a direct buffer
+     */
+    public static boolean hasEnded(Channel channel, ByteBuffer scratch) {
+        try {
+            if (channel instanceof UnixChannel unix) {
+                return unix.fd().read(scratch, 0, 1) != 0;
+            }
+            return channel instanceof AbstractNioChannel nio
+                    && ((ReadableByteChannel) nio.unsafe().ch()).read(scratch.clear()) != 0;
+        } catch (IOException reset) {
+            return true;
+        }
+    }
 
     /** Event loops and their transport. */
     public record Loops(IoTransport transport, MultiThreadIoEventLoopGroup group) {}
@@ -112,6 +176,7 @@ public record IoTransport(
                 IoUringIoHandler.newFactory(),
                 IoUringServerSocketChannel.class,
                 IoUringSocketChannel.class,
+                IoUringDomainSocketChannel.class,
                 true);
     }
 
@@ -121,12 +186,18 @@ public record IoTransport(
                 PatchedEpollHandler.newFactory(),
                 EpollServerSocketChannel.class,
                 EpollSocketChannel.class,
+                EpollDomainSocketChannel.class,
                 true);
     }
 
     private static IoTransport nio() {
         return new IoTransport(
-                "nio", NioIoHandler.newFactory(), NioServerSocketChannel.class, NioSocketChannel.class, false);
+                "nio",
+                NioIoHandler.newFactory(),
+                NioServerSocketChannel.class,
+                NioSocketChannel.class,
+                NioDomainSocketChannel.class,
+                false);
     }
 
     /**

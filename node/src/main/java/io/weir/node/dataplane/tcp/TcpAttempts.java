@@ -1,19 +1,16 @@
 package io.weir.node.dataplane.tcp;
 
-import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInitializer;
-import io.netty.channel.ChannelOption;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
 import io.weir.config.model.Upstream.ProxyProtocol;
 import io.weir.config.model.Upstream.Retry;
 import io.weir.node.dataplane.exchange.LoopExchanges;
 import io.weir.node.dataplane.exchange.ProxiedAddresses;
-import io.weir.node.dataplane.loop.IoTransport;
 import io.weir.node.dataplane.loop.LoopContext;
 import io.weir.node.dataplane.tls.EndpointTls;
 import io.weir.node.dataplane.tls.TlsFailure;
@@ -43,6 +40,7 @@ final class TcpAttempts {
     private TcpCloseReason reason = TcpCloseReason.NO_ENDPOINT;
     private long excluded;
     private int failures;
+    private int otherAddresses;
     private int begun;
     private @Nullable EndpointPlan reached;
 
@@ -73,14 +71,8 @@ final class TcpAttempts {
         }
 
         void begin(@Nullable EndpointTls tls, @Nullable SslContext context) {
-            ChannelFuture connecting = new Bootstrap()
-                    .group(loop.events())
-                    .channel(loop.transport().client())
-                    .option(ChannelOption.TCP_NODELAY, true)
-                    .option(ChannelOption.SO_KEEPALIVE, true)
-                    .option(ChannelOption.WRITE_BUFFER_WATER_MARK, IoTransport.WATER_MARK)
-                    .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, connectMillis())
-                    .handler(new ChannelInitializer<Channel>() {
+            ChannelFuture connecting = loop.transport()
+                    .connect(loop.events(), target, connectMillis(), new ChannelInitializer<Channel>() {
                         @Override
                         protected void initChannel(Channel created) {
                             if (tls != null && context != null) {
@@ -89,8 +81,7 @@ final class TcpAttempts {
                             }
                             created.pipeline().addLast(side);
                         }
-                    })
-                    .connect(target.address());
+                    });
             channel = connecting.channel();
             connecting.addListener(done -> connected(connecting));
         }
@@ -170,7 +161,7 @@ final class TcpAttempts {
         current = attempt;
         EndpointTls tls = (EndpointTls) target.tls();
         SslContext context = tls == null ? null : tls.current();
-        if (target.address().isUnresolved()) {
+        if (target.isUnresolved()) {
             failed(attempt, TcpCloseReason.CONNECT_FAILED);
         } else if (tls != null && context == null) {
             handshakes(target).failed(target, "the client certificate for the upstream is not available");
@@ -191,7 +182,14 @@ final class TcpAttempts {
 
     private void retry(EndpointPlan target, TcpCloseReason why) {
         reason = why;
-        excluded |= bit(target);
+        if (why == TcpCloseReason.CONNECT_FAILED
+                && RetryRules.triesOtherAddress(target.origin().addresses(), otherAddresses)) {
+            otherAddresses++;
+            excluded |= target.origin().fallback() == null ? upstream.bit(target) : 0;
+            next();
+            return;
+        }
+        excluded |= upstream.bit(target);
         failures++;
         boolean wanted = retries.afterFailure(Retry.Condition.CONNECT_FAILURE, Method.GET, failures, false, true, false)
                 .isRetry();
@@ -200,16 +198,6 @@ final class TcpAttempts {
         } else {
             connection.onUnreachable(why);
         }
-    }
-
-    @SuppressWarnings("ReferenceEquality") // one object for each endpoint of a revision
-    private long bit(EndpointPlan target) {
-        EndpointPlan[] all = upstream.endpoints();
-        int index = 0;
-        while (all[index] != target) {
-            index++;
-        }
-        return 1L << index;
     }
 
     /** The endpoint of the last attempt; null before the first. */

@@ -55,8 +55,8 @@ public final class BackendTlsCompiler implements BackendTls.Compiler {
         }
         UpstreamTls settings = upstream.tls().get();
         UpstreamTlsContext context = context(upstream.name(), settings, upstream.protocol());
-        String host = endpoint.address().host();
-        return new EndpointTls(context::current, settings.serverName().orElse(host), context.sessions(endpoint.id()));
+
+        return new EndpointTls(context::current, upstream.serverName(endpoint), context.sessions(endpoint.id()));
     }
 
     private UpstreamTlsContext context(String upstream, UpstreamTls settings, UpstreamProtocol protocol) {

@@ -10,10 +10,18 @@ import io.weir.node.dataplane.upstream.AcquireQueue.PendingAcquire;
 import io.weir.node.dataplane.upstream.Http1UpstreamConnection.Http1Connector;
 import io.weir.node.dataplane.upstream.UpstreamPools.ConnectionRequester;
 import io.weir.node.dataplane.upstream.UpstreamPools.EndpointSettings;
+import io.weir.node.decide.retry.KeepAlive;
 import io.weir.node.state.EndpointPlan;
 import io.weir.node.state.UpstreamPlan;
+import io.weir.protocol.http.HeaderTable;
+import io.weir.protocol.http.KnownHeader;
+import io.weir.protocol.http.ParsedResponse;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,10 +36,16 @@ final class EndpointPool {
     private final Http2ConnectionSet shared = new Http2ConnectionSet();
     private final AcquireQueue waiting;
     private final Handshakes handshakes;
+    private final KeepAlive keepAlive = new KeepAlive();
+    /** Idle, and {@link BoundConnections bound} to a client. */
+    private final Set<Http1UpstreamConnection> bound = new LinkedHashSet<>();
+
     private @Nullable EndpointSettings settings;
     private @Nullable SslContext madeWith;
     private boolean sharing;
     private int open;
+    /** Rises when the endpoint is reached in another way. */
+    private int generation;
 
     EndpointPool(LoopContext loop, HeadScratch scratch, EndpointConnectionLimit gate) {
         this.loop = loop;
@@ -46,11 +60,11 @@ final class EndpointPool {
     /** Hands a connection to {@code taker}, now or later. */
     @SuppressWarnings("ReferenceEquality") // one object for each upstream of a revision
     void acquire(UpstreamPlan upstream, EndpointPlan target, ConnectionRequester taker, long ticket) {
-        if (settings == null || settings.upstream() != upstream) {
+        if (settings == null || settings.upstream() != upstream || settings.endpoint() != target) {
             update(EndpointSettings.of(upstream, target));
         }
         updateTls();
-        Http1UpstreamConnection connection = idle.take();
+        Http1UpstreamConnection connection = taker.isRepeatable() ? idle.take() : takeSafe();
         Http2UpstreamConnection roomy = connection == null ? shared.withRoom() : null;
         if (connection != null) {
             taker.onConnection(connection);
@@ -59,6 +73,71 @@ final class EndpointPool {
         } else {
             request(new PendingAcquire(taker, ticket));
         }
+    }
+
+    /** An idle connection that the endpoint has not closed and is not about to close. */
+    private @Nullable Http1UpstreamConnection takeSafe() {
+        long now = System.nanoTime();
+        for (Http1UpstreamConnection connection = idle.take(); connection != null; connection = idle.take()) {
+            long idleNanos = now - connection.idleSinceNanos;
+            if (!keepAlive.isSafe(idleNanos, now)) {
+                connection.close(); // a new one takes its place; the others are older
+                return null;
+            }
+            if (!connection.hasEnded(scratch.oneByte)) {
+                return connection;
+            }
+            keepAlive.closedAfter(idleNanos, now);
+            connection.close();
+        }
+        return null;
+    }
+
+    void readKeepAlive(ParsedResponse head) {
+        HeaderTable headers = head.headers();
+        String value = "";
+        for (int i = 0; i < headers.count(); i++) {
+            if (headers.known(i) == KnownHeader.KEEP_ALIVE) {
+                value = new String(
+                        head.buffer(),
+                        headers.valueStart(i),
+                        headers.valueEnd(i) - headers.valueStart(i),
+                        StandardCharsets.ISO_8859_1);
+            }
+        }
+        keepAlive.announce(value);
+    }
+
+    /** Keeps a bound connection open for its client, unless other requests need its slot. */
+    boolean keepBound(Http1UpstreamConnection connection) {
+        loop.timer().set(connection.idle(), System.nanoTime() + keepAlive.maxIdle(idleNanos()));
+        return !gate.hasWaiters() && bound.add(connection);
+    }
+
+    boolean reclaim(Http1UpstreamConnection connection) {
+        if (!bound.remove(connection)) {
+            return false;
+        }
+        loop.timer().clear(connection.idle());
+        return connection.generation == generation && !connection.hasEnded(scratch.oneByte);
+    }
+
+    private boolean closeOldestBound() {
+        if (bound.isEmpty()) {
+            return false;
+        }
+        Http1UpstreamConnection oldest = bound.iterator().next();
+        bound.remove(oldest);
+        oldest.close();
+        return true;
+    }
+
+    EndpointPlan endpoint() {
+        return settings().endpoint();
+    }
+
+    int generation() {
+        return generation;
     }
 
     /** Called when no connection is immediately available. */
@@ -93,6 +172,9 @@ final class EndpointPool {
         if (before == null || !now.isReachedAs(before)) {
             sharing = now.protocol() != UpstreamProtocol.HTTP_1_1;
             replaceAll();
+            if (sharing && open > 0) { // connections that are still being opened lead to the old address too
+                loop.events().schedule(this::replaceAll, now.connectMillis(), TimeUnit.MILLISECONDS);
+            }
         }
     }
 
@@ -108,6 +190,7 @@ final class EndpointPool {
     }
 
     private void replaceAll() {
+        generation++;
         closeIdle();
         shared.retireAll();
     }
@@ -122,7 +205,7 @@ final class EndpointPool {
         EndpointSettings now = settings();
         EndpointTls secured = now.tls();
         SslContext context = madeWith;
-        if (now.address().isUnresolved()) {
+        if (now.endpoint().isUnresolved()) {
             gate.closed();
             wait.fail(UpstreamFailure.CONNECT);
         } else if (secured != null && context == null) {
@@ -207,7 +290,7 @@ final class EndpointPool {
     @SuppressWarnings("ReferenceEquality") // as in followTls
     void release(Http1UpstreamConnection connection) {
         updateTls();
-        if (connection.sslContext() != madeWith) {
+        if (connection.sslContext() != madeWith || connection.generation != generation) {
             connection.close();
             return;
         }
@@ -217,7 +300,7 @@ final class EndpointPool {
         } else if (gate.hasWaiters()) {
             connection.close(); // another loop is waiting for a slot
         } else {
-            idle.add(connection, idleNanos());
+            idle.add(connection, keepAlive.maxIdle(idleNanos()));
         }
     }
 
@@ -277,7 +360,11 @@ final class EndpointPool {
     }
 
     void closed(Http1UpstreamConnection connection) {
-        idle.closed(connection);
+        if (idle.closed(connection) && !connection.isClosedHere()) {
+            long now = System.nanoTime();
+            keepAlive.closedAfter(now - connection.idleSinceNanos, now);
+        }
+        bound.remove(connection);
         gone();
     }
 
@@ -308,7 +395,7 @@ final class EndpointPool {
     /** Gives up an idle connection in favour of a waiter on any loop. Any thread. */
     void makeRoomSoon() {
         loop.events().execute(() -> {
-            boolean closed = gate.hasWaiters() && idle.closeOldest();
+            boolean closed = gate.hasWaiters() && (idle.closeOldest() || closeOldestBound());
             if (!closed && waiting.othersStarve()) {
                 shared.retireOldest();
             }
@@ -356,7 +443,8 @@ final class EndpointPool {
         /** @param nanos the idle timeout */
         void add(Http1UpstreamConnection connection, long nanos) {
             idle.addLast(connection);
-            timer.set(connection.idle(), System.nanoTime() + nanos);
+            connection.idleSinceNanos = System.nanoTime();
+            timer.set(connection.idle(), connection.idleSinceNanos + nanos);
         }
 
         void closeAll() {
@@ -381,9 +469,10 @@ final class EndpointPool {
             timer.set(connection.idle(), System.nanoTime() + CLOSING_NANOS);
         }
 
-        void closed(Http1UpstreamConnection connection) {
+        /** Returns whether it was idle. */
+        boolean closed(Http1UpstreamConnection connection) {
             timer.remove(connection.idle());
-            idle.removeFirstOccurrence(connection);
+            return idle.removeFirstOccurrence(connection);
         }
     }
 }

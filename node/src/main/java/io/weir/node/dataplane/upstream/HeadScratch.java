@@ -5,6 +5,7 @@ import io.weir.node.dataplane.fields.HeaderListWriter;
 import io.weir.node.dataplane.loop.HeadBuffer;
 import io.weir.protocol.http.ParsedResponse;
 import io.weir.protocol.http.WebSocketHandshake;
+import java.nio.ByteBuffer;
 
 /** Per-loop scratch space for parsing one response head at a time. */
 final class HeadScratch {
@@ -15,6 +16,7 @@ final class HeadScratch {
     private static final int STATUS_END = 12;
 
     final byte[] bytes = new byte[MAX_LENGTH];
+    final ByteBuffer oneByte = ByteBuffer.allocateDirect(1);
     final ParsedResponse head = new ParsedResponse();
     /** Converts HTTP/2 headers to lines. */
     final HeaderListReader reader = new HeaderListReader();

@@ -1,13 +1,11 @@
 package io.weir.node.dataplane.upstream;
 
-import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
-import io.netty.channel.ChannelOption;
 import io.netty.channel.ConnectTimeoutException;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
@@ -59,7 +57,7 @@ public final class HealthProbe extends ChannelInboundHandlerAdapter {
     }
 
     private void start() {
-        if (endpoint.address().isUnresolved()) {
+        if (endpoint.isUnresolved()) {
             finish(false, "the host cannot be resolved");
             return;
         }
@@ -68,20 +66,18 @@ public final class HealthProbe extends ChannelInboundHandlerAdapter {
             return;
         }
         loop.timer().set(clock, System.nanoTime() + settings.timeout().toNanos());
-        ChannelFuture connecting = new Bootstrap()
-                .group(loop.events())
-                .channel(loop.transport().client())
-                .option(ChannelOption.TCP_NODELAY, true)
-                .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int)
-                        Math.max(1, settings.timeout().toMillis()))
-                .handler(new ChannelInitializer<Channel>() {
-                    @Override
-                    protected void initChannel(Channel created) {
-                        secure(created);
-                        created.pipeline().addLast(NAME, HealthProbe.this);
-                    }
-                })
-                .connect(endpoint.address());
+        ChannelFuture connecting = loop.transport()
+                .connect(
+                        loop.events(),
+                        endpoint,
+                        (int) Math.max(1, settings.timeout().toMillis()),
+                        new ChannelInitializer<Channel>() {
+                            @Override
+                            protected void initChannel(Channel created) {
+                                secure(created);
+                                created.pipeline().addLast(NAME, HealthProbe.this);
+                            }
+                        });
         channel = connecting.channel();
         connecting.addListener(connected -> {
             if (!connected.isSuccess()) {
@@ -130,9 +126,13 @@ public final class HealthProbe extends ChannelInboundHandlerAdapter {
         } else if (isHttp2(open)) {
             boolean secure = endpoint.tls() != null;
             open.pipeline()
-                    .addBefore(NAME, null, Http2Probe.handler(settings.probe(), endpoint.id(), secure, this::finish));
+                    .addBefore(
+                            NAME,
+                            null,
+                            Http2Probe.handler(
+                                    settings.probe(), endpoint.origin().authority(), secure, this::finish));
         } else if (settings.probe() instanceof Health.Probe.Http http && endpoint.protocol() != UpstreamProtocol.H2) {
-            String host = http.host().orElse(endpoint.id());
+            String host = http.host().orElse(endpoint.origin().authority());
             String request = "GET " + http.path() + " HTTP/1.1\r\nHost: " + host
                     + "\r\nUser-Agent: weir-health\r\nAccept: */*\r\nConnection: close\r\n\r\n";
             byte[] bytes = request.getBytes(StandardCharsets.ISO_8859_1);
@@ -160,7 +160,7 @@ public final class HealthProbe extends ChannelInboundHandlerAdapter {
     }
 
     private void evaluate() {
-        int end = head.parse(response, length);
+        int end = head.parseLenient(response, length);
         if (end == ParsedResponse.BAD || end == ParsedResponse.MORE && length == response.length) {
             finish(false, "the response is not HTTP");
         } else if (end != ParsedResponse.MORE) {

@@ -130,7 +130,7 @@ final class Http1ResponseReader {
 
     private int parse(ByteBuf in, int count) {
         in.getBytes(in.readerIndex(), scratch.bytes, 0, count);
-        return scratch.head.parse(scratch.bytes, count);
+        return scratch.head.parseLenient(scratch.bytes, count);
     }
 
     private boolean becomesTunnel(ResponseSink whose) {
@@ -158,6 +158,7 @@ final class Http1ResponseReader {
             takeTunnel(in, whose);
             return;
         }
+        connection.onHead(head);
         body.beginResponse(head.headers(), headRequest || head.status() == 204 || head.status() == 304);
         keeps = head.keepsConnection() && body.framing() != BodyReader.Framing.CLOSE;
         int start = in.readerIndex();

@@ -1,6 +1,5 @@
 package io.weir.node.dataplane.upstream;
 
-import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
@@ -26,7 +25,10 @@ import io.weir.node.dataplane.tls.EndpointTls;
 import io.weir.node.dataplane.tls.TlsFailure;
 import io.weir.node.dataplane.upstream.AcquireQueue.PendingAcquire;
 import io.weir.node.dataplane.upstream.UpstreamPools.EndpointSettings;
+import io.weir.node.state.EndpointPlan;
 import io.weir.protocol.http.ParsedRequest;
+import io.weir.protocol.http.ParsedResponse;
+import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,11 +54,19 @@ public final class Http1UpstreamConnection extends ChannelInboundHandlerAdapter 
     private boolean endedInOrder;
     private boolean refused;
     private boolean inputEnded;
+    private boolean closedHere;
+    private boolean bound;
+    private @Nullable Channel client;
+    /** Of the pool when it was opened. */
+    final int generation;
+
+    long idleSinceNanos;
 
     /** @param tls null for plaintext, as is {@code context} */
     Http1UpstreamConnection(
             EndpointPool pool, HeadScratch scratch, @Nullable EndpointTls tls, @Nullable SslContext context) {
         this.pool = pool;
+        this.generation = pool.generation();
         this.response = new Http1ResponseReader(this, scratch);
         this.tls = tls;
         this.context = context;
@@ -121,6 +131,37 @@ public final class Http1UpstreamConnection extends ChannelInboundHandlerAdapter 
     public void begin(ResponseSink newSink, boolean isHead) {
         response.begin(newSink, isHead);
         requestSent = false;
+    }
+
+    @Override
+    public boolean useFor(@Nullable Channel newClient, ParsedRequest request) {
+        client = newClient;
+        bound |= BoundConnections.hasCredentials(request);
+        return bound;
+    }
+
+    void onHead(ParsedResponse head) {
+        bound |= BoundConnections.isChallenge(head);
+        if (!used && head.keepsConnection()) {
+            pool.readKeepAlive(head);
+        }
+    }
+
+    public EndpointPlan endpoint() {
+        return pool.endpoint();
+    }
+
+    /** Takes a bound connection into use again, if it is still good. */
+    boolean reclaim() {
+        return pool.reclaim(this);
+    }
+
+    boolean isClosedHere() {
+        return closedHere;
+    }
+
+    boolean hasEnded(ByteBuffer scratch) {
+        return !isOpen() || IoTransport.hasEnded(channel(), scratch);
     }
 
     @Override
@@ -205,6 +246,7 @@ public final class Http1UpstreamConnection extends ChannelInboundHandlerAdapter 
      * pending read keeps the socket open until data arrives.
      */
     void close() {
+        closedHere = true;
         Channel known = channel();
         known.config().setAutoRead(false);
         known.close();
@@ -228,7 +270,15 @@ public final class Http1UpstreamConnection extends ChannelInboundHandlerAdapter 
         used = true;
         if (keeps && requestSent && isOpen()) {
             setReading(true);
-            pool.release(this);
+            Channel owner = client;
+            client = null;
+            if (!bound) {
+                pool.release(this);
+            } else if (owner != null && owner.isActive() && pool.keepBound(this)) {
+                BoundConnections.add(owner, this);
+            } else {
+                close();
+            }
         } else {
             close();
         }
@@ -310,15 +360,8 @@ public final class Http1UpstreamConnection extends ChannelInboundHandlerAdapter 
                 Http1UpstreamConnection connection,
                 PendingAcquire wait) {
             Http1Connector opening = new Http1Connector(pool, loop, connection, wait, terms.connectMillis());
-            ChannelFuture connecting = new Bootstrap()
-                    .group(loop.events())
-                    .channel(loop.transport().client())
-                    .option(ChannelOption.TCP_NODELAY, true)
-                    .option(ChannelOption.SO_KEEPALIVE, true)
-                    .option(ChannelOption.WRITE_BUFFER_WATER_MARK, IoTransport.WATER_MARK)
-                    .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, terms.connectMillis())
-                    .handler(connection)
-                    .connect(terms.address());
+            ChannelFuture connecting =
+                    loop.transport().connect(loop.events(), terms.endpoint(), terms.connectMillis(), connection);
             connection.opened(connecting.channel());
             connecting.addListener(done -> opening.connected(connecting));
         }

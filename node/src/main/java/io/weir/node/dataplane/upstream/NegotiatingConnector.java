@@ -1,17 +1,14 @@
 package io.weir.node.dataplane.upstream;
 
-import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.netty.channel.ChannelOption;
 import io.netty.channel.ConnectTimeoutException;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.weir.config.model.Upstream.UpstreamProtocol;
-import io.weir.node.dataplane.loop.IoTransport;
 import io.weir.node.dataplane.loop.LoopContext;
 import io.weir.node.dataplane.loop.TimerEntry;
 import io.weir.node.dataplane.tls.EndpointTls;
@@ -59,15 +56,8 @@ final class NegotiatingConnector extends ChannelInboundHandlerAdapter {
 
     /** Reports the outcome to the pool exactly once. */
     void begin() {
-        ChannelFuture connecting = new Bootstrap()
-                .group(loop.events())
-                .channel(loop.transport().client())
-                .option(ChannelOption.TCP_NODELAY, true)
-                .option(ChannelOption.SO_KEEPALIVE, true)
-                .option(ChannelOption.WRITE_BUFFER_WATER_MARK, IoTransport.WATER_MARK)
-                .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, terms.connectMillis())
-                .handler(this)
-                .connect(terms.address());
+        ChannelFuture connecting =
+                loop.transport().connect(loop.events(), terms.endpoint(), terms.connectMillis(), this);
         connecting.addListener(done -> {
             if (!done.isSuccess()) {
                 boolean late = done.cause() instanceof ConnectTimeoutException;

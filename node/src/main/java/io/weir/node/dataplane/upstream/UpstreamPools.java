@@ -6,7 +6,6 @@ import io.weir.node.dataplane.loop.LoopContext;
 import io.weir.node.dataplane.tls.EndpointTls;
 import io.weir.node.state.EndpointPlan;
 import io.weir.node.state.UpstreamPlan;
-import java.net.InetSocketAddress;
 import java.util.Arrays;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
@@ -95,6 +94,11 @@ public final class UpstreamPools {
         /** False once that request has been abandoned. */
         boolean wantsConnection(long ticket);
 
+        /** Whether the request may be sent again if the connection turns out to be closed. */
+        default boolean isRepeatable() {
+            return true;
+        }
+
         void onConnection(UpstreamStream stream);
 
         /** Connecting failed and nothing was sent. Not called for abandoned requests. */
@@ -122,10 +126,6 @@ public final class UpstreamPools {
                     upstream.model().timeouts().idle().toNanos());
         }
 
-        InetSocketAddress address() {
-            return endpoint.address();
-        }
-
         UpstreamProtocol protocol() {
             return endpoint.protocol();
         }
@@ -136,9 +136,13 @@ public final class UpstreamPools {
             return (EndpointTls) endpoint.tls();
         }
 
-        /** Whether address and protocol are unchanged. */
+        /** Whether address, name and protocol are unchanged. */
         boolean isReachedAs(EndpointSettings before) {
-            return address().equals(before.address()) && protocol() == before.protocol();
+            return endpoint.address().equals(before.endpoint.address())
+                    && endpoint.origin()
+                            .authority()
+                            .equals(before.endpoint.origin().authority())
+                    && protocol() == before.protocol();
         }
     }
 }

@@ -2,8 +2,10 @@ package io.weir.node.dataplane.upstream;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
+import io.netty.channel.Channel;
 import io.weir.node.dataplane.loop.HeadBuffer;
 import io.weir.protocol.http.ParsedRequest;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The protocol-specific upstream side of one attempt. Heads are passed as HTTP/1.1 lines on every protocol. Confined to
@@ -47,4 +49,14 @@ public interface UpstreamStream {
     void endTunnel();
 
     ByteBufAllocator allocator();
+
+    /**
+     * Names the client of the exchange, to which the connection may become {@link BoundConnections bound}.
+     *
+     * @param client null for a request without one
+     * @return whether the connection is bound
+     */
+    default boolean useFor(@Nullable Channel client, ParsedRequest request) {
+        return false;
+    }
 }

@@ -30,11 +30,16 @@ public record HealthStatus(boolean usable, DrainMode drain, List<Reason> reasons
 
     /** The status of each endpoint of one upstream, sorted by name. */
     public static Map<String, HealthStatus> ofUpstream(Collection<EndpointView> endpoints) {
+        return ofUpstream(endpoints, false);
+    }
+
+    /** @param tiered there are several priorities: all but one may be ejected, or a backup might never be reached */
+    static Map<String, HealthStatus> ofUpstream(Collection<EndpointView> endpoints, boolean tiered) {
         // Sort by name, not time left: clocks differ, and all nodes must eject the same endpoints.
         List<EndpointView> ordered = endpoints.stream()
                 .sorted(Comparator.comparing(EndpointView::endpoint))
                 .toList();
-        int mayEject = ordered.size() / 2;
+        int mayEject = tiered ? ordered.size() - 1 : ordered.size() / 2;
         Map<String, HealthStatus> verdicts = new TreeMap<>();
         for (EndpointView endpoint : ordered) {
             List<Reason> reasons = new ArrayList<>();

@@ -38,6 +38,11 @@ public record HealthView(Map<String, NodeHealth> observed, Set<String> live, Set
      * @param probers members that probe each endpoint; 0 without active checks
      */
     public Map<String, HealthStatus> verdicts(String upstream, List<String> endpoints, int probers) {
+        return verdicts(upstream, endpoints, probers, false);
+    }
+
+    /** @param tiered whether the endpoints have several priorities */
+    public Map<String, HealthStatus> verdicts(String upstream, List<String> endpoints, int probers, boolean tiered) {
         List<EndpointView> views = new ArrayList<>();
         for (String endpoint : endpoints) {
             String key = key(upstream, endpoint);
@@ -58,7 +63,7 @@ public record HealthView(Map<String, NodeHealth> observed, Set<String> live, Set
             views.add(new EndpointView(
                     endpoint, ProberSelection.choose(key, live, probers), reports, ejections, drain(key)));
         }
-        return HealthStatus.ofUpstream(views);
+        return HealthStatus.ofUpstream(views, tiered);
     }
 
     private DrainMode drain(String key) {

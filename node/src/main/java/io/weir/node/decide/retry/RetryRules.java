@@ -15,6 +15,9 @@ public final class RetryRules {
     private static final int FIRST_STATUS = 400;
     private static final int LAST_STATUS = 599;
 
+    private static final int MAX_OTHER_ADDRESSES = 4;
+
+    private final Retry settings;
     private final int attempts;
     private final boolean onConnectFailure;
     private final boolean onReset;
@@ -23,6 +26,7 @@ public final class RetryRules {
     private final boolean[] onStatus = new boolean[LAST_STATUS - FIRST_STATUS + 1];
 
     public RetryRules(Retry settings) {
+        this.settings = settings;
         attempts = settings.attempts();
         onConnectFailure = settings.on().contains(Retry.Condition.CONNECT_FAILURE);
         onReset = settings.on().contains(Retry.Condition.RESET);
@@ -79,6 +83,27 @@ public final class RetryRules {
     /** Whether a response with this status counts as a failure. */
     public boolean isRetried(int status) {
         return status >= FIRST_STATUS && status <= LAST_STATUS && onStatus[status - FIRST_STATUS];
+    }
+
+    /** Whether another address of a name is tried after a failed connection. That does not count as a retry. */
+    public static boolean triesOtherAddress(int addresses, int tried) {
+        return tried < Math.min(addresses - 1, MAX_OTHER_ADDRESSES);
+    }
+
+    /** The delay after {@code earlier} delays: between half and all of a time that doubles. */
+    public long backoffNanos(int earlier, long random) {
+        long max = (long) Math.min(
+                (double) settings.maxBackoff().toNanos(),
+                Math.scalb((double) settings.backoff().toNanos(), earlier));
+        return max / 2 + (random >>> 1) % (max / 2);
+    }
+
+    public boolean repeatsAfterReset() {
+        return onReset && attempts > 0;
+    }
+
+    public int budgetPercent() {
+        return settings.budgetPercent();
     }
 
     private boolean isRetried(Retry.Condition failure) {

@@ -17,6 +17,7 @@ import io.weir.node.state.EndpointObservations;
 import io.weir.node.state.EndpointPlan;
 import io.weir.node.state.EndpointStatus;
 import io.weir.node.state.EndpointStatus.EndpointStatuses;
+import io.weir.node.state.HostResolver;
 import io.weir.node.state.Probes;
 import io.weir.node.state.ReplicationResult;
 import io.weir.node.state.Routing;
@@ -24,6 +25,7 @@ import io.weir.node.state.Snapshot;
 import io.weir.node.state.Snapshots;
 import io.weir.node.state.UpstreamPlan;
 import io.weir.node.testkit.InProcessCluster;
+import io.weir.node.testkit.TestUpstream;
 import io.weir.policy.api.testkit.Await;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -111,6 +113,27 @@ class ClusterHealthTest {
         }
     }
 
+    @Test
+    void anEjectionEndsWhenFailedProbesSucceedAgain() {
+        Duration hour = Duration.ofHours(1);
+        WatchedEndpoint endpoint = new WatchedEndpoint(
+                TestUpstream.weights(1).plan().endpoints()[0],
+                new Health(
+                        Optional.of(new Health.Active(new Health.Probe.Tcp(), hour, hour, 2, 2, 1)),
+                        new Health.Passive(5, hour),
+                        50),
+                0);
+        endpoint.eject(0);
+        endpoint.probed(true, "");
+        assertThat(endpoint.isEjected()).as("the probes do not see what fails").isTrue();
+        endpoint.probed(false, "refused");
+        endpoint.probed(false, "refused");
+        endpoint.probed(true, "");
+        assertThat(endpoint.isEjected()).isTrue();
+        endpoint.probed(true, "");
+        assertThat(endpoint.isEjected()).isFalse();
+    }
+
     private static String manyId(int index) {
         return "backend-%05d.shop.internal.example:8080".formatted(index);
     }
@@ -194,7 +217,8 @@ class ClusterHealthTest {
                     snapshots,
                     probes,
                     observations,
-                    back -> returned.add(back.endpoint()));
+                    back -> returned.add(back.endpoint()),
+                    HostResolver.NONE);
             snapshots.activate(snapshot());
         }
 

@@ -3,6 +3,8 @@ package io.weir.node.control.session;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.node.control.session.HmacCookieSigner.CookieKey;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -12,11 +14,11 @@ class HmacCookieSignerTest {
     private static final CookieKey OLD = new CookieKey("old", 1, "b2xkIG9sZCBvbGQgb2xkIG9sZCBvbGQgb2xkIG9sZCE");
     private static final CookieKey NEW = new CookieKey("new", 2, "bmV3IG5ldyBuZXcgbmV3IG5ldyBuZXcgbmV3IG5ldyE");
 
-    private final HmacCookieSigner signer = new HmacCookieSigner(List.of(OLD), () -> 1_700_000_000L);
+    private final HmacCookieSigner signer = new HmacCookieSigner(List.of(OLD), () -> 1_700_000_000L, () -> true);
 
     @Test
     void whatOneNodeSignsAnotherNodeReads() {
-        HmacCookieSigner other = new HmacCookieSigner(List.of(NEW, OLD), () -> 5L);
+        HmacCookieSigner other = new HmacCookieSigner(List.of(NEW, OLD), () -> 5L, () -> true);
         assertThat(other.verify("orders", signer.sign("orders", "[::1]:9001"))).isEqualTo("[::1]:9001");
     }
 
@@ -66,5 +68,24 @@ class HmacCookieSignerTest {
     @Test
     void aKeyNeverPrintsItsSecret() {
         assertThat(NEW.toString()).doesNotContain(NEW.secret());
+    }
+
+    @Test
+    void theCookieShowsNeitherTheAddressNorItsLength() {
+        String value = signer.sign("orders", "10.0.0.1:9001");
+        for (String part : value.split("\\.", -1)) {
+            assertThat(new String(Base64.getUrlDecoder().decode(part), StandardCharsets.ISO_8859_1))
+                    .doesNotContain("10.0", "9001");
+        }
+        assertThat(value).hasSameSizeAs(signer.sign("orders", "a:1"));
+        assertThat(signer.verify("orders", value)).isEqualTo("10.0.0.1:9001");
+        assertThat(signer.verify("billing", value)).isNull();
+    }
+
+    @Test
+    void theEarlierFormIsWrittenForEarlierNodesAndAlwaysRead() {
+        String value = new HmacCookieSigner(List.of(OLD), () -> 5L, () -> false).sign("orders", "a:1");
+        assertThat(value).startsWith("old.5.YTox.");
+        assertThat(signer.verify("orders", value)).isEqualTo("a:1");
     }
 }

@@ -9,6 +9,7 @@ import io.weir.protocol.grpc.GrpcCode;
 import io.weir.protocol.http.Method;
 import java.util.EnumSet;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -111,5 +112,13 @@ final class RetryRulesTest {
                 }
             }
         }
+    }
+
+    @Test
+    void theBackoffDoublesUpToItsBoundWithJitter() {
+        RetryRules rules = new RetryRules(Retry.DEFAULT);
+        assertThat(IntStream.range(0, 6).mapToLong(earlier -> rules.backoffNanos(earlier, 0) / 500_000))
+                .containsExactly(25L, 50L, 100L, 200L, 250L, 250L);
+        assertThat(rules.backoffNanos(0, -1)).isBetween(12_500_001L, 25_000_000L);
     }
 }

@@ -6,6 +6,7 @@ import io.weir.config.parse.ConfigReader;
 import io.weir.node.decide.route.SpellingWorld.Habit;
 import io.weir.node.filter.SnapshotCompiler;
 import io.weir.node.state.EndpointStatus.EndpointStatuses;
+import io.weir.node.state.HostResolver;
 import io.weir.node.state.RoutePlan;
 import io.weir.node.state.Routing;
 import io.weir.node.testkit.AnyWire;
@@ -16,7 +17,6 @@ import io.weir.node.testkit.TestGateway;
 import io.weir.policy.api.RouteMatch;
 import io.weir.protocol.http.ParsedRequest;
 import io.weir.protocol.http.RequestParser;
-import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Random;
@@ -32,8 +32,8 @@ final class PathSpellingsRandomTest {
     private static final long SEED = Long.getLong("weir.seed", 1);
     private static final int ROUNDS = Integer.getInteger("weir.rounds", 1_000);
 
-    private final SnapshotCompiler compiler = new SnapshotCompiler(
-            FakePorts.compiler(new EndpointStatuses(), FakePorts.NO_LIMITS, host -> InetAddress.getLoopbackAddress()));
+    private final SnapshotCompiler compiler =
+            new SnapshotCompiler(FakePorts.compiler(new EndpointStatuses(), FakePorts.NO_LIMITS, HostResolver.NONE));
 
     @Test
     void noSpellingLeadsPastAStricterRule() {

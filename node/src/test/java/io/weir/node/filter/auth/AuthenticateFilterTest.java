@@ -7,8 +7,8 @@ import io.weir.config.model.Credential;
 import io.weir.config.model.Policy;
 import io.weir.config.model.Policy.Requirement;
 import io.weir.node.filter.CompilerPorts;
-import io.weir.node.filter.HostResolver;
 import io.weir.node.state.EndpointStatus.EndpointStatuses;
+import io.weir.node.state.HostResolver;
 import io.weir.node.state.Revocations;
 import io.weir.node.testkit.FakePorts;
 import io.weir.node.testkit.TestExchange;
@@ -29,7 +29,7 @@ final class AuthenticateFilterTest {
             Revocations.NONE);
 
     private static final CompilerPorts PORTS =
-            FakePorts.compiler(new EndpointStatuses(), FakePorts.NO_LIMITS, HostResolver.SYSTEM);
+            FakePorts.compiler(new EndpointStatuses(), FakePorts.NO_LIMITS, HostResolver.NONE);
 
     private final AuthenticateFilter filter = AuthenticateFilter.of(
             Policy.Authenticate.of(

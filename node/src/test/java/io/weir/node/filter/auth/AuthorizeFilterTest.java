@@ -8,9 +8,9 @@ import io.weir.config.model.Policy;
 import io.weir.config.model.Policy.Requirement;
 import io.weir.node.decide.auth.AccessDecision;
 import io.weir.node.filter.CompilerPorts;
-import io.weir.node.filter.HostResolver;
 import io.weir.node.filter.auth.Authenticators.AnonymousAuthenticator;
 import io.weir.node.state.EndpointStatus.EndpointStatuses;
+import io.weir.node.state.HostResolver;
 import io.weir.node.state.Revocations;
 import io.weir.node.testkit.FakePorts;
 import io.weir.node.testkit.TestExchange;
@@ -33,7 +33,7 @@ final class AuthorizeFilterTest {
             List.of(new AccessRule.Group("gold"), new AccessRule.Scope("orders:write"), new AccessRule.Scope("x")));
 
     private static AuthorizeFilter filter(AccessRule rule) {
-        CompilerPorts ports = FakePorts.compiler(new EndpointStatuses(), FakePorts.NO_LIMITS, HostResolver.SYSTEM);
+        CompilerPorts ports = FakePorts.compiler(new EndpointStatuses(), FakePorts.NO_LIMITS, HostResolver.NONE);
         AuthenticateFilter authenticate = AuthenticateFilter.of(
                 Policy.Authenticate.of(
                         "in",

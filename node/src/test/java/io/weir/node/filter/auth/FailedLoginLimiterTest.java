@@ -9,8 +9,8 @@ import io.weir.config.model.Policy.FailedLoginLimit;
 import io.weir.config.model.Policy.Requirement;
 import io.weir.node.control.limit.ClusterLimits;
 import io.weir.node.filter.CompilerPorts;
-import io.weir.node.filter.HostResolver;
 import io.weir.node.state.EndpointStatus.EndpointStatuses;
+import io.weir.node.state.HostResolver;
 import io.weir.node.state.Limiter;
 import io.weir.node.state.Limiter.LimitStatus;
 import io.weir.node.state.Limiter.Limiters;
@@ -173,7 +173,7 @@ final class FailedLoginLimiterTest {
     }
 
     private static AuthenticateFilter filter(Optional<FailedLoginLimit> guessing, Limiters limiters) {
-        CompilerPorts ports = FakePorts.compiler(new EndpointStatuses(), limiters, HostResolver.SYSTEM);
+        CompilerPorts ports = FakePorts.compiler(new EndpointStatuses(), limiters, HostResolver.NONE);
         Requirement either = Requirement.anyOf(
                 new Credential.ApiKey(Credential.Place.HEADER, "X-Api-Key", Optional.empty()),
                 new Credential.Basic("weir", Optional.empty()));

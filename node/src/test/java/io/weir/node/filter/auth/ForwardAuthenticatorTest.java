@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.weir.config.model.Credential;
 import io.weir.config.model.SecretRef;
 import io.weir.node.filter.CompilerPorts;
-import io.weir.node.filter.HostResolver;
 import io.weir.node.filter.auth.Authenticator.AuthenticatorContext;
 import io.weir.node.filter.auth.Authenticator.CredentialStripper;
 import io.weir.node.filter.auth.Authenticator.Result;
 import io.weir.node.state.EndpointStatus.EndpointStatuses;
+import io.weir.node.state.HostResolver;
 import io.weir.node.state.HttpCalls;
 import io.weir.node.state.Revocations;
 import io.weir.node.testkit.FakePorts;
@@ -45,7 +45,7 @@ final class ForwardAuthenticatorTest {
                         ref -> trust,
                         Revocations.NONE,
                         workers)
-                .apply(FakePorts.compiler(new EndpointStatuses(), FakePorts.NO_LIMITS, HostResolver.SYSTEM));
+                .apply(FakePorts.compiler(new EndpointStatuses(), FakePorts.NO_LIMITS, HostResolver.NONE));
         Credential.ForwardAuth policy = new Credential.ForwardAuth(
                 URI.create("https://decider.example/"),
                 List.of("Cookie"),

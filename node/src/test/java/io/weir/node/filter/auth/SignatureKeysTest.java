@@ -8,11 +8,11 @@ import io.weir.config.model.Consumer.SignatureKey;
 import io.weir.config.model.SecretRef;
 import io.weir.config.model.SignatureAlgorithm;
 import io.weir.node.filter.CompilerPorts;
-import io.weir.node.filter.HostResolver;
 import io.weir.node.filter.auth.Authenticator.AuthenticatorContext;
 import io.weir.node.filter.auth.Authenticator.CredentialStripper;
 import io.weir.node.filter.auth.Authenticator.Result;
 import io.weir.node.state.EndpointStatus.EndpointStatuses;
+import io.weir.node.state.HostResolver;
 import io.weir.node.state.Revocations;
 import io.weir.node.testkit.FakePorts;
 import io.weir.node.testkit.RequestSigner;
@@ -49,7 +49,7 @@ final class SignatureKeysTest {
                         },
                         revocations,
                         Runnable::run)
-                .apply(FakePorts.compiler(new EndpointStatuses(), FakePorts.NO_LIMITS, HostResolver.SYSTEM));
+                .apply(FakePorts.compiler(new EndpointStatuses(), FakePorts.NO_LIMITS, HostResolver.NONE));
         AuthenticatorContext parts = new AuthenticatorContext(
                 new ConsumerIndex(List.of(consumers), revocations),
                 ports,

@@ -8,8 +8,8 @@ import io.weir.config.model.Policy.Requirement;
 import io.weir.config.model.SecretRef;
 import io.weir.config.model.SignatureAlgorithm;
 import io.weir.node.filter.CompilerPorts;
-import io.weir.node.filter.HostResolver;
 import io.weir.node.state.EndpointStatus.EndpointStatuses;
+import io.weir.node.state.HostResolver;
 import io.weir.node.state.Limiter.Limiters;
 import io.weir.node.state.Revocations;
 import io.weir.node.testkit.FakePorts;
@@ -36,7 +36,7 @@ final class SignedFilters {
                         Signers::material,
                         Revocations.NONE,
                         Runnable::run)
-                .apply(FakePorts.compiler(new EndpointStatuses(), limiters, HostResolver.SYSTEM));
+                .apply(FakePorts.compiler(new EndpointStatuses(), limiters, HostResolver.NONE));
         SignatureKey key = SignatureKey.of(ID, HMAC, new SecretRef(SecretRef.Kind.FILE, HMAC.word()));
         Consumer acme = new Consumer(
                 "acme", List.of(), Optional.empty(), List.of(), Optional.empty(), List.of(), List.of(), List.of(key));

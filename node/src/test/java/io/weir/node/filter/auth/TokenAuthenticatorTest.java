@@ -9,11 +9,11 @@ import io.weir.config.model.Credential.ClaimMapping;
 import io.weir.config.model.Credential.TokenKeys;
 import io.weir.config.model.SecretRef;
 import io.weir.node.filter.CompilerPorts;
-import io.weir.node.filter.HostResolver;
 import io.weir.node.filter.auth.Authenticator.AuthenticatorContext;
 import io.weir.node.filter.auth.Authenticator.CredentialStripper;
 import io.weir.node.filter.auth.Authenticator.Result;
 import io.weir.node.state.EndpointStatus.EndpointStatuses;
+import io.weir.node.state.HostResolver;
 import io.weir.node.state.Revocations;
 import io.weir.node.state.Secrets;
 import io.weir.node.testkit.Allocations;
@@ -57,7 +57,7 @@ class TokenAuthenticatorTest {
                         KEYS,
                         Revocations.NONE,
                         Runnable::run)
-                .apply(FakePorts.compiler(new EndpointStatuses(), FakePorts.NO_LIMITS, HostResolver.SYSTEM));
+                .apply(FakePorts.compiler(new EndpointStatuses(), FakePorts.NO_LIMITS, HostResolver.NONE));
         Credential.Jwt jwt = new Credential.Jwt(
                 "id",
                 List.of(),

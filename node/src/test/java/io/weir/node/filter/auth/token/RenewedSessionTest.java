@@ -9,11 +9,11 @@ import io.weir.config.model.Policy;
 import io.weir.config.model.Policy.Requirement;
 import io.weir.config.model.SecretRef;
 import io.weir.node.filter.CompilerPorts;
-import io.weir.node.filter.HostResolver;
 import io.weir.node.filter.auth.AuthenticateFilter;
 import io.weir.node.filter.auth.AuthenticationState;
 import io.weir.node.filter.auth.ConsumerIndex;
 import io.weir.node.state.EndpointStatus.EndpointStatuses;
+import io.weir.node.state.HostResolver;
 import io.weir.node.state.HttpCalls;
 import io.weir.node.state.Revocations;
 import io.weir.node.state.Secrets;
@@ -67,7 +67,7 @@ final class RenewedSessionTest {
             });
 
     private AuthenticateFilter filter() {
-        CompilerPorts plain = FakePorts.compiler(new EndpointStatuses(), FakePorts.NO_LIMITS, HostResolver.SYSTEM);
+        CompilerPorts plain = FakePorts.compiler(new EndpointStatuses(), FakePorts.NO_LIMITS, HostResolver.NONE);
         CompilerPorts ports = new CompilerPorts(
                 plain.statuses(),
                 plain.limiters(),

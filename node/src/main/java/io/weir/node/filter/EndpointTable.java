@@ -1,0 +1,129 @@
+package io.weir.node.filter;
+
+import io.weir.config.model.Endpoint;
+import io.weir.config.model.HostPort;
+import io.weir.config.model.Upstream;
+import io.weir.node.state.EndpointPlan;
+import io.weir.node.state.EndpointPlan.BackendTls;
+import io.weir.node.state.HostResolver.Address;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.net.UnixDomainSocketAddress;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Makes the endpoints of an upstream from its configuration and the current addresses of names. One thread at a time. */
+final class EndpointTable implements Supplier<EndpointPlan[]> {
+    private final Upstream upstream;
+    private final CompilerPorts ports;
+    private final List<Entry> entries;
+    private List<List<Address>> addresses = List.of();
+    private EndpointPlan[] endpoints = {};
+
+    private record Entry(Endpoint endpoint, Optional<String> dnsName, @Nullable BackendTls tls) {}
+
+    EndpointTable(Upstream upstream, CompilerPorts ports) {
+        this.upstream = upstream;
+        this.ports = ports;
+        entries = upstream.endpoints().stream()
+                .map(endpoint -> new Entry(
+                        endpoint, endpoint.dnsName(), ports.backendTls().of(upstream, endpoint)))
+                .toList();
+    }
+
+    @Override
+    public EndpointPlan[] get() {
+        List<List<Address>> now = entries.stream()
+                .map(entry -> entry.dnsName.map(ports.resolver()::addresses).orElse(List.of()))
+                .toList();
+        if (!now.equals(addresses)) {
+            addresses = now;
+            Map<String, EndpointPlan> byId = new LinkedHashMap<>();
+            for (int i = 0; i < entries.size(); i++) {
+                expand(entries.get(i), now.get(i)).forEach(plan -> byId.putIfAbsent(plan.id(), plan));
+            }
+            endpoints = byId.values().toArray(EndpointPlan[]::new);
+        }
+        return endpoints;
+    }
+
+    private List<EndpointPlan> expand(Entry entry, List<Address> found) {
+        return found.isEmpty()
+                ? List.of(asWritten(entry))
+                : found.stream()
+                        .map(address -> resolved(entry, address, found.size()))
+                        .toList();
+    }
+
+    private EndpointPlan asWritten(Entry entry) {
+        Endpoint endpoint = entry.endpoint;
+        String host = endpoint.address().host();
+        int port = endpoint.address().port();
+        boolean local = host.equals("localhost");
+        SocketAddress address = endpoint.kind() == Endpoint.Kind.UNIX
+                ? UnixDomainSocketAddress.of(host)
+                : entry.dnsName.isPresent()
+                        ? InetSocketAddress.createUnresolved(host, port)
+                        : new InetSocketAddress(local ? "127.0.0.1" : host, port);
+        return plan(
+                entry,
+                endpoint.id(),
+                address,
+                endpoint.weight(),
+                new EndpointPlan.Origin(
+                        endpoint.id(),
+                        entry.dnsName.isPresent() ? "" : endpoint.id(),
+                        authority(endpoint, port),
+                        upstream.replacesHost(),
+                        endpoint.priority(),
+                        endpoint.zone(),
+                        local ? 2 : 1,
+                        local ? new InetSocketAddress("::1", port) : null));
+    }
+
+    private EndpointPlan resolved(Entry entry, Address address, int count) {
+        Endpoint endpoint = entry.endpoint;
+        boolean srv = endpoint.kind() == Endpoint.Kind.SRV;
+        int port = srv ? address.port() : endpoint.address().port();
+        String text = new HostPort(address.ip(), port).toString();
+        int weight = (int) Math.min(0xffff, (long) endpoint.weight() * Math.max(1, address.weight()));
+        return plan(
+                entry,
+                srv || count > 1 ? text : endpoint.id(),
+                new InetSocketAddress(address.ip(), port),
+                weight,
+                new EndpointPlan.Origin(
+                        endpoint.id(),
+                        text,
+                        authority(endpoint, port),
+                        upstream.replacesHost(),
+                        endpoint.priority() + address.priority(),
+                        endpoint.zone(),
+                        count,
+                        null));
+    }
+
+    private EndpointPlan plan(Entry entry, String id, SocketAddress address, int weight, EndpointPlan.Origin origin) {
+        return new EndpointPlan(
+                upstream.name(),
+                id,
+                address,
+                weight,
+                ports.statuses().of(upstream.name(), id),
+                upstream.protocol(),
+                entry.tls,
+                origin);
+    }
+
+    /** Without the scheme's default port, which some servers do not expect in {@code Host}. */
+    private String authority(Endpoint endpoint, int port) {
+        String text = new HostPort(endpoint.host(), port).toString();
+        boolean implied =
+                port == 0 || upstream.replacesHost() && port == (upstream.tls().isPresent() ? 443 : 80);
+        return upstream.fixedHost().orElse(implied ? text.substring(0, text.lastIndexOf(':')) : text);
+    }
+}
