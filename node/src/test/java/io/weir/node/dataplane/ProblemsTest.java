@@ -137,7 +137,7 @@ final class ProblemsTest {
     @ValueSource(
             strings = {
                 "not http\r\n\r\n",
-                "HTTP/1.1 200 OK\nA: b\n\n",
+                "HTTP/1.1 200 OK\r\nA: b\n\n",
                 "HTTP/1.1 200 OK\r\nContent-Length: 1\r\nContent-Length: 2\r\n\r\nab",
                 "HTTP/1.1 200 OK\r\nContent-Length: 1\r\nTransfer-Encoding: chunked\r\n\r\n0\r\n\r\n",
                 "HTTP/1.1 101 Switching Protocols\r\nUpgrade: x\r\n\r\n",

@@ -103,14 +103,14 @@ class FilterOrderTest {
 
         assertThat(filters(document, "GET /"))
                 .isEqualTo(
-                        "RequestIdFilter CorsFilter WebCallFilter HttpsRedirectFilter HstsFilter DropFieldsFilter RefererFilter"
+                        "RequestIdFilter CorsFilter WebCallFilter HttpsRedirectFilter HstsFilter StripIdentityHeadersFilter RefererFilter"
                                 + " AddressFilter RequestLimitsFilter WebSocketFilter CsrfFilter AuthenticateFilter AuthorizeFilter"
-                                + " RateLimitFilter RateLimitFilter DecompressFilter JsonFilter GraphqlFilter CacheFilter"
+                                + " RateLimitFilter RateLimitFilter DecompressFilter JsonValidationFilter GraphqlFilter CacheFilter"
                                 + " CompressFilter WebBodyFilter EntityTagFilter TransformFilter RewriteFilter TranscodeFilter"
                                 + " StickyFilter");
         assertThat(filters(document, "GET /other"))
                 .as("beside it")
-                .isEqualTo("DropFieldsFilter WithholdFilter RefererFilter StickyFilter");
+                .isEqualTo("StripIdentityHeadersFilter StripOtherCredentialsFilter RefererFilter StickyFilter");
     }
 
     @Test

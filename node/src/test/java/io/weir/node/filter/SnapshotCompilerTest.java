@@ -41,22 +41,22 @@ final class SnapshotCompilerTest {
 
     @ParameterizedTest(name = "{0} {1}: {2} with {3}")
     @CsvSource({
-        "GET,  /hello/you,       hello,     DropFieldsFilter WithholdFilter RefererFilter",
-        "GET,  /sticky/x,        sticky,    DropFieldsFilter WithholdFilter RefererFilter",
-        "GET,  /learned/x,       learned,   DropFieldsFilter WithholdFilter RefererFilter StickyFilter",
-        "POST, /limited/x,       limited,   DropFieldsFilter WithholdFilter RefererFilter RateLimitFilter",
-        "GET,  /private/x,       private,   CorsFilter DropFieldsFilter RefererFilter RequestLimitsFilter"
+        "GET,  /hello/you,       hello,     StripIdentityHeadersFilter StripOtherCredentialsFilter RefererFilter",
+        "GET,  /sticky/x,        sticky,    StripIdentityHeadersFilter StripOtherCredentialsFilter RefererFilter",
+        "GET,  /learned/x,       learned,   StripIdentityHeadersFilter StripOtherCredentialsFilter RefererFilter StickyFilter",
+        "POST, /limited/x,       limited,   StripIdentityHeadersFilter StripOtherCredentialsFilter RefererFilter RateLimitFilter",
+        "GET,  /private/x,       private,   CorsFilter StripIdentityHeadersFilter RefererFilter RequestLimitsFilter"
                 + " AuthenticateFilter RateLimitFilter",
-        "GET,  /canary/x,        canary,    DropFieldsFilter WithholdFilter RefererFilter",
+        "GET,  /canary/x,        canary,    StripIdentityHeadersFilter StripOtherCredentialsFilter RefererFilter",
         "POST, /canary/x,        none,      ''",
-        "GET,  /shop/x,          shop,      DropFieldsFilter WithholdFilter RefererFilter",
-        "GET,  /old/x,           old,       DropFieldsFilter",
-        "HEAD, /ping,            ping,      DropFieldsFilter",
+        "GET,  /shop/x,          shop,      StripIdentityHeadersFilter StripOtherCredentialsFilter RefererFilter",
+        "GET,  /old/x,           old,       StripIdentityHeadersFilter",
+        "HEAD, /ping,            ping,      StripIdentityHeadersFilter",
         "GET,  /ping/x,          none,      ''",
-        "GET,  /orders/v1/7,     orders/v1, DropFieldsFilter WithholdFilter RefererFilter",
-        "GET,  /orders/v2/7,     orders/v2, DropFieldsFilter WithholdFilter RefererFilter",
-        "GET,  /orders/v3/7,     orders/v2, DropFieldsFilter WithholdFilter RefererFilter",
-        "GET,  /orders,          orders/v2, DropFieldsFilter WithholdFilter RefererFilter",
+        "GET,  /orders/v1/7,     orders/v1, StripIdentityHeadersFilter StripOtherCredentialsFilter RefererFilter",
+        "GET,  /orders/v2/7,     orders/v2, StripIdentityHeadersFilter StripOtherCredentialsFilter RefererFilter",
+        "GET,  /orders/v3/7,     orders/v2, StripIdentityHeadersFilter StripOtherCredentialsFilter RefererFilter",
+        "GET,  /orders,          orders/v2, StripIdentityHeadersFilter StripOtherCredentialsFilter RefererFilter",
         "GET,  /nothing,         none,      ''",
     })
     void theExampleRoutes(String method, String path, String expected, String filters) throws IOException {
@@ -189,7 +189,8 @@ final class SnapshotCompilerTest {
                   - { name: r, match: { path: / }, policies: [limit, gold, known], to: u }
                 """));
         assertThat(filters(Objects.requireNonNull(find(snapshot, "GET /"))))
-                .isEqualTo("DropFieldsFilter AuthenticateFilter AuthorizeFilter RateLimitFilter StickyFilter");
+                .isEqualTo(
+                        "StripIdentityHeadersFilter AuthenticateFilter AuthorizeFilter RateLimitFilter StickyFilter");
     }
 
     private Snapshot example() throws IOException {

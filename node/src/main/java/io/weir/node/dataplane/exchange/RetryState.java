@@ -145,8 +145,9 @@ final class RetryState {
     /** A backend that restarts refuses or drops connections for a moment. With {@code per-try}, a slow attempt is repeated too. */
     private boolean triesSameAgain(UpstreamFailure failure) {
         boolean passing = failure == UpstreamFailure.CONNECT
-                || failure == UpstreamFailure.RESET
-                || failure == UpstreamFailure.TIMEOUT && rules().perTryNanos > 0;
+                || Long.bitCount(excluded) <= 1
+                        && (failure == UpstreamFailure.RESET
+                                || failure == UpstreamFailure.TIMEOUT && rules().perTryNanos > 0);
         if (!passing || !takesBudget()) {
             return false;
         }
