@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * A node's startup settings, fixed while it runs. Read by {@link NodeSettingsReader}.
@@ -216,7 +217,31 @@ public record NodeSettings(
      * @param rotateBytes the file size that triggers rotation
      * @param keep the number of rotated files to keep; may be 0
      */
-    public record AccessLog(Target to, long rotateBytes, int keep) {}
+    public record AccessLog(
+            Target to, long rotateBytes, int keep, String format, List<String> fields, LogFilter filter) {
+        /** Every request, as JSON with the usual fields. */
+        public AccessLog(Target to, long rotateBytes, int keep) {
+            this(
+                    to,
+                    rotateBytes,
+                    keep,
+                    "json",
+                    List.of(),
+                    new LogFilter(Set.of(), Duration.ZERO, Set.of(), Set.of(), 1));
+        }
+    }
+
+    /**
+     * Which requests are logged. An empty set and a zero duration are no condition.
+     *
+     * @param sample the share of the matching requests, 0 to 1
+     */
+    public record LogFilter(
+            Set<Integer> statuses,
+            Duration slowerThan,
+            Set<String> routes,
+            Set<String> excludedRoutes,
+            double sample) {}
 
     /** Where access log lines go. */
     public sealed interface Target {
@@ -225,6 +250,8 @@ public record NodeSettings(
         record Stdout() implements Target {}
 
         record File(Path path) implements Target {}
+
+        record Syslog(HostPort server, boolean tcp) implements Target {}
     }
 
     /** The behaviour of a node that cannot reach a majority. */

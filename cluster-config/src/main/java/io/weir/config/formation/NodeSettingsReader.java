@@ -21,6 +21,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /** Reads a node's settings. See {@code defaults.conf} in this package for all keys. */
 public final class NodeSettingsReader {
@@ -130,13 +133,55 @@ public final class NodeSettingsReader {
         NodeSettings.Target to = reader.required(
                 "weir.access-log.output",
                 NodeSettingsReader::target,
-                "off, stdout or a file",
+                "off, stdout, a file, syslog://HOST:PORT or syslog+tcp://HOST:PORT",
                 new NodeSettings.Target.Off());
         return new NodeSettings.AccessLog(
-                to, reader.bytes("weir.access-log.rotate"), reader.integer("weir.access-log.keep", 0, 1000));
+                to,
+                reader.bytes("weir.access-log.rotate"),
+                reader.integer("weir.access-log.keep", 0, 1000),
+                reader.required("weir.access-log.format", Optional::of, "json, common, combined or a template", "json"),
+                reader.list("weir.access-log.fields", Optional::of, "names of fields"),
+                new NodeSettings.LogFilter(
+                        reader
+                                .list(
+                                        "weir.access-log.filter.status",
+                                        NodeSettingsReader::statuses,
+                                        "statuses such as 429, 5xx or 400-404")
+                                .stream()
+                                .flatMap(List::stream)
+                                .collect(Collectors.toSet()),
+                        reader.duration("weir.access-log.filter.slower-than"),
+                        Set.copyOf(reader.list("weir.access-log.filter.routes", Optional::of, "names of routes")),
+                        Set.copyOf(
+                                reader.list("weir.access-log.filter.exclude-routes", Optional::of, "names of routes")),
+                        reader.required(
+                                "weir.access-log.sample",
+                                NodeSettingsReader::share,
+                                "a percentage such as 10% or 0.5%",
+                                1.0)));
+    }
+
+    private static Optional<List<Integer>> statuses(String text) {
+        String[] range = text.replaceFirst("(?i)^([1-5])xx$", "$100-$199").split("-", 2);
+        return ValueParsers.integer(range[0], 0, 599)
+                .flatMap(from -> ValueParsers.integer(range[range.length - 1], from, 599)
+                        .map(to -> IntStream.rangeClosed(from, to).boxed().toList()));
+    }
+
+    private static Optional<Double> share(String text) {
+        return Optional.of(text)
+                .filter(one -> one.matches("(100|\\d{1,2}(\\.\\d+)?)%"))
+                .map(one -> Double.parseDouble(one.replace("%", "")) / 100);
     }
 
     private static Optional<NodeSettings.Target> target(String text) {
+        String[] url = (text.equals("syslog") ? "syslog://127.0.0.1" : text).split("://", 2);
+        if (url.length == 2) {
+            return seed(url[1])
+                    .or(() -> seed(url[1] + ":514"))
+                    .filter(server -> url[0].matches("syslog(\\+tcp|\\+udp)?"))
+                    .map(server -> new NodeSettings.Target.Syslog(server, url[0].endsWith("tcp")));
+        }
         return switch (text.toLowerCase(Locale.ROOT)) {
             case "off", "false" -> Optional.of(new NodeSettings.Target.Off());
             case "stdout" -> Optional.of(new NodeSettings.Target.Stdout());

@@ -185,6 +185,13 @@ final class SettingLayers {
                 "weir.access-log.output",
                 "weir.access-log.rotate",
                 "weir.access-log.keep",
+                "weir.access-log.format",
+                "weir.access-log.fields",
+                "weir.access-log.sample",
+                "weir.access-log.filter.status",
+                "weir.access-log.filter.slower-than",
+                "weir.access-log.filter.routes",
+                "weir.access-log.filter.exclude-routes",
                 "weir.health.address",
                 "weir.shutdown.delay",
                 "weir.shutdown.grace");

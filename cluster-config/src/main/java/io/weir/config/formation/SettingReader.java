@@ -5,6 +5,7 @@ import com.typesafe.config.ConfigValue;
 import com.typesafe.config.ConfigValueType;
 import io.weir.config.parse.Quantities;
 import io.weir.config.parse.ServerUrls;
+import io.weir.config.parse.ValueParsers;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,9 +13,12 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 
 /** Reads individual settings. Records each problem with its file and line, and continues with a placeholder. */
 final class SettingReader {
+    private static final Pattern ITEM = Pattern.compile("([\"'])(.*?)\\1|[^,\\s][^,]*");
+
     private final Config config;
     private final List<String> problems;
 
@@ -55,7 +59,7 @@ final class SettingReader {
         if (value.unwrapped() instanceof List<?> items) {
             items.forEach(item -> words.add(String.valueOf(item)));
         } else {
-            words.addAll(List.of(String.valueOf(value.unwrapped()).split(",")));
+            words.addAll(split(String.valueOf(value.unwrapped()).strip()));
         }
         List<T> parsed = new ArrayList<>();
         for (String word : words) {
@@ -68,6 +72,19 @@ final class SettingReader {
             }
         }
         return parsed;
+    }
+
+    /** Splits {@code a, b}, {@code [a, b]} and {@code ["a", "b"]}. The brackets of {@code [::1]:7400} stay. */
+    private static List<String> split(String text) {
+        boolean bracketed =
+                text.startsWith("[") && text.endsWith("]") && !ValueParsers.isV6(text.substring(1, text.indexOf(']')));
+        if (!bracketed) {
+            return List.of(text.split(","));
+        }
+        return ITEM.matcher(text.substring(1, text.length() - 1))
+                .results()
+                .map(item -> item.group(item.group(2) == null ? 0 : 2))
+                .toList();
     }
 
     int integer(String key, int from, int to) {

@@ -260,7 +260,7 @@ public final class ValueParsers {
     }
 
     /** Without brackets and without a zone. */
-    static boolean isV6(String text) {
+    public static boolean isV6(String text) {
         if (!V6_CHARACTERS.matcher(text).matches() || text.indexOf(':') < 0) {
             return false;
         }

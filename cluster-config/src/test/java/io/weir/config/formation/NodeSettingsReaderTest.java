@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class NodeSettingsReaderTest {
     @TempDir
@@ -290,5 +291,15 @@ class NodeSettingsReaderTest {
     private static List<String> problems(List<String> sets, Map<String, String> environment) {
         return catchThrowableOfType(SettingsException.class, () -> read(sets, environment))
                 .problems();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"[::1]:1,b:2", "[\"[::1]:1\",\"b:2\"]", "[[::1]:1, b:2]", " [ '[::1]:1' , 'b:2' ] "})
+    void aListMayHaveBracketsAndQuotes(String seeds) throws Exception {
+        assertThat(NodeSettingsReader.read(new SettingSources(
+                                Optional.empty(), List.of("weir.cluster.seeds=" + seeds), Map.of(), "box"))
+                        .cluster()
+                        .seeds())
+                .containsExactly(new HostPort("::1", 1), new HostPort("b", 2));
     }
 }

@@ -63,6 +63,10 @@ final class NodeCommand implements Callable<Integer> {
                     new WeirNode(formCluster ? settings.standalone() : settings, document),
                     settings.isolated() != IsolationMode.STOP);
             Signals.onTermination(node::stop);
+            Signals.handle("USR1", node::reopenLogs);
+            if (System.console() == null) { // at a terminal, HUP means that it was closed
+                Signals.handle("HUP", node::reopenLogs);
+            }
             return node.run(() -> new WeirNode(settings, document));
         } catch (SettingsException e) {
             e.problems().forEach(System.err::println);

@@ -15,6 +15,9 @@ final class RejoinLoop {
 
         /** Stops the node, now or as soon as it has started. Any thread. */
         void leave();
+
+        /** Any thread. */
+        default void reopenLogs() {}
     }
 
     private volatile Node current;
@@ -45,5 +48,9 @@ final class RejoinLoop {
     void stop() {
         stopped = true;
         current.leave();
+    }
+
+    void reopenLogs() {
+        current.reopenLogs();
     }
 }

@@ -87,6 +87,7 @@ final class WeirNode implements RejoinLoop.Node {
     private volatile List<String> listeners = List.of();
 
     private volatile @Nullable Membership membership;
+    private volatile Runnable reopenLog = () -> {};
 
     /** @param document proposed when the cluster has none */
     WeirNode(NodeSettings settings, Optional<Configuration> document) {
@@ -120,6 +121,7 @@ final class WeirNode implements RejoinLoop.Node {
     private int runAlone() throws IOException {
         AdminListenerSettings listening = adminListening();
         try (Telemetry telemetry = Telemetry.start(settings.accessLog())) {
+            reopenLog = telemetry::reopenLog;
             DurableDataAge durable = DataDirectory.durable(settings.dataDir(), Instant.now());
             Membership own = Membership.start(settings, durable);
             membership = own;
@@ -454,6 +456,11 @@ final class WeirNode implements RejoinLoop.Node {
         LOG.debug("threads that had not finished:{}\n{}", BusyThreads.dump(), own.actors());
         Runtime.getRuntime().halt(0);
         return Done.getInstance();
+    }
+
+    @Override
+    public void reopenLogs() {
+        reopenLog.run();
     }
 
     private int exitStatus() {

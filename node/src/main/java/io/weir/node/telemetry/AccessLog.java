@@ -24,8 +24,10 @@ import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.BitSet;
 import java.util.EnumMap;
 import java.util.Map;
+import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
 /** A node's access log: loops format lines into ring buffers, and one thread writes them. Costs nothing when disabled. */
@@ -34,28 +36,44 @@ final class AccessLog {
 
     private final @Nullable LineWriter writer;
 
-    private AccessLog(@Nullable LineWriter writer) {
+    private final NodeSettings.AccessLog settings;
+
+    private AccessLog(@Nullable LineWriter writer, NodeSettings.AccessLog settings) {
+        this.settings = settings;
         this.writer = writer;
     }
 
     /** Starts the writer. The file is opened on the first line and reopened after failures. */
     static AccessLog start(NodeSettings.AccessLog settings) {
-        if (settings.to() instanceof NodeSettings.Target.File file) {
-            return to(new RotatingFile(file.path(), settings.rotateBytes(), settings.keep()));
+        var unused =
+                new AccessLogFormatter(settings.format(), settings.fields()); // reports mistakes before the node joins
+        if (settings.to() instanceof NodeSettings.Target.Syslog syslog) {
+            return to(new SyslogSink(syslog), settings);
         }
-        return settings.to() instanceof NodeSettings.Target.Stdout ? to(new StandardOutput()) : new AccessLog(null);
+        if (settings.to() instanceof NodeSettings.Target.File file) {
+            return to(new RotatingFile(file.path(), settings.rotateBytes(), settings.keep()), settings);
+        }
+        return settings.to() instanceof NodeSettings.Target.Stdout
+                ? to(new StandardOutput(), settings)
+                : new AccessLog(null, settings);
     }
 
-    static AccessLog to(LineSink sink) {
+    static AccessLog to(LineSink sink, NodeSettings.AccessLog settings) {
         LineWriter writer = new LineWriter(sink);
         writer.start();
-        return new AccessLog(writer);
+        return new AccessLog(writer, settings);
+    }
+
+    void reopen() {
+        if (writer != null) {
+            writer.reopen();
+        }
     }
 
     /** A logger for one loop, or null if the log is disabled. */
     @Nullable
     ForLoop forLoop() {
-        return writer == null ? null : new ForLoop(writer.newRing());
+        return writer == null ? null : new ForLoop(writer.newRing(), settings);
     }
 
     /** Lines lost since the start. */
@@ -72,15 +90,34 @@ final class AccessLog {
 
     /** One loop's logger; confined to that loop. */
     static final class ForLoop {
-        private final AccessLogFormatter line = new AccessLogFormatter();
+        private final AccessLogFormatter line;
+        private final NodeSettings.LogFilter filter;
+        private final BitSet statuses = new BitSet();
+        private final long slowNanos;
         private final TcpLine tcpLine = new TcpLine(new JsonLine());
         private final LineRing ring;
 
-        private ForLoop(LineRing ring) {
+        private ForLoop(LineRing ring, NodeSettings.AccessLog settings) {
             this.ring = ring;
+            line = new AccessLogFormatter(settings.format(), settings.fields());
+            filter = settings.filter();
+            filter.statuses().forEach(statuses::set);
+            slowNanos = filter.slowerThan().toNanos();
+        }
+
+        private boolean isLogged(ExchangeRecord exchange) {
+            String route = exchange.route == null ? "" : exchange.route.name();
+            boolean slow = slowNanos > 0 && exchange.endNanos - exchange.startNanos > slowNanos;
+            return (statuses.isEmpty() && slowNanos == 0 || slow || statuses.get(exchange.status))
+                    && (filter.routes().isEmpty() || filter.routes().contains(route))
+                    && !filter.excludedRoutes().contains(route)
+                    && (filter.sample() >= 1 || ThreadLocalRandom.current().nextDouble() < filter.sample());
         }
 
         void log(ExchangeRecord exchange) {
+            if (!isLogged(exchange)) {
+                return;
+            }
             JsonLine json = line.of(exchange, System.currentTimeMillis());
             ring.offer(json.bytes(), json.length());
         }
@@ -112,7 +149,7 @@ final class AccessLog {
         public void close() {}
     }
 
-    /** Formats a TCP connection as an access log line (fields: docs/operations.md). One per loop. */
+    /** Formats a TCP connection as an access log line (fields: docs/access-log.md). One per loop. */
     static final class TcpLine {
         private static final byte[] TIME = "\"time\":".getBytes(StandardCharsets.US_ASCII);
         private static final byte[] LISTENER = further("listener");

@@ -16,22 +16,43 @@ final class JsonLine {
     /** The longest form of a byte: a backslash, the letter u, four hex digits. */
     private static final int ESCAPED = 6;
 
-    /**
-     * Texts other than the path: listener, TLS version and name, method, host, route, upstream, endpoint, consumer, problem,
-     * request id.
-     */
-    private static final int SHORT_TEXTS = 11;
-
-    /** Names, numbers, punctuation. */
-    private static final int REST = 1_024;
-
     private static final byte[] HEX = "0123456789abcdef".getBytes(StandardCharsets.US_ASCII);
 
     /** The bytes that need no escaping. */
     private static final boolean[] PLAIN = plain();
 
-    private final byte[] bytes = new byte[(MAX_LONG + SHORT_TEXTS * MAX_SHORT) * ESCAPED + REST];
+    /** A line fits into a UDP datagram and into a chunk of the {@link LineWriter}. */
+    private static final int CAPACITY = 60 * 1024;
+    /** Kept free for names, numbers and the text of a template. */
+    private static final int RESERVED = 8 * 1024;
+
+    private final byte[] bytes = new byte[CAPACITY];
+    private final boolean quoted;
     private int length;
+
+    JsonLine() {
+        this(true);
+    }
+
+    /** @param quoted false for text formats, whose values are escaped in the same way */
+    JsonLine(boolean quoted) {
+        this.quoted = quoted;
+    }
+
+    void truncate(int newLength) {
+        length = newLength;
+    }
+
+    void quote() {
+        if (quoted) {
+            put('"');
+        }
+    }
+
+    /** Characters that still fit. */
+    private int room() {
+        return (CAPACITY - RESERVED - length) / ESCAPED;
+    }
 
     byte[] bytes() {
         return bytes;
@@ -59,10 +80,10 @@ final class JsonLine {
     }
 
     void text(String value) {
+        quote();
         byte[] to = bytes;
         int at = length;
-        to[at++] = '"';
-        for (int i = 0, n = Math.min(value.length(), MAX_SHORT); i < n; i++) {
+        for (int i = 0, n = Math.min(value.length(), Math.min(MAX_SHORT, room())); i < n; i++) {
             char c = value.charAt(i);
             if (c < PLAIN.length && PLAIN[c]) {
                 to[at++] = (byte) c;
@@ -70,16 +91,16 @@ final class JsonLine {
                 at = escape(c, at);
             }
         }
-        to[at++] = '"';
         length = at;
+        quote();
     }
 
     /** At most {@code max} bytes as ISO-8859-1. */
     void text(byte[] from, int start, int end, int max) {
+        quote();
         byte[] to = bytes;
         int at = length;
-        to[at++] = '"';
-        for (int i = start, n = Math.min(end, start + max); i < n; i++) {
+        for (int i = start, n = Math.min(end, start + Math.min(max, room())); i < n; i++) {
             int c = from[i] & 0xff;
             if (PLAIN[c]) {
                 to[at++] = (byte) c;
@@ -87,8 +108,8 @@ final class JsonLine {
                 at = escape(c, at);
             }
         }
-        to[at++] = '"';
         length = at;
+        quote();
     }
 
     void number(long value) {
@@ -143,13 +164,13 @@ final class JsonLine {
 
         /** @param address 4 or 16 bytes */
         static void write(byte[] address, JsonLine line) {
-            line.put('"');
+            line.quote();
             if (address.length == 4) {
                 writeV4(address, line);
             } else {
                 writeV6(address, line);
             }
-            line.put('"');
+            line.quote();
         }
 
         private static void writeV4(byte[] address, JsonLine line) {
@@ -213,9 +234,9 @@ final class JsonLine {
 
     /** Formats timestamps as {@code "2026-11-01T12:34:56.789Z"}, caching the text per second. Not thread-safe. */
     static final class TimestampFormatter {
-        private static final int MILLIS_AT = 21;
+        private static final int MILLIS_AT = 20;
 
-        private final byte[] text = "\"1970-01-01T00:00:00.000Z\"".getBytes(StandardCharsets.US_ASCII);
+        private final byte[] text = "1970-01-01T00:00:00.000Z".getBytes(StandardCharsets.US_ASCII);
         private long second;
 
         void write(long epochMillis, JsonLine line) {
@@ -227,17 +248,19 @@ final class JsonLine {
             text[MILLIS_AT] = (byte) ('0' + millis / 100);
             text[MILLIS_AT + 1] = (byte) ('0' + millis / 10 % 10);
             text[MILLIS_AT + 2] = (byte) ('0' + millis % 10);
+            line.quote();
             line.raw(text);
+            line.quote();
         }
 
         private void setSecond(long epochSecond) {
             LocalDateTime time = LocalDateTime.ofEpochSecond(epochSecond, 0, ZoneOffset.UTC);
-            digits(1, 4, time.getYear());
-            digits(6, 2, time.getMonthValue());
-            digits(9, 2, time.getDayOfMonth());
-            digits(12, 2, time.getHour());
-            digits(15, 2, time.getMinute());
-            digits(18, 2, time.getSecond());
+            digits(0, 4, time.getYear());
+            digits(5, 2, time.getMonthValue());
+            digits(8, 2, time.getDayOfMonth());
+            digits(11, 2, time.getHour());
+            digits(14, 2, time.getMinute());
+            digits(17, 2, time.getSecond());
             second = epochSecond;
         }
 

@@ -7,6 +7,7 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,6 +28,7 @@ final class LineWriter implements Runnable {
     private final LineSink sink;
     private final Thread thread = new Thread(this, "weir-access-log");
     private volatile boolean closing;
+    private final AtomicBoolean reopens = new AtomicBoolean();
     private volatile long lost;
     private boolean failing;
     private long retryAt;
@@ -66,10 +68,23 @@ final class LineWriter implements Runnable {
     @Override
     public void run() {
         while (!closing) {
+            if (reopens.getAndSet(false)) {
+                closeSink();
+            }
             writeAll();
             LockSupport.parkNanos(this, LOOK_NANOS);
         }
         writeAll();
+        closeSink();
+    }
+
+    /** The sink is opened again for the next line. Any thread. */
+    void reopen() {
+        reopens.set(true);
+        LockSupport.unpark(thread);
+    }
+
+    private void closeSink() {
         try {
             sink.close();
         } catch (IOException e) {

@@ -202,6 +202,11 @@ public final class Telemetry implements TrafficRecorder.Factory, AutoCloseable {
     }
 
     /** Flushes the access log, waiting at most 2 s. Call after the loops have stopped. */
+    /** Opens the access log again, after its file was moved. */
+    public void reopenLog() {
+        accessLog.reopen();
+    }
+
     @Override
     public void close() {
         accessLog.close();

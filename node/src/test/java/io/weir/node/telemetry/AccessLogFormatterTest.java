@@ -1,6 +1,7 @@
 package io.weir.node.telemetry;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -11,10 +12,14 @@ import io.weir.node.telemetry.AccessLog.TcpLine;
 import io.weir.policy.api.ConsumerPlan;
 import io.weir.policy.api.DenialReason;
 import io.weir.protocol.http.Method;
+import io.weir.protocol.http.Octets;
+import io.weir.protocol.http.ParsedRequest;
+import io.weir.protocol.http.RequestParser;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -25,7 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class AccessLogFormatterTest {
     private static final long TIME = Instant.parse("2026-11-01T12:34:56.789Z").toEpochMilli();
 
-    private final AccessLogFormatter line = new AccessLogFormatter();
+    private final AccessLogFormatter line = new AccessLogFormatter("json", List.of());
 
     @Test
     void anExchangeIsOneLineWithWhatIsKnownOfIt() {
@@ -159,5 +164,48 @@ class AccessLogFormatterTest {
 
     private static JsonNode json(String text) throws JsonProcessingException {
         return new ObjectMapper().readTree(text);
+    }
+
+    private static String written(String format, String... fields) {
+        ParsedRequest head = new ParsedRequest(256);
+        new RequestParser(head)
+                .parseWhole(
+                        Octets.ascii(
+                                "GET /a?key=secret HTTP/1.1\r\nHost: h\r\nUser-Agent: a\" 200\r\nReferer: http://r/?code=secret\r\nX-Tenant: t\r\n\r\n"));
+        head.from(new byte[] {10, 0, 0, 7}, "public");
+        SampleExchange exchange = new SampleExchange();
+        exchange.head = head;
+        return text(new AccessLogFormatter(format, List.of(fields)).of(exchange, TIME));
+    }
+
+    @Test
+    void fieldsAreAddedAndRemoved() {
+        assertThat(written("json", "user-agent", "referer", "header:X-Tenant", "header:X-None", "-time", "-client"))
+                .startsWith("{\"listener\":\"public\",\"method\"")
+                .endsWith(",\"userAgent\":\"a\\\" 200\",\"referer\":\"http://r/\",\"header:X-Tenant\":\"t\"}\n");
+    }
+
+    @Test
+    void textFormatsEscapeWhatClientsSend() {
+        assertThat(written("combined", "header:X-Tenant"))
+                .isEqualTo(
+                        "10.0.0.7 - - [01/Nov/2026:12:34:56 +0000] \"GET /a HTTP/1.1\" 200 297 \"http://r/\" \"a\\\" 200\" \"t\"\n");
+        assertThat(written("common", "query")).endsWith("\"GET /a?key=secret HTTP/1.1\" 200 297\n");
+        assertThat(written("{time} {duration-micros}us {route} {header:x-tenant}"))
+                .isEqualTo("2026-11-01T12:34:56.789Z 2000us - t\n");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "json, agent, fields: there is no field",
+        "json, header:Cookie, credentials",
+        "jsno, query, format: is",
+        "{state}, query, format: there is no field",
+        "common, -client, text format"
+    })
+    void mistakesNameTheSetting(String format, String field, String message) {
+        assertThatThrownBy(() -> written(format, field))
+                .hasMessageStartingWith("weir.access-log.")
+                .hasMessageContaining(message);
     }
 }

@@ -3,21 +3,32 @@ package io.weir.node.telemetry;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.config.formation.NodeSettings;
+import io.weir.config.formation.NodeSettingsReader;
 import io.weir.node.state.TrafficRecorder;
 import io.weir.node.telemetry.LineWriter.LineSink;
 import io.weir.policy.api.testkit.Await;
 import java.io.IOException;
+import java.net.DatagramPacket;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 @Timeout(60)
 class AccessLogTest {
@@ -55,7 +66,7 @@ class AccessLogTest {
     @Test
     void aSlowDiskStopsNobodyAndEveryLineIsWrittenOrCounted() {
         SlowSink sink = new SlowSink();
-        AccessLog log = AccessLog.to(sink);
+        AccessLog log = AccessLog.to(sink, SampleNode.OFF);
         AccessLog.ForLoop loop = Objects.requireNonNull(log.forLoop());
         int lines = 20_000;
         for (int i = 0; i < lines; i++) {
@@ -121,5 +132,66 @@ class AccessLogTest {
 
         @Override
         public void close() {}
+    }
+
+    private static Telemetry start(String... settings) throws Exception {
+        List<String> sets =
+                Stream.of(settings).map(one -> "weir.access-log." + one).toList();
+        return Telemetry.start(
+                NodeSettingsReader.read(new NodeSettingsReader.SettingSources(Optional.empty(), sets, Map.of(), "box"))
+                        .accessLog());
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "filter.status=[5xx, 400-404] | sample=100% | 404 503",
+                "filter.status=[\"503\"] | filter.slower-than=1s | 201 503",
+                "filter.status=200-599 | filter.routes=[r200,r404] | 200 404",
+                "filter.status=2xx | filter.exclude-routes=r200 | 201",
+                "filter.status=2xx | sample=0% | ''"
+            })
+    void filtersChooseTheRequests(String one, String other, String logged) throws Exception {
+        Path path = Files.createFile(folder.resolve("log"));
+        try (Telemetry telemetry = start("output=" + path, "format={status}", one, other)) {
+            TrafficRecorder loop = telemetry.forLoop(0);
+            for (int status : new int[] {200, 201, 404, 429, 503}) {
+                SampleExchange exchange = new SampleExchange()
+                        .on(SampleExchange.route(status, "r" + status))
+                        .answered(status, null);
+                exchange.endNanos += status == 201 ? 2_000_000_000L : 0;
+                loop.exchangeEnded(exchange);
+            }
+        }
+        assertThat(String.join(" ", Files.readAllLines(path))).isEqualTo(logged);
+    }
+
+    @Test
+    void syslogGetsOneMessageForEachLine() throws Exception {
+        String message = "<190>1 \\S+Z \\S+ weir - access - 200";
+        try (DatagramSocket udp = new DatagramSocket(0, InetAddress.getLoopbackAddress());
+                ServerSocket tcp = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            for (String output : List.of(
+                    "syslog://127.0.0.1:" + udp.getLocalPort(), "syslog+tcp://127.0.0.1:" + tcp.getLocalPort())) {
+                try (Telemetry telemetry = start("output=" + output, "format={status}")) {
+                    TrafficRecorder loop = telemetry.forLoop(0);
+                    loop.exchangeEnded(new SampleExchange());
+                    loop.exchangeEnded(new SampleExchange());
+                }
+            }
+            udp.setSoTimeout(20_000);
+            tcp.setSoTimeout(20_000);
+            for (int i = 0; i < 2; i++) {
+                DatagramPacket packet = new DatagramPacket(new byte[500], 500);
+                udp.receive(packet);
+                assertThat(new String(packet.getData(), 0, packet.getLength(), StandardCharsets.US_ASCII))
+                        .matches(message);
+            }
+            try (Socket stream = tcp.accept()) {
+                assertThat(new String(stream.getInputStream().readAllBytes(), StandardCharsets.US_ASCII))
+                        .matches("(" + message + "\n){2}");
+            }
+        }
     }
 }
