@@ -85,7 +85,10 @@ final class Http2ClientStream extends TimerEntry implements ClientStream {
     }
 
     private void widen(int taken) {
-        int more = gone ? 0 : window.taken(taken, !request.isWaiting());
+        int more = gone
+                ? 0
+                : window.taken(
+                        taken, !request.isWaiting(), connection.lifetime().roundTripNanos());
         if (more > 0) {
             connection.widen(stream, more);
         }

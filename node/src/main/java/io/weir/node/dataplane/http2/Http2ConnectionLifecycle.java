@@ -7,6 +7,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.handler.codec.http2.Http2Exception;
 import io.weir.node.dataplane.http2.Http2FloodLimits.FrameInspector;
 import io.weir.node.dataplane.loop.LoopTimer;
+import io.weir.node.dataplane.loop.StreamWindow;
 import io.weir.node.dataplane.loop.TimerEntry;
 
 /**
@@ -21,6 +22,8 @@ final class Http2ConnectionLifecycle extends TimerEntry {
 
     private final Http2ClientConnection connection;
     private final LoopTimer timer;
+    private final long openedNanos = System.nanoTime();
+    private long roundTripNanos = StreamWindow.ASSUMED_ROUND_TRIP_NANOS;
     private boolean settled;
     private Draining draining = Draining.NO;
 
@@ -43,8 +46,16 @@ final class Http2ConnectionLifecycle extends TimerEntry {
 
     /** The client has acknowledged the settings. */
     void settled() {
+        if (!settled) {
+            roundTripNanos = System.nanoTime() - openedNanos;
+        }
         settled = true;
         watchIdle();
+    }
+
+    /** From sending the settings to their acknowledgement. */
+    long roundTripNanos() {
+        return roundTripNanos;
     }
 
     void streamOpened() {

@@ -38,6 +38,8 @@ final class Http2UpstreamHandler extends Http2ConnectionHandler {
     private @Nullable ChannelHandlerContext own;
     private @Nullable Throwable refusal;
     private boolean flushing;
+    private long settingsSentNanos;
+    private long roundTripNanos;
 
     /** @param secure whether the connection is over TLS */
     Http2UpstreamHandler(Http2UpstreamConnection owner, HeadScratch scratch, boolean secure) {
@@ -68,6 +70,11 @@ final class Http2UpstreamHandler extends Http2ConnectionHandler {
             throw new IllegalStateException("not connected");
         }
         return known;
+    }
+
+    /** From sending the settings to their acknowledgement; 0 before that. */
+    long roundTripNanos() {
+        return roundTripNanos;
     }
 
     ByteBufAllocator allocator() {
@@ -189,6 +196,7 @@ final class Http2UpstreamHandler extends Http2ConnectionHandler {
     @Override
     public void userEventTriggered(ChannelHandlerContext context, Object event) throws Exception {
         if (event instanceof Http2ConnectionPrefaceAndSettingsFrameWrittenEvent) {
+            settingsSentNanos = System.nanoTime();
             int more = Http2UpstreamCodec.CONNECTION_WINDOW
                     - decoder().flowController().initialWindowSize(connection().connectionStream());
             decoder().flowController().incrementWindowSize(connection().connectionStream(), more);
@@ -338,6 +346,13 @@ final class Http2UpstreamHandler extends Http2ConnectionHandler {
             PriorityHeader.checkSetting(settings);
             Long tunnels = settings.get(ENABLE_CONNECT_PROTOCOL);
             connection.onSettings(tunnels == null ? null : tunnels == 1);
+        }
+
+        @Override
+        public void onSettingsAckRead(ChannelHandlerContext context) {
+            if (frames.roundTripNanos == 0) {
+                frames.roundTripNanos = System.nanoTime() - frames.settingsSentNanos;
+            }
         }
 
         @Override

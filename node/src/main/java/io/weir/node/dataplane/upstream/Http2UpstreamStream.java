@@ -300,7 +300,9 @@ final class Http2UpstreamStream implements UpstreamStream {
 
     private void widen(int taken) {
         Http2Stream known = stream;
-        int more = known == null || over ? 0 : window.taken(taken, reading);
+        int more = known == null || over
+                ? 0
+                : window.taken(taken, reading, connection.frames().roundTripNanos());
         if (known != null && more > 0) {
             connection.frames().widen(known, more);
         }
