@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Builds a listener's TLS contexts. All its certificates share versions, cipher suites and other settings. */
 final class ServerContextFactory {
-    private static final String[] GROUPS = {"X25519", "P-256", "P-384"};
+    private static final String[] GROUPS = {"X25519MLKEM768", "X25519", "P-256", "P-384"};
     /** Netty passes the key through an in-memory key store. The default type runs 10,000 key derivation rounds. */
     private static final String QUICK_STORE = "JKS";
 
