@@ -23,12 +23,13 @@ public record Certificate(String name, Source source) {
          * Ordered, renewed and stored by the cluster (RFC 8555).
          *
          * @param directory the ACME directory; configuring it accepts the terms of service
-         * @param hosts exact lower-case DNS names, at least one
+         * @param hosts lower-case DNS names, at least one
          * @param contact a {@code mailto:} address for the CA
          * @param challenge how control of the hosts is proved
          * @param key the certificate's key type
          * @param trust CAs for the ACME server, as PEM; empty uses the JVM trust store
          * @param account an existing account with the CA
+         * @param profile the kind of certificate, among those that the CA offers
          */
         record Acme(
                 URI directory,
@@ -37,7 +38,8 @@ public record Certificate(String name, Source source) {
                 Challenge challenge,
                 AcmeKey key,
                 Optional<SecretRef> trust,
-                Optional<ExternalAccount> account)
+                Optional<ExternalAccount> account,
+                Optional<String> profile)
                 implements Source {
             public Acme {
                 hosts = List.copyOf(hosts);
@@ -50,7 +52,9 @@ public record Certificate(String name, Source source) {
         /** A token served under {@code /.well-known/acme-challenge/} on port 80 (RFC 8555 §8.3). */
         HTTP_01,
         /** A certificate in a handshake on port 443 (RFC 8737). */
-        TLS_ALPN_01;
+        TLS_ALPN_01,
+        /** A permanent TXT record that names the account (draft-ietf-acme-dns-persist). Allows wildcards. */
+        DNS_PERSIST_01;
 
         /** The name in the configuration and in ACME. */
         public String word() {

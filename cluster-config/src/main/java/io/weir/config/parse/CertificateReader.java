@@ -51,7 +51,7 @@ final class CertificateReader {
     /** Reads {@code acme} of a certificate. */
     private static final class AcmeReader {
         private static final int MAX_HOSTS = 100;
-        private static final String HOSTS = "exact DNS names such as shop.example.com, without a wildcard";
+        private static final String HOSTS = "DNS names such as shop.example.com";
         private static final String CONTACT = "one mailto: address, e.g. mailto:ops@example.com";
         private static final String KEY_ID = "the key id that the server's operator gave you";
         private static final URI NOWHERE = URI.create("https://nowhere.invalid/");
@@ -64,12 +64,20 @@ final class CertificateReader {
                     fields.required("directory", ServerUrls::secure, ServerUrls.SECURE, NOWHERE),
                     hosts(fields),
                     fields.value("contact", AcmeReader::contact, CONTACT),
-                    fields.value("challenge", AcmeReader::challenge, "http-01 or tls-alpn-01")
+                    fields.value("challenge", AcmeReader::challenge, "http-01, tls-alpn-01 or dns-persist-01")
                             .orElse(Challenge.HTTP_01),
                     fields.value("key", AcmeReader::key, "ec or rsa").orElse(AcmeKey.EC),
                     fields.value("trust", ValueParsers::secretRef, ValueParsers.SECRET),
-                    fields.child("external-account", "key-id and secret").map(AcmeReader::account));
+                    fields.child("external-account", "key-id and secret").map(AcmeReader::account),
+                    fields.value("profile", ValueParsers::name, "a profile of the server, e.g. shortlived"));
             fields.end();
+            if (acme.challenge() != Challenge.DNS_PERSIST_01
+                    && acme.hosts().stream().anyMatch(host -> host.startsWith("*"))) {
+                fields.mistake(
+                        "hosts",
+                        "has a wildcard, which " + acme.challenge().word() + " cannot validate",
+                        "challenge: dns-persist-01, or names without a wildcard");
+            }
             return acme;
         }
 
@@ -92,10 +100,10 @@ final class CertificateReader {
             return hosts;
         }
 
-        /** Wildcards need other challenge types, and most CAs do not issue for IP addresses. */
+        /** Most CAs do not issue for IP addresses. */
         private static Optional<String> host(String text) {
             return ValueParsers.hostPattern(text)
-                    .filter(host -> !host.startsWith("*") && !host.startsWith("[") && !ValueParsers.isV4(host));
+                    .filter(host -> !host.equals("*") && !host.startsWith("[") && !ValueParsers.isV4(host));
         }
 
         private static Optional<String> contact(String text) {

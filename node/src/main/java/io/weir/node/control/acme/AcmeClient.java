@@ -1,5 +1,7 @@
 package io.weir.node.control.acme;
 
+import static io.weir.config.model.Certificate.Challenge.DNS_PERSIST_01;
+
 import io.weir.config.model.Certificate.AcmeKey;
 import io.weir.config.model.Certificate.Source.Acme;
 import io.weir.node.control.certificates.AcmeChallenges;
@@ -14,21 +16,28 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.EnumSet;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
+import org.bouncycastle.asn1.x509.Extension;
 import org.shredzone.acme4j.Authorization;
 import org.shredzone.acme4j.Certificate;
 import org.shredzone.acme4j.Identifier;
 import org.shredzone.acme4j.Login;
 import org.shredzone.acme4j.Order;
+import org.shredzone.acme4j.OrderBuilder;
 import org.shredzone.acme4j.PollableResource;
+import org.shredzone.acme4j.RenewalInfo;
 import org.shredzone.acme4j.Session;
 import org.shredzone.acme4j.Status;
 import org.shredzone.acme4j.challenge.Challenge;
 import org.shredzone.acme4j.challenge.Http01Challenge;
 import org.shredzone.acme4j.challenge.TlsAlpn01Challenge;
+import org.shredzone.acme4j.connector.Resource;
 import org.shredzone.acme4j.exception.AcmeException;
 import org.shredzone.acme4j.exception.AcmeLazyLoadingException;
 import org.shredzone.acme4j.exception.AcmeProtocolException;
+import org.shredzone.acme4j.exception.AcmeRateLimitedException;
 import org.shredzone.acme4j.exception.AcmeServerException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -74,21 +83,73 @@ final class AcmeClient {
         }
     }
 
-    Issued order(Acme terms) throws OrderFailure, InterruptedException {
+    /**
+     * The server's renewal information for a certificate (RFC 9773 §4.2).
+     *
+     * @param renewal a time within the suggested window
+     * @param retryAfter when to ask again
+     */
+    record RenewalAdvice(Instant renewal, Optional<Instant> retryAfter) {}
+
+    /** Empty if the server does not offer renewal information. */
+    Optional<RenewalAdvice> renewalAdvice(Acme terms, X509Certificate held) throws OrderFailure, InterruptedException {
+        try {
+            Session session = session(terms);
+            if (!hasRenewalInfo(session, held)) {
+                return Optional.empty();
+            }
+            RenewalInfo info = accounts.login(session, terms).bindRenewalInfo(held);
+            Optional<Instant> retryAfter = info.fetch();
+            long start = info.getSuggestedWindowStart().toEpochMilli();
+            long length = info.getSuggestedWindowEnd().toEpochMilli() - start;
+            if (length <= 0) {
+                throw new OrderFailure("the suggested window does not end after its start");
+            }
+            // Serial numbers are random, and give the same time on every node and at every check.
+            long offset = Math.floorMod(held.getSerialNumber().longValue(), length);
+            return Optional.of(new RenewalAdvice(Instant.ofEpochMilli(start + offset), retryAfter));
+        } catch (AcmeException | RuntimeException e) {
+            throw failure(e);
+        }
+    }
+
+    /** RFC 9773 §4.1: certificates are identified by their authority key identifier and serial number. */
+    private static boolean hasRenewalInfo(Session session, X509Certificate held) throws AcmeException {
+        return held.getExtensionValue(Extension.authorityKeyIdentifier.getId()) != null
+                && session.resourceUrlOptional(Resource.RENEWAL_INFO).isPresent();
+    }
+
+    private Session session(Acme terms) throws OrderFailure {
+        return new Session(terms.directory(), AcmeServerProvider.trusting(terms.trust(), secrets, bounds.request()));
+    }
+
+    /** @param held the certificate that the new one replaces */
+    Issued order(Acme terms, Optional<X509Certificate> held) throws OrderFailure, InterruptedException {
         Duration time = bounds.order()
                 .plus(bounds.order()
                         .dividedBy(SHARE_OF_A_HOST)
                         .multipliedBy(terms.hosts().size()));
-        return order(terms, Instant.now().plus(time));
+        return order(terms, held, Instant.now().plus(time));
     }
 
-    private Issued order(Acme terms, Instant bound) throws OrderFailure, InterruptedException {
+    private Issued order(Acme terms, Optional<X509Certificate> held, Instant bound)
+            throws OrderFailure, InterruptedException {
         try {
-            Session session = new Session(
-                    terms.directory(), AcmeServerProvider.trusting(terms.trust(), secrets, bounds.request()));
-            Order order = newOrder(session, terms);
+            Session session = session(terms);
+            requireProfile(session, terms);
+            Login login = accounts.login(session, terms);
+            Order order;
+            try {
+                order = newOrder(login, terms, held);
+            } catch (AcmeServerException e) {
+                if (!AcmeAccounts.isUnknown(e)) {
+                    throw e;
+                }
+                login = accounts.renew(login, terms);
+                order = newOrder(login, terms, Optional.empty());
+            }
             for (Authorization authorization : order.getAuthorizations()) {
-                prove(authorization, terms, bound);
+                prove(authorization, login, terms, bound);
             }
             require(Polling.until(order, READY, bound), order);
             KeyPair keys = AcmeKeys.of(terms.key());
@@ -119,22 +180,40 @@ final class AcmeClient {
         return cause != null && (cause instanceof InterruptedException || isInterrupted(cause));
     }
 
-    private Order newOrder(Session session, Acme terms) throws AcmeException, OrderFailure, InterruptedException {
-        Login login = accounts.login(session, terms);
-        try {
-            return login.newOrder().domains(terms.hosts()).create();
-        } catch (AcmeServerException e) {
-            if (!AcmeAccounts.isUnknown(e)) {
-                throw e;
-            }
-            return accounts.renew(login, terms)
-                    .newOrder()
-                    .domains(terms.hosts())
-                    .create();
+    private static void requireProfile(Session session, Acme terms) throws AcmeException, OrderFailure {
+        if (terms.profile().isPresent()
+                && !session.getMetadata().isProfileAllowed(terms.profile().get())) {
+            throw new OrderFailure(
+                    "the server has no profile " + terms.profile().get() + "; it offers "
+                            + new TreeSet<>(session.getMetadata().getProfiles()));
         }
     }
 
-    private void prove(Authorization authorization, Acme terms, Instant bound)
+    private static Order newOrder(Login login, Acme terms, Optional<X509Certificate> held) throws AcmeException {
+        OrderBuilder order = login.newOrder().domains(terms.hosts());
+        terms.profile().ifPresent(order::profile);
+        if (held.isEmpty() || !hasRenewalInfo(login.getSession(), held.get())) {
+            return order.create();
+        }
+        try {
+            return order.replaces(held.get()).create();
+        } catch (AcmeRateLimitedException e) {
+            throw e;
+        } catch (AcmeServerException e) {
+            // RFC 9773 §5: it was replaced already, or belongs to another account or server.
+            return newOrder(login, terms, Optional.empty());
+        }
+    }
+
+    /** The record for dns-persist-01 in zone file syntax. One record serves a name and its wildcard. */
+    private static String persistentRecord(Challenge challenge, Login login, String host, Acme terms) {
+        String issuer =
+                challenge.getJSON().get("issuer-domain-names").asArray().get(0).asString();
+        return "_validation-persist." + host + ". TXT \"" + issuer + "; accounturi=" + login.getAccountLocation()
+                + (terms.hosts().contains("*." + host) ? "; policy=wildcard" : "") + "\"";
+    }
+
+    private void prove(Authorization authorization, Login login, Acme terms, Instant bound)
             throws AcmeException, OrderFailure, InterruptedException {
         String host = authorization.getIdentifier().getValue();
         if (authorization.getStatus() == Status.VALID) {
@@ -147,6 +226,9 @@ final class AcmeClient {
             if (end != Status.VALID) {
                 challenge.fetch();
                 String why = challenge.getError().map(OrderFailure::text).orElse("no reason given");
+                if (terms.challenge() == DNS_PERSIST_01) {
+                    why = "it needs the DNS record " + persistentRecord(challenge, login, host, terms) + ": " + why;
+                }
                 throw new OrderFailure("the server could not validate " + host + " ("
                         + terms.challenge().word() + ", " + end.name().toLowerCase(java.util.Locale.ROOT) + "): "
                         + why);
@@ -231,6 +313,12 @@ final class AcmeClient {
                     OrderAttempt.await(challenges.openHttp(http.getToken(), http.getAuthorization()));
                     yield new PublishedChallenge(http, () -> challenges.closeHttp(http.getToken()));
                 }
+                case DNS_PERSIST_01 ->
+                    new PublishedChallenge(
+                            authorization
+                                    .<Challenge>findChallenge(kind.word())
+                                    .orElseThrow(() -> notOffered(kind, authorization)),
+                            () -> {});
                 case TLS_ALPN_01 -> {
                     TlsAlpn01Challenge tls = authorization
                             .findChallenge(TlsAlpn01Challenge.class)

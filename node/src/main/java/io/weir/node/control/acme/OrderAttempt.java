@@ -11,11 +11,14 @@ import io.weir.node.decide.certificate.OrderState;
 import io.weir.node.decide.certificate.OrderState.OrderFingerprint;
 import io.weir.node.decide.certificate.ValidityPeriod;
 import io.weir.node.state.Certificates.CertificateMaterial;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -27,6 +30,13 @@ import org.slf4j.LoggerFactory;
 /** One order attempt, from the due check to storing the certificate. Blocks; runs only on the order thread. */
 final class OrderAttempt {
     private static final long TIMEOUT_SECONDS = 15;
+
+    /** Intervals between requests for renewal information (RFC 9773 §4.3). */
+    private static final Duration DEFAULT_CHECK = Duration.ofHours(6);
+
+    private static final Duration MIN_CHECK = Duration.ofMinutes(1);
+    private static final Duration MAX_CHECK = Duration.ofDays(1);
+
     private static final Logger LOG = LoggerFactory.getLogger(OrderAttempt.class);
 
     private final AcmeClient client;
@@ -34,6 +44,8 @@ final class OrderAttempt {
     private final ClusterCertificateStore kept;
     private final InstantSource clock;
     private final DoubleSupplier jitter;
+    /** When to request renewal information again, by certificate. */
+    private final Map<String, Instant> nextChecks = new ConcurrentHashMap<>();
 
     /** @param jitter from 0 to 1 */
     OrderAttempt(
@@ -71,6 +83,46 @@ final class OrderAttempt {
                 OrderFingerprint.of(terms), held.map(material -> ValidityPeriod.of(material.chain())), covers);
     }
 
+    /** Whether it is time for {@link #checkRenewal}. */
+    boolean isCheckDue(String name) {
+        return !nextChecks.getOrDefault(name, Instant.EPOCH).isAfter(clock.instant());
+    }
+
+    /** Records when the server wants the certificate renewed, which is early before it revokes it. */
+    void checkRenewal(String name, Acme terms) throws InterruptedException {
+        Instant now = clock.instant();
+        nextChecks.put(name, now.plus(DEFAULT_CHECK));
+        try {
+            Optional<CertificateMaterial> held = kept.get(Origin.ACME, name);
+            Optional<AcmeClient.RenewalAdvice> advice = held.isEmpty()
+                    ? Optional.empty()
+                    : client.renewalAdvice(terms, held.get().leaf());
+            if (advice.isEmpty()) {
+                return;
+            }
+            advice.get()
+                    .retryAfter()
+                    .ifPresent(at -> nextChecks.put(name, clamp(at, now.plus(MIN_CHECK), now.plus(MAX_CHECK))));
+            OrderState before = history.fetch(name);
+            OrderState after = before.withSuggestion(advice.get().renewal());
+            if (!after.equals(before)) {
+                history.put(name, after);
+                LOG.info(
+                        "certificate {}: the server suggests renewal at {}",
+                        name,
+                        advice.get().renewal());
+            }
+        } catch (OrderFailure e) {
+            LOG.warn("certificate {}: no renewal information: {}", name, e.reason());
+        } catch (UnusableCertificateException e) {
+            LOG.error("certificate {}: its stored data cannot be used: {}", name, e.reason());
+        }
+    }
+
+    private static Instant clamp(Instant time, Instant min, Instant max) {
+        return time.isBefore(min) ? min : time.isAfter(max) ? max : time;
+    }
+
     /** Orders unless another node has done so meanwhile. Does nothing without a majority. */
     Outcome order(Certificate certificate, Acme terms) throws InterruptedException {
         String name = certificate.name();
@@ -106,6 +158,7 @@ final class OrderAttempt {
 
     /** Removes obsolete state of certificates that are no longer configured. */
     void cleanUp(Set<String> declared) {
+        nextChecks.keySet().retainAll(declared);
         for (String name : history.names()) {
             if (!declared.contains(name)) {
                 Optional<ValidityPeriod> held = held(name);
@@ -129,7 +182,8 @@ final class OrderAttempt {
     private Outcome order(String name, Acme terms, OrderState begun) throws InterruptedException {
         LOG.info("certificate {}: ordering it for {} from {}", name, terms.hosts(), terms.directory());
         try {
-            AcmeClient.Issued issued = client.order(terms);
+            AcmeClient.Issued issued =
+                    client.order(terms, kept.get(Origin.ACME, name).map(CertificateMaterial::leaf));
             await(kept.store(Origin.ACME, name, issued.chain(), issued.key(), new byte[0]));
             ValidityPeriod validity =
                     ValidityPeriod.of(kept.get(Origin.ACME, name).orElseThrow().chain());
@@ -139,6 +193,7 @@ final class OrderAttempt {
                     name,
                     validity.until(),
                     validity.renewal());
+            nextChecks.remove(name);
             return Outcome.ISSUED;
         } catch (OrderFailure e) {
             return failed(name, begun.failed(clock.instant(), e.reason(), e.retryAfter(), jitter.getAsDouble()));

@@ -11,6 +11,7 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Instant;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
@@ -76,6 +77,10 @@ final class OrderHistory {
             out.writeBoolean(course.ordering());
             out.writeLong(course.notBefore().toEpochMilli());
             out.writeUTF(course.problem());
+            // Optional and last: earlier releases stop reading before it.
+            if (course.suggested().isPresent()) {
+                out.writeLong(course.suggested().get().toEpochMilli());
+            }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -93,7 +98,8 @@ final class OrderHistory {
                             Instant.ofEpochMilli(in.readLong()),
                             in.readBoolean(),
                             Instant.ofEpochMilli(in.readLong()),
-                            in.readUTF());
+                            in.readUTF(),
+                            in.available() > 0 ? Optional.of(Instant.ofEpochMilli(in.readLong())) : Optional.empty());
         } catch (IOException e) {
             return OrderState.NEW;
         }

@@ -107,7 +107,7 @@ final class OrderScheduler extends AbstractBehavior<OrderScheduler.OrderCommand>
                 passedOver.clear();
                 next = longestOverdue();
             }
-            next.ifPresent(this::begin);
+            next.ifPresentOrElse(certificate -> begin(certificate, true), this::checkRenewals);
         }
         return this;
     }
@@ -128,14 +128,28 @@ final class OrderScheduler extends AbstractBehavior<OrderScheduler.OrderCommand>
         return Optional.ofNullable(found);
     }
 
-    private void begin(Certificate certificate) {
+    private void checkRenewals() {
+        ports.live().get().certificates().stream()
+                .filter(one -> one.source() instanceof Acme
+                        && ports.certificates().current(one.name()) != null
+                        && ports.run().isCheckDue(one.name()))
+                .findFirst()
+                .ifPresent(certificate -> begin(certificate, false));
+    }
+
+    /** @param due false only requests renewal information */
+    private void begin(Certificate certificate, boolean due) {
         busy = true;
         trying = certificate.name();
         Acme terms = (Acme) certificate.source();
         CompletionStage<Outcome> order = CompletableFuture.supplyAsync(
                 () -> {
                     try {
-                        return ports.run().order(certificate, terms);
+                        if (due) {
+                            return ports.run().order(certificate, terms);
+                        }
+                        ports.run().checkRenewal(certificate.name(), terms);
+                        return Outcome.NOT_DUE;
                     } catch (InterruptedException e) {
                         Thread.currentThread().interrupt();
                         return Outcome.NOT_TRIED;

@@ -93,7 +93,8 @@ public final class CertificateWarnings {
                     document.listeners().stream().anyMatch(one -> one.tls().isPresent());
             List<String> lines = new ArrayList<>();
             for (Certificate certificate : document.certificates()) {
-                if (certificate.source() instanceof Certificate.Source.Acme acme) {
+                if (certificate.source() instanceof Certificate.Source.Acme acme
+                        && acme.challenge() != Challenge.DNS_PERSIST_01) {
                     boolean http = acme.challenge() == Challenge.HTTP_01;
                     if (http ? !plain : !secure) {
                         lines.add("certificate " + certificate.name() + ": no listener " + (http ? "without" : "with")

@@ -5,6 +5,7 @@ import io.weir.config.model.EnumNames;
 import io.weir.protocol.hash.Sha256;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
@@ -20,6 +21,7 @@ import java.util.TreeSet;
  * @param ordering whether it is presumed to be running
  * @param notBefore the earliest retry with the same terms
  * @param problem why the last attempt failed; empty if it did not
+ * @param suggested when the server wants the current certificate renewed (RFC 9773)
  */
 public record OrderState(
         String terms,
@@ -28,9 +30,11 @@ public record OrderState(
         Instant since,
         boolean ordering,
         Instant notBefore,
-        String problem) {
+        String problem,
+        Optional<Instant> suggested) {
     /** Nothing was ever ordered. */
-    public static final OrderState NEW = new OrderState("", "", 0, Instant.EPOCH, false, Instant.EPOCH, "");
+    public static final OrderState NEW =
+            new OrderState("", "", 0, Instant.EPOCH, false, Instant.EPOCH, "", Optional.empty());
 
     /** Matches no real terms, which forces a new order. */
     private static final String ASKED = "asked";
@@ -51,13 +55,19 @@ public record OrderState(
     public Instant due(OrderFingerprint wanted, Optional<ValidityPeriod> held, boolean covers) {
         boolean fits = covers && (heldTerms.isEmpty() || heldTerms.equals(wanted.result()));
         Instant needed = fits && held.isPresent() ? held.get().renewal() : Instant.EPOCH;
+        needed = suggested.filter(needed::isAfter).orElse(needed);
         Instant allowed = terms.equals(wanted.all()) ? notBefore : Instant.EPOCH;
         return needed.isAfter(allowed) ? needed : allowed;
     }
 
+    /** Records the server's renewal time. It counts only if it is earlier than the usual one. */
+    public OrderState withSuggestion(Instant renewal) {
+        return new OrderState(terms, heldTerms, failures, since, ordering, notBefore, problem, Optional.of(renewal));
+    }
+
     /** Forces an immediate order, regardless of the current certificate and backoff. */
     public OrderState renewalRequested() {
-        return new OrderState(terms, ASKED, failures, since, ordering, Instant.EPOCH, problem);
+        return new OrderState(terms, ASKED, failures, since, ordering, Instant.EPOCH, problem, suggested);
     }
 
     /** Whether the state of an unconfigured certificate can be deleted. Until then it may be configured again. */
@@ -69,7 +79,8 @@ public record OrderState(
     /** @param jitter from 0 to 1, so that clusters that failed together do not retry together */
     public OrderState begin(OrderFingerprint wanted, Instant now, double jitter) {
         int attempt = terms.equals(wanted.all()) ? Math.min(failures, Integer.MAX_VALUE - 1) + 1 : 1;
-        return new OrderState(wanted.all(), heldTerms, attempt, now, true, now.plus(backoff(attempt, jitter)), problem);
+        return new OrderState(
+                wanted.all(), heldTerms, attempt, now, true, now.plus(backoff(attempt, jitter)), problem, suggested);
     }
 
     /** The backoff: one minute, tripling up to six hours, plus up to 25% jitter. */
@@ -93,14 +104,14 @@ public record OrderState(
         if (retryAfter.isPresent() && retryAfter.get().isAfter(next)) {
             next = retryAfter.get().isBefore(max) ? retryAfter.get() : max;
         }
-        return new OrderState(terms, heldTerms, failures, since, false, next, why);
+        return new OrderState(terms, heldTerms, failures, since, false, next, why, suggested);
     }
 
     /** Records a success. Delays the next order, in case the server issues certificates that are already due. */
     public OrderState succeeded(OrderFingerprint wanted, Instant now, ValidityPeriod issued) {
         Duration half = issued.lifetime().dividedBy(2);
         Duration rest = half.compareTo(MIN_REST) < 0 ? half : MIN_REST;
-        return new OrderState(terms, wanted.result(), 0, since, false, now.plus(rest), "");
+        return new OrderState(terms, wanted.result(), 0, since, false, now.plus(rest), "", Optional.empty());
     }
 
     /** The status of an ACME certificate. */
@@ -142,7 +153,8 @@ public record OrderState(
         private static final int LENGTH = 32;
 
         public static OrderFingerprint of(Acme acme) {
-            List<Object> result = List.of(acme.directory(), new TreeSet<>(acme.hosts()), acme.key());
+            List<Object> result = new ArrayList<>(List.of(acme.directory(), new TreeSet<>(acme.hosts()), acme.key()));
+            acme.profile().ifPresent(result::add);
             return new OrderFingerprint(
                     digest(List.of(result, acme.contact(), acme.challenge(), acme.trust(), acme.account())),
                     digest(result));

@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.function.BiFunction;
 import org.junit.jupiter.api.AfterEach;
@@ -62,7 +63,7 @@ final class AcmeClientTest {
                 secrets,
                 new AcmeClient.Timeouts(Duration.ofMillis(100), patience));
         try {
-            client.order(terms);
+            client.order(terms, Optional.empty());
             return fail("a certificate came out of nothing");
         } catch (OrderFailure e) {
             return e;
