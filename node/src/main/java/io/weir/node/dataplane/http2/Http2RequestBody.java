@@ -7,7 +7,6 @@ import io.netty.handler.codec.http2.Http2Exception;
 import io.weir.node.dataplane.body.BodyReader;
 import io.weir.node.dataplane.exchange.Exchange;
 import io.weir.node.dataplane.loop.Chunks;
-import io.weir.node.dataplane.loop.DirectBuffers;
 import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.HeaderTable;
 import java.util.List;
@@ -62,7 +61,7 @@ final class Http2RequestBody {
             throw malformed();
         }
         ByteBuf before = pending;
-        ByteBuf all = before == null ? data.retain() : DirectBuffers.join(before, data.retain());
+        ByteBuf all = before == null ? data.retain() : append(before, data);
         pending = all;
         int waiting = all.readableBytes();
         if (ended) {
@@ -76,6 +75,20 @@ final class Http2RequestBody {
             all.release();
         }
         return waiting - left;
+    }
+
+    /** Leaves room, so that a window is not copied for each frame. Never moves bytes in place: slices may be in flight. */
+    private static ByteBuf append(ByteBuf buffered, ByteBuf data) {
+        if (buffered.writableBytes() >= data.readableBytes()) {
+            return buffered.writeBytes(data);
+        }
+        int length = buffered.readableBytes() + data.readableBytes();
+        ByteBuf larger = buffered.alloc()
+                .buffer(length + length / 4)
+                .writeBytes(buffered)
+                .writeBytes(data);
+        buffered.release();
+        return larger;
     }
 
     boolean isWaiting() {

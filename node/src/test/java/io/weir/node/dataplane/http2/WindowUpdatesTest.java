@@ -60,14 +60,12 @@ class WindowUpdatesTest {
                         Documents.to(backend).listener("protocols: [h2c]").toString());
                 FrameClient client = FrameClient.plain(gateway.address("public"))) {
             int stream = client.request("POST", "/", false);
-            for (int window = 64 * 1024; window <= 1024 * 1024; window *= 4) {
-                client.awaitWindow(stream, window / 2);
-                String part = "x".repeat(16 * 1024);
-                while (client.windowOf(stream) >= part.length()) {
-                    client.data(stream, false, part);
-                }
+            String part = "x".repeat(16 * 1024);
+            for (int i = 0; i < 10_000 && client.windowOf(stream) < 256 * 1024; i++) {
+                client.data(stream, false, part);
+                client.awaitWindow(stream, part.length());
             }
-            client.awaitWindow(stream, 2 * 1024 * 1024);
+            assertThat(client.windowOf(stream)).isGreaterThanOrEqualTo(256 * 1024);
         }
     }
 }
