@@ -151,4 +151,69 @@ final class OrderAttemptTest {
         assertThat(kept.names(Origin.ACME)).isEmpty();
         assertThat(courses.names()).isEmpty();
     }
+
+    private Acme terms(String fields) {
+        String text = "weir: 1\ncertificates: [{ name: shop, acme: { directory: '" + server.directory() + "', " + fields
+                + " } }]";
+        return (Acme) ConfigReader.read(text, "test.yaml")
+                .orThrow()
+                .certificates()
+                .get(0)
+                .source();
+    }
+
+    private String problem(String fields) throws InterruptedException {
+        Acme terms = terms(fields);
+        run.order(new Certificate("shop", terms), terms);
+        return courses.get("shop").problem();
+    }
+
+    @Test
+    void renewsInTheSuggestedWindowAndNamesTheReplacedCertificate() throws Exception {
+        keep();
+        String window = "{\"suggestedWindow\":{\"start\":\"%s\",\"end\":\"%s\"}}"
+                .formatted(now().plusSeconds(600), now().plusSeconds(1200));
+        server.twist((path, usual) -> {
+            if (path.equals("/dir")) {
+                return usual.saying(usual.body().replace("}", ",\"renewalInfo\":\"" + server.directory() + "/ari\"}"));
+            }
+            if (path.startsWith("/dir/ari/")) {
+                return new Reply(200, usual.type(), window, Map.of("Retry-After", "900"));
+            }
+            return path.equals("/order") ? Reply.problem(409, "alreadyReplaced", "\"no\"", Map.of()) : usual;
+        });
+
+        run.checkRenewal("shop", terms("hosts: [shop.test]"));
+        assertThat(run.isCheckDue("shop")).isFalse();
+        assertThat(order()).isEqualTo(Outcome.NOT_DUE);
+
+        ahead = Duration.ofSeconds(1200);
+        assertThat(run.isCheckDue("shop")).isTrue();
+        order();
+        assertThat(server.orders())
+                .extracting(order -> order.contains("\"replaces\""))
+                .containsExactly(true, false);
+    }
+
+    @Test
+    void ordersOnlyProfilesThatTheServerOffers() throws Exception {
+        server.twist((path, usual) -> path.equals("/dir")
+                ? usual.saying(usual.body().replace("}", ",\"meta\":{\"profiles\":{\"short\":\"6 days\"}}}"))
+                : usual);
+        assertThat(problem("hosts: [shop.test], profile: long"))
+                .isEqualTo("the server has no profile long; it offers [short]");
+        problem("hosts: [shop.test], profile: short");
+        assertThat(server.orders()).singleElement().asString().contains("\"profile\":\"short\"");
+    }
+
+    @Test
+    void failedPersistentChallengeShowsItsRecord() throws Exception {
+        server.twist((path, usual) -> usual.saying(usual.body()
+                .replace("\"http-01\"", "\"dns-persist-01\"")
+                .replace("\"token\":\"dG9rZW4\"", "\"issuer-domain-names\":[\"ca.test\"]")));
+        assertThat(problem("hosts: ['*.shop.test'], challenge: dns-persist-01"))
+                .contains("_validation-persist.shop.test. TXT \"ca.test; accounturi="
+                        + server.directory().replace("/dir", "/account/1") + "; policy=wildcard\"");
+        assertThatThrownBy(() -> terms("hosts: ['*.shop.test']")).hasMessageContaining("challenge: dns-persist-01");
+    }
 }

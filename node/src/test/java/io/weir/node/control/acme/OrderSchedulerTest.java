@@ -7,11 +7,14 @@ import io.weir.node.control.acme.OrderScheduler.OrderCommand;
 import io.weir.node.control.acme.OrderScheduler.OrderPorts;
 import io.weir.node.control.acme.ScriptedServer.Reply;
 import io.weir.node.control.certificates.ClusterCertificateStore;
+import io.weir.node.control.certificates.ClusterCertificateStore.Origin;
 import io.weir.node.control.secret.LocalSecrets;
 import io.weir.node.control.secret.Vault.RecordId;
-import io.weir.node.state.Certificates;
 import io.weir.node.testkit.MemoryVault;
 import io.weir.node.testkit.NoChallenges;
+import io.weir.node.testkit.TestCa;
+import io.weir.node.testkit.TestCertificate;
+import io.weir.node.testkit.TestCertificates;
 import io.weir.policy.api.testkit.Await;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -23,6 +26,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.junit.jupiter.api.Test;
 
 final class OrderSchedulerTest {
+    private final TestCertificates certificates = new TestCertificates();
     private final MemoryVault vault = new MemoryVault();
     private final List<Outcome> outcomes = new CopyOnWriteArrayList<>();
 
@@ -49,6 +53,33 @@ final class OrderSchedulerTest {
         }
     }
 
+    @Test
+    void ordersAtOnceWhenTheSuggestedWindowHasPassed() throws Exception {
+        TestCertificate held = TestCa.root("root").leaf("shop.test").issue();
+        certificates.put("shop", held);
+        new ClusterCertificateStore(vault, InstantSource.system())
+                .store(Origin.ACME, "shop", held.chainPem(), held.keyPem(), new byte[0]);
+        try (ScriptedServer server = new ScriptedServer()) {
+            String window =
+                    "{\"suggestedWindow\":{\"start\":\"2020-01-01T00:00:00Z\",\"end\":\"2020-01-02T00:00:00Z\"}}";
+            server.twist((path, usual) -> path.equals("/dir")
+                    ? usual.saying(usual.body().replace("}", ",\"renewalInfo\":\"" + server.directory() + "/ari\"}"))
+                    : path.startsWith("/dir/ari/") ? usual.saying(window) : usual);
+            String text = "weir: 1\ncertificates: [{ name: shop, acme: { hosts: [shop.test], directory: '"
+                    + server.directory() + "' } }]";
+            ActorSystem<OrderCommand> orderer = ActorSystem.create(
+                    OrderScheduler.create(
+                            ports(ConfigReader.read(text, "test.yaml").orThrow()), Duration.ofMillis(10)),
+                    "orders");
+            try {
+                Await.until(
+                        () -> "an order: " + outcomes, () -> !server.orders().isEmpty());
+            } finally {
+                orderer.terminate();
+            }
+        }
+    }
+
     private OrderPorts ports(GatewayConfig document) {
         LocalSecrets secrets = new LocalSecrets(Path.of(""), Map.of());
         AcmeClient client = new AcmeClient(
@@ -59,6 +90,6 @@ final class OrderSchedulerTest {
         InstantSource clock = InstantSource.system();
         OrderAttempt run = new OrderAttempt(
                 client, new OrderHistory(vault), new ClusterCertificateStore(vault, clock), clock, () -> 0);
-        return new OrderPorts(() -> document, Certificates.NONE, run, clock, outcomes::add);
+        return new OrderPorts(() -> document, certificates, run, clock, outcomes::add);
     }
 }

@@ -1,5 +1,6 @@
 package io.weir.node.control.acme;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
@@ -8,7 +9,10 @@ import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.BiFunction;
 
@@ -23,6 +27,7 @@ final class ScriptedServer implements AutoCloseable {
     }
 
     private final HttpServer server;
+    private final List<String> orders = new CopyOnWriteArrayList<>();
     private final CountDownLatch ended = new CountDownLatch(1);
     private volatile BiFunction<String, Reply, Reply> twist = (path, usual) -> usual;
 
@@ -64,6 +69,11 @@ final class ScriptedServer implements AutoCloseable {
         twist = next;
     }
 
+    /** The payloads of new orders. */
+    List<String> orders() {
+        return orders;
+    }
+
     String directory() {
         return at("/dir");
     }
@@ -74,8 +84,17 @@ final class ScriptedServer implements AutoCloseable {
 
     private void answer(HttpExchange exchange) throws IOException {
         try (exchange) {
-            exchange.getRequestBody().readAllBytes();
+            String request = new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
             String path = exchange.getRequestURI().getPath();
+            if (path.equals("/order")) {
+                orders.add(new String(
+                        Base64.getUrlDecoder()
+                                .decode(new ObjectMapper()
+                                        .readTree(request)
+                                        .get("payload")
+                                        .asText()),
+                        StandardCharsets.UTF_8));
+            }
             Reply reply = twist.apply(path, usual(path));
             exchange.getResponseHeaders().set("Content-Type", reply.type);
             exchange.getResponseHeaders().set("Replay-Nonce", "bm9uY2U");

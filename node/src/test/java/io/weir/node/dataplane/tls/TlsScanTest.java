@@ -3,6 +3,16 @@ package io.weir.node.dataplane.tls;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.netty.bootstrap.Bootstrap;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.handler.ssl.OpenSslContextOption;
+import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslHandler;
+import io.netty.handler.ssl.SslProvider;
 import io.weir.node.state.TicketKeys;
 import io.weir.node.testkit.Documents;
 import io.weir.node.testkit.OpensslClient;
@@ -16,8 +26,11 @@ import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -170,5 +183,30 @@ class TlsScanTest {
         assertThat(seen.output()).contains("RENEGOTIATING").doesNotContain("HTTP/1.1");
         assertThat(seen.output())
                 .contains(engine == TlsEngine.JDK ? "alert handshake failure" : "alert no renegotiation");
+    }
+
+    /** By BoringSSL, because OpenSSL has this group only from 3.5. */
+    @Test
+    void acceptsAClientThatOffersOnlyThePostQuantumGroup() throws Exception {
+        SslHandler tls = SslContextBuilder.forClient()
+                .sslProvider(SslProvider.OPENSSL)
+                .trustManager(CA.certificate())
+                .protocols("TLSv1.3")
+                .option(OpenSslContextOption.GROUPS, new String[] {"X25519MLKEM768"})
+                .build()
+                .newHandler(ByteBufAllocator.DEFAULT, "example.com", 443);
+        EventLoopGroup loop = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
+        try {
+            new Bootstrap()
+                    .group(loop)
+                    .channel(NioSocketChannel.class)
+                    .handler(tls)
+                    .connect(Objects.requireNonNull(GATEWAYS.get(TlsEngine.BORINGSSL))
+                            .address("public"))
+                    .sync();
+            assertThat(tls.handshakeFuture().await().cause()).isNull();
+        } finally {
+            loop.shutdownGracefully(0, 1, TimeUnit.SECONDS).sync();
+        }
     }
 }
