@@ -24,6 +24,9 @@ import scala.Option;
  * banner, and separates nodes in one JVM. As thread-safe as Kamon.
  */
 final class Instruments {
+    /** Stands for a quote in labels until the output is built: Kamon escapes backslashes, but not quotes. */
+    private static final String QUOTE = "\0";
+
     private static final Option<Duration> NO_UPDATES = Option.empty();
     private static final Config SETTINGS = ConfigFactory.parseResources(Instruments.class, "kamon.conf")
             .withFallback(ConfigFactory.defaultReference())
@@ -72,7 +75,13 @@ final class Instruments {
                 .appendCounters(all.counters())
                 .appendGauges(now.gauges())
                 .appendHistograms(all.histograms())
-                .build();
+                .build()
+                .replace(QUOTE, "\\\"");
+    }
+
+    /** The label value for any printable text. */
+    static String label(String text) {
+        return text.replace("\"", QUOTE);
     }
 
     /** The series of one gauge: those that are not set any more disappear. Only one thread at a time. */

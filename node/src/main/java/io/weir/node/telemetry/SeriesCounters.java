@@ -68,7 +68,7 @@ final class SeriesCounters {
                 .toArray();
         TagSet named = TagSet.Empty();
         for (int i = 0; i < values.length; i++) {
-            named = named.withTag(series.tags[i], values[i]);
+            named = named.withTag(series.tags[i], Instruments.label(values[i]));
         }
         tags = named;
         counts = new PaddedCounters(SIZES[series.ordinal()]);

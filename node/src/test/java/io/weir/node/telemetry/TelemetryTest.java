@@ -257,4 +257,12 @@ class TelemetryTest {
     private void assertShows(String... lines) {
         assertThat(telemetry.metricsText().lines()).contains(lines);
     }
+
+    @Test
+    void consumerNamesAreEscapedInLabels() {
+        telemetry
+                .forLoop(0)
+                .exchangeEnded(new SampleExchange().of(ConsumerPlan.declared("Zoë \"Z\" a\\b", Set.of(), "")));
+        assertShows("weir_consumer_requests_total{consumer=\"Zoë \\\"Z\\\" a\\\\b\",status=\"2xx\"} 1.0");
+    }
 }
