@@ -5,6 +5,7 @@ import io.weir.policy.api.FilterContext;
 import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.RequestHead;
 import io.weir.protocol.http.value.Cookies;
+import io.weir.protocol.http.value.HeaderValueEncoder;
 import io.weir.protocol.http.value.QueryParameter;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -209,7 +210,14 @@ final class CacheKeyRule {
     /** All consumer attributes that backends see, so that leaving a group also changes the key. */
     private static String consumerKey(ConsumerPlan caller) {
         String groups = caller.groups().isEmpty() ? "" : String.join(",", new TreeSet<>(caller.groups()));
-        return "=" + caller.name() + "\n" + groups + "\n" + caller.plan();
+        String text = caller.name() + "\n" + groups + "\n" + caller.plan();
+        for (int i = 0; i < text.length(); i++) {
+            if (text.charAt(i) > 0xff) {
+                // Keys are stored in ISO-8859-1, where names in other scripts would all look alike.
+                return "%" + HeaderValueEncoder.value(text);
+            }
+        }
+        return "=" + text;
     }
 
     /** Whether responses to anonymous requests may serve this one only if marked as shared. */
