@@ -72,6 +72,13 @@ final class HmacOnTheWireTest {
                 + kong(headers, text) + "\r\n" + body;
     }
 
+    private static String timed(long created, long expires) {
+        long now = Instant.now().getEpochSecond();
+        String text = "(created): %d\n(expires): %d\n%s".formatted(now + created, now + expires, LINE);
+        String scheme = "Signature created=%d, expires=%d,".formatted(now + created, now + expires);
+        return get(credential(scheme, "keyId", SECRET, ID, "hs2019", "(created) (expires) request-line", text));
+    }
+
     private static String digest(String body) {
         return "SHA-256=" + Base64.getEncoder().encodeToString(Sha256.of(body));
     }
@@ -187,7 +194,19 @@ final class HmacOnTheWireTest {
                                         "date: " + now + "\n" + LINE))),
                 row("another algorithm than the key's", 401, good.replace("hmac-sha256\"", "hmac-sha512\"")),
                 row("one that is not offered", 401, good.replace("hmac-sha256\"", "hmac-sha1\"")),
-                row("no algorithm", 401, good.replace("algorithm=\"hmac-sha256\", ", "")),
+                row("names as written", 200, dated(now, kong("Date request-line", "Date: " + now + "\n" + LINE))),
+                row("names signed in lower case", 200, good.replace("headers=\"date", "headers=\"Date")),
+                row(
+                        "HTTP/1.0",
+                        200,
+                        dated(now, kong("date request-line", "date: " + now + "\n" + LINE.replace("1.1", "1.0")))
+                                .replace("HTTP/1.1", "HTTP/1.0")),
+                row("in Proxy-Authorization", 200, good.replace("Authorization", "Proxy-Authorization")),
+                row("created and expires", 200, timed(0, 100)),
+                row("expired", 401, timed(-20, -10)),
+                row("created long ago", 401, timed(-310, 100)),
+                row("another expiry", 401, timed(-20, -10).replace("expires=", "expires=1")),
+                row("no algorithm", 200, good.replace("algorithm=\"hmac-sha256\", ", "")),
                 row("an empty algorithm", 401, good.replace("algorithm=\"hmac-sha256\"", "algorithm=\"\"")),
                 row("a parameter twice", 401, good.replace("algorithm=", "headers=\"date\", algorithm=")),
                 row("both names", 401, good.replace("algorithm=", "keyId=\"x\", algorithm=")),
@@ -221,6 +240,7 @@ final class HmacOnTheWireTest {
             long good = rows.stream().filter(row -> row.get()[1].equals(200)).count();
             assertThat(backend.requests()).hasSize((int) good).allSatisfy(seen -> {
                 assertThat(seen.field("Authorization")).isEmpty();
+                assertThat(seen.field("Proxy-Authorization")).isEmpty();
                 assertThat(seen.field("X-Consumer-Name")).contains("acme");
             });
         }

@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class HmacAuthenticator implements Authenticator {
     private static final HeaderName AUTHORIZATION = HeaderName.of("authorization");
+    private static final HeaderName PROXY_AUTHORIZATION = HeaderName.of("proxy-authorization");
     private static final byte[] HMAC = {'h', 'm', 'a', 'c'};
     private static final byte[] SIGNATURE = {'s', 'i', 'g', 'n', 'a', 't', 'u', 'r', 'e'};
 
@@ -51,7 +52,7 @@ final class HmacAuthenticator implements Authenticator {
         if (range < 0) {
             return Result.ABSENT;
         }
-        parts.stripping().header(exchange, AUTHORIZATION);
+        strip(exchange);
         int start = (int) (range >>> 32);
         int end = (int) range;
         HmacInput input = HmacInput.parse(head.text(start, end));
@@ -59,7 +60,7 @@ final class HmacAuthenticator implements Authenticator {
         byte[] base = input != null && terms.accept(input, request, System.currentTimeMillis() / 1000)
                 ? input.base(request)
                 : null;
-        if (input == null || base == null || input.algorithm().isEmpty()) {
+        if (input == null || base == null) {
             return Result.WRONG;
         }
         if (parts.guesses().rejectIfBlocked(exchange, "")) {
@@ -69,15 +70,25 @@ final class HmacAuthenticator implements Authenticator {
         return new SignedRequestCheck(exchange, later, parts, claim(input, base, request, guess)).begin();
     }
 
+    /** As in Kong, {@code Proxy-Authorization} comes first and leaves {@code Authorization} to the backend. */
+    private static HeaderName header(RequestHead head) {
+        return find(head, PROXY_AUTHORIZATION) < 0 ? AUTHORIZATION : PROXY_AUTHORIZATION;
+    }
+
     private static long find(RequestHead head) {
-        long range = AuthSchemes.find(head, AUTHORIZATION, HMAC);
-        return range < 0 ? AuthSchemes.find(head, AUTHORIZATION, SIGNATURE) : range;
+        return find(head, header(head));
+    }
+
+    private static long find(RequestHead head, HeaderName header) {
+        long range = AuthSchemes.find(head, header, HMAC);
+        return range < 0 ? AuthSchemes.find(head, header, SIGNATURE) : range;
     }
 
     private SignedRequestCheck.Claim claim(HmacInput input, byte[] base, SignedRequest request, FailedLogin guess) {
         return new SignedRequestCheck.Claim(
                 keys.candidates(input.keyId(), input.algorithm()),
                 base,
+                () -> input.otherBases(request),
                 input.signature(),
                 body(input, request),
                 policy.mostBodyBytes(),
@@ -107,7 +118,10 @@ final class HmacAuthenticator implements Authenticator {
 
     @Override
     public void strip(FilterContext exchange) {
-        if (find(exchange.head()) >= 0) {
+        if (find(exchange.head(), PROXY_AUTHORIZATION) >= 0) {
+            parts.stripping().header(exchange, PROXY_AUTHORIZATION);
+        }
+        if (find(exchange.head(), AUTHORIZATION) >= 0) {
             parts.stripping().header(exchange, AUTHORIZATION);
         }
     }
@@ -118,13 +132,14 @@ final class HmacAuthenticator implements Authenticator {
         long range = find(head);
         HmacInput input = range < 0 ? null : HmacInput.parse(head.text((int) (range >>> 32), (int) range));
         if (input != null && keys.contains(input.keyId())) {
-            parts.stripping().header(exchange, AUTHORIZATION);
+            strip(exchange);
         }
     }
 
     @Override
     public boolean isRepeated(RequestHead head) {
-        return AuthSchemes.isRepeated(head, AUTHORIZATION);
+        return AuthSchemes.isRepeated(head, header(head))
+                || header(head).equals(PROXY_AUTHORIZATION) && find(head, AUTHORIZATION) >= 0;
     }
 
     @Override

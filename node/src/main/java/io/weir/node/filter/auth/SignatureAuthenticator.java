@@ -108,6 +108,7 @@ final class SignatureAuthenticator implements Authenticator {
         return new SignedRequestCheck.Claim(
                 keys.candidates(input.keyId(), input.algorithm()),
                 base,
+                List::of,
                 input.signature(),
                 body,
                 policy.mostBodyBytes(),

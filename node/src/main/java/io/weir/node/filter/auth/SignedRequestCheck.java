@@ -8,6 +8,7 @@ import io.weir.node.filter.auth.SignatureKeys.Candidates;
 import io.weir.node.state.ReplayDetector;
 import io.weir.policy.api.BoundedWork;
 import io.weir.policy.api.FilterContext;
+import java.util.List;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -25,12 +26,14 @@ final class SignedRequestCheck {
      * The inputs of a verification.
      *
      * @param base the signature base
+     * @param otherBases tried if {@code base} does not match
      * @param body tests the body against the signed digest; null if none is signed
      * @param mark null without replay protection
      */
     record Claim(
             Candidates candidates,
             byte[] base,
+            Supplier<List<byte[]>> otherBases,
             byte[] signature,
             @Nullable Predicate<byte[]> body,
             int maxBodyBytes,
@@ -57,6 +60,10 @@ final class SignedRequestCheck {
 
     private Result verify() {
         Result known = claim.candidates().verify(claim.base(), claim.signature(), System.currentTimeMillis());
+        List<byte[]> others = known == null ? claim.otherBases().get() : List.of();
+        for (int i = 0; known == null && i < others.size(); i++) {
+            known = claim.candidates().verify(others.get(i), claim.signature(), System.currentTimeMillis());
+        }
         return known == null ? new Result.InvalidCredential(claim.guess()) : known;
     }
 

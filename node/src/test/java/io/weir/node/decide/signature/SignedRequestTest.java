@@ -114,7 +114,7 @@ final class SignedRequestTest {
             byte[] base = SignatureBase.of(one("a=(" + component + ");created=1"), request);
             assertThat(base != null).as(reason).isEqualTo(signed);
         }
-        HmacInput hmac = new HmacInput("key", "hmac-sha256", List.of("host"), new byte[0]);
+        HmacInput hmac = new HmacInput("key", "hmac-sha256", List.of("host"), new byte[0], "", "");
         assertThat(hmac.base(request) != null).as(reason).isEqualTo(signed);
     }
 
