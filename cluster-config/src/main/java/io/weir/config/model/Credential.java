@@ -3,6 +3,7 @@ package io.weir.config.model;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
@@ -37,7 +38,7 @@ public sealed interface Credential {
     /**
      * A signed token (RFC 7519).
      *
-     * @param issuer must equal {@code iss}
+     * @param issuers one must match {@code iss}; {@code *} stands for any text without a slash
      * @param audience one must be in {@code aud}; empty skips the check
      * @param algorithms empty allows all that suit the issuer's keys
      * @param leeway allowed clock skew
@@ -47,7 +48,7 @@ public sealed interface Credential {
      * @param from the token's location; empty for {@code Authorization: Bearer}
      */
     record Jwt(
-            String issuer,
+            List<String> issuers,
             List<String> audience,
             TokenKeys keys,
             List<String> algorithms,
@@ -59,9 +60,16 @@ public sealed interface Credential {
             ClaimMapping mapping)
             implements Credential {
         public Jwt {
+            issuers = List.copyOf(issuers);
             audience = List.copyOf(audience);
             algorithms = List.copyOf(algorithms);
             requiredClaims = Map.copyOf(requiredClaims);
+        }
+
+        /** The same rules for one of the issuers. */
+        public Jwt of(String issuer) {
+            return new Jwt(
+                    List.of(issuer), audience, keys, algorithms, leeway, requiredClaims, maxAge, type, from, mapping);
         }
     }
 
@@ -76,6 +84,7 @@ public sealed interface Credential {
             URI endpoint,
             String clientId,
             SecretRef clientSecret,
+            ClientAuth clientAuth,
             Optional<String> issuer,
             List<String> audience,
             Map<String, String> requiredClaims,
@@ -126,6 +135,8 @@ public sealed interface Credential {
      * @param baseUrl the gateway's external URL; empty derives it from each request
      * @param claims ID token claims to keep besides the mapped ones
      * @param groups the groups to keep, with {@code *} as a wildcard; empty keeps all
+     * @param clientAuth empty follows the discovery document
+     * @param accessTokenHeader the header in which backends get the access token
      */
     record Oidc(
             String issuer,
@@ -142,7 +153,10 @@ public sealed interface Credential {
             Session session,
             List<String> claims,
             List<String> groups,
-            ClaimMapping mapping)
+            ClaimMapping mapping,
+            Optional<ClientAuth> clientAuth,
+            Optional<String> accessTokenHeader,
+            ProviderLogout providerLogout)
             implements Credential {
         public Oidc {
             scopes = List.copyOf(scopes);
@@ -161,6 +175,26 @@ public sealed interface Credential {
     record Session(String cookie, Duration lifetime, Duration idle, Optional<Duration> refresh) {
         public static final Session DEFAULT =
                 new Session("weir-session", Duration.ofHours(8), Duration.ofMinutes(30), Optional.empty());
+    }
+
+    /** How the gateway sends its client secret (OpenID Connect Core §9). */
+    enum ClientAuth {
+        CLIENT_SECRET_BASIC,
+        CLIENT_SECRET_POST;
+
+        /** The name in the configuration and in discovery documents. */
+        public String word() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    /** What a logout sends to the provider (OpenID Connect RP-Initiated Logout §2). */
+    enum ProviderLogout {
+        /** The client id and {@code id_token_hint}, for which sessions keep the ID token. */
+        ID_TOKEN,
+        CLIENT_ID,
+        /** Only the gateway's session ends. */
+        OFF
     }
 
     /** Where a token is when not in {@code Authorization}. */
@@ -292,8 +326,9 @@ public sealed interface Credential {
          *
          * @param document the discovery URL; empty for the issuer's well-known location
          * @param trust CAs as PEM; empty uses the system trust store
+         * @param plaintext whether the document may name a key set without TLS
          */
-        record Discovered(Optional<URI> document, Optional<SecretRef> trust) implements TokenKeys {}
+        record Discovered(Optional<URI> document, Optional<SecretRef> trust, boolean plaintext) implements TokenKeys {}
 
         /** A JWK set (RFC 7517 §5) that the issuer publishes. */
         record Published(URI uri, Optional<SecretRef> trust) implements TokenKeys {}

@@ -3,8 +3,14 @@ package io.weir.config.model;
 /**
  * A reference to a secret or file on each node: {@code env:NAME} or {@code file:PATH}. Relative paths start at the
  * directory of the node's configuration file. The content is never part of the configuration.
+ *
+ * @param base64 whether the content is the secret in base64
  */
-public record SecretRef(Kind kind, String name) {
+public record SecretRef(Kind kind, String name, boolean base64) {
+    public SecretRef(Kind kind, String name) {
+        this(kind, name, false);
+    }
+
     public enum Kind {
         ENV,
         FILE

@@ -6,6 +6,7 @@ import io.weir.config.model.PasswordHash;
 import io.weir.config.model.SecretRef;
 import io.weir.config.model.SignatureAlgorithm;
 import io.weir.config.parse.ReadContext.NameRegistry;
+import io.weir.protocol.http.value.Unicode;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -33,10 +34,27 @@ final class ConsumerReader {
     /** A colon would end the user name (RFC 7617 §2). */
     private static final Pattern USERNAMES = Pattern.compile("[^:\\p{Cntrl}]{1,100}");
 
+    static final String NAME = "printable text of at most 200 characters, without spaces at its ends";
+    private static final int MAX_NAME_LENGTH = 200;
+    /** Without invisible characters, except the joiners that some scripts need. Headers lose spaces at their ends. */
+    private static final Pattern PRINTABLE =
+            Pattern.compile("(?!\\p{Z})[[^\\p{Cc}\\p{Cf}\\p{Cs}\\p{Zl}\\p{Zp}]\\x{200c}\\x{200d}]+(?<!\\p{Z})");
+
     private ConsumerReader() {}
 
+    static Optional<String> name(String text) {
+        return printable(text).filter(name -> name.codePointCount(0, name.length()) <= MAX_NAME_LENGTH);
+    }
+
+    private static Optional<String> printable(String text) {
+        return Optional.of(Unicode.normalize(text)).filter(PRINTABLE.asMatchPredicate());
+    }
+
     static Consumer read(MappingReader fields) {
-        String name = fields.reading().names().declare(NameRegistry.Kind.CONSUMER, fields);
+        String name = fields.required("name", ConsumerReader::name, NAME, "");
+        if (!name.isEmpty()) {
+            fields.reading().names().declare(NameRegistry.Kind.CONSUMER, name, fields.place("name"));
+        }
         List<String> groups = fields.words("groups", "a group's name", ValueParsers::name);
         Optional<String> plan = fields.value("plan", ValueParsers::name, ValueParsers.NAME);
         List<Consumer.ApiKey> keys = fields.items("api-keys", "{ sha256: HEX }", (item, path) -> {
@@ -46,7 +64,8 @@ final class ConsumerReader {
         Optional<Consumer.Basic> basic =
                 fields.child("basic", "{ password: HASH }").map(child -> basic(child, name));
         List<Consumer.TokenSubject> tokens = TokenSubjectReader.read(fields);
-        List<String> certificates = fields.words("certificates", CERTIFICATE, ValueParsers::headerValue);
+        List<String> certificates = fields.words("certificates", CERTIFICATE, text -> ValueParsers.headerValue(text)
+                .or(() -> printable(text)));
         for (String certificate : certificates) {
             fields.reading().checks().unique(CERTIFICATE_NAME, certificate, fields.place("certificates"));
         }
@@ -93,6 +112,9 @@ final class ConsumerReader {
     private static Consumer.Basic basic(MappingReader fields, String consumer) {
         String username =
                 fields.value("username", ConsumerReader::username, USERNAME).orElse(consumer);
+        if (consumer.contains(":") && !fields.has("username")) {
+            fields.missing("username", USERNAME + ", because the consumer's name has a colon");
+        }
         String password = fields.required("password", PasswordHash::accept, PASSWORD, "");
         fields.end();
         fields.reading().checks().unique(USER_NAME, username, fields.place("username"));
@@ -100,7 +122,7 @@ final class ConsumerReader {
     }
 
     private static Optional<String> username(String text) {
-        return USERNAMES.matcher(text).matches() ? Optional.of(text) : Optional.empty();
+        return USERNAMES.matcher(text).matches() ? Optional.of(Unicode.normalize(text)) : Optional.empty();
     }
 
     /** Reads a consumer's {@code jwt}: its subject at each issuer. */
@@ -120,7 +142,7 @@ final class ConsumerReader {
                                 ""),
                         subject.required(
                                 "subject",
-                                ValueParsers::nonEmptyHeaderValue,
+                                text -> ValueParsers.nonEmptyHeaderValue(text).or(() -> name(text)),
                                 "the subject of this consumer's tokens",
                                 ""));
                 subject.end();
@@ -168,7 +190,7 @@ final class ConsumerReader {
             String id = fields.required("id", SignatureReader::quotable, ID, "");
             SignatureAlgorithm algorithm =
                     fields.required("algorithm", SignatureAlgorithm::of, ALGORITHM, SignatureAlgorithm.ED25519);
-            Optional<SecretRef> shared = fields.value("secret", ValueParsers::secretRef, ValueParsers.SECRET);
+            Optional<SecretRef> shared = CredentialReader.secret(fields);
             Optional<SecretRef> published = fields.value("public-key", ValueParsers::secretRef, ValueParsers.SECRET);
             String wanted = algorithm.isShared() ? "secret" : "public-key";
             String other = algorithm.isShared() ? "public-key" : "secret";

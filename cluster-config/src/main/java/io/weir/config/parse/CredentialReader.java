@@ -15,6 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 
 /** Reads one credential of {@code authenticate}: a mapping with one field, whose name is the kind. */
@@ -87,7 +88,7 @@ final class CredentialReader {
     }
 
     private static Optional<Credential> anonymous(MappingReader fields) {
-        Optional<String> consumer = fields.value("consumer", ValueParsers::name, ValueParsers.NAME);
+        Optional<String> consumer = fields.value("consumer", ConsumerReader::name, ConsumerReader.NAME);
         consumer.ifPresent(
                 name -> fields.reading().names().use(NameRegistry.Kind.CONSUMER, name, fields.place("consumer")));
         fields.end();
@@ -217,6 +218,7 @@ final class CredentialReader {
                             "the gateway's client id at the provider",
                             ""),
                     fields.required("client-secret", ValueParsers::secretRef, ValueParsers.SECRET, NOTHING),
+                    clientAuth(fields).orElse(Credential.ClientAuth.CLIENT_SECRET_BASIC),
                     fields.value("issuer", ValueParsers::nonEmptyHeaderValue, "the issuer exactly as in its responses"),
                     fields.oneOrMore("audience", JwtReader.AUDIENCE, ValueParsers::nonEmptyHeaderValue),
                     JwtReader.requiredClaims(fields),
@@ -239,5 +241,27 @@ final class CredentialReader {
             return Units.duration(text)
                     .filter(time -> time.compareTo(MIN_TIMEOUT) >= 0 && time.compareTo(MAX_TIMEOUT) <= 0);
         }
+    }
+
+    /** Reads the reference to a shared secret, and the {@code encoding} beside it. */
+    static Optional<SecretRef> secret(MappingReader fields) {
+        boolean base64 = fields.value(
+                        "encoding",
+                        text -> Optional.of(text).filter(Set.of("raw", "base64")::contains),
+                        "raw or base64")
+                .filter("base64"::equals)
+                .isPresent();
+        if (base64 && !fields.has("secret")) {
+            fields.mistake("encoding", "has no effect here", "encoding only with secret");
+        }
+        return fields.value("secret", ValueParsers::secretRef, ValueParsers.SECRET)
+                .map(ref -> new SecretRef(ref.kind(), ref.name(), base64));
+    }
+
+    static Optional<Credential.ClientAuth> clientAuth(MappingReader fields) {
+        return fields.value(
+                "client-auth",
+                text -> ValueParsers.oneOf(Credential.ClientAuth.values(), Credential.ClientAuth::word, text),
+                "client_secret_basic or client_secret_post");
     }
 }

@@ -6,6 +6,7 @@ import io.weir.config.model.Credential.Place;
 import io.weir.config.model.Credential.TokenKeys;
 import io.weir.config.model.Credential.TokenPlace;
 import io.weir.config.model.SecretRef;
+import io.weir.protocol.http.value.Unicode;
 import java.net.URI;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -18,10 +19,12 @@ import java.util.Set;
 final class JwtReader {
     static final Duration LEEWAY = Duration.ofSeconds(30);
     private static final Duration MAX_LEEWAY = Duration.ofMinutes(5);
-    private static final String ISSUER = "the issuer exactly as in its tokens, e.g. https://id.example.com";
+    private static final String ISSUER =
+            "the issuer exactly as in its tokens, e.g. https://id.example.com, a pattern with *, or a list";
     static final String FROM = "{ header: NAME }, { cookie: NAME } or { query: NAME }";
     static final String AUDIENCE = "the audience of the tokens, a string or a list of strings";
     private static final String KEYS = "an https URL, file:PATH or env:NAME of a JWK set or PEM";
+    private static final String PLAINTEXT = "; http needs allow-plaintext: true";
     private static final String CLAIM = "a claim's name, e.g. sub or realm_access.roles";
     private static final Set<String> PUBLIC =
             Set.of("RS256", "RS384", "RS512", "PS256", "PS384", "PS512", "ES256", "ES384", "ES512", "EdDSA");
@@ -30,10 +33,16 @@ final class JwtReader {
     private JwtReader() {}
 
     static Optional<Credential> read(MappingReader fields) {
-        String issuer = fields.required("issuer", ValueParsers::nonEmptyHeaderValue, ISSUER, "");
-        TokenKeys keys = keys(fields, issuer);
+        List<String> issuers = fields.oneOrMore("issuer", ISSUER, ValueParsers::nonEmptyHeaderValue);
+        if (!fields.has("issuer")) {
+            fields.missing("issuer", ISSUER);
+        } else if (fields.json("issuer") instanceof SyntaxNode.Sequence list
+                && list.items().isEmpty()) {
+            fields.mistake("issuer", "is empty", ISSUER);
+        }
+        TokenKeys keys = keys(fields, issuers);
         Credential.Jwt jwt = new Credential.Jwt(
-                issuer,
+                issuers,
                 fields.oneOrMore("audience", AUDIENCE, ValueParsers::nonEmptyHeaderValue),
                 keys,
                 algorithms(fields, keys),
@@ -48,30 +57,45 @@ final class JwtReader {
         return Optional.of(jwt);
     }
 
-    private static TokenKeys keys(MappingReader fields, String issuer) {
-        Optional<URI> document = fields.value("discovery", ServerUrls::secure, ServerUrls.SECURE);
+    private static TokenKeys keys(MappingReader fields, List<String> issuers) {
+        boolean plaintext = fields.value("allow-plaintext", ValueParsers::bool, ValueParsers.TRUTH)
+                .orElse(false);
+        Optional<URI> document = fields.value("discovery", text -> url(text, plaintext), ServerUrls.SECURE + PLAINTEXT);
         Optional<SecretRef> trust = fields.value("trust", ValueParsers::secretRef, ValueParsers.SECRET);
-        Optional<TokenKeys> listed = fields.value("jwks", text -> published(text, trust), KEYS);
-        Optional<TokenKeys> secret = fields.value("secret", ValueParsers::secretRef, ValueParsers.SECRET)
-                .map(TokenKeys.Shared::new);
+        Optional<TokenKeys> listed = fields.value("jwks", text -> published(text, trust, plaintext), KEYS + PLAINTEXT);
+        Optional<TokenKeys> secret = CredentialReader.secret(fields).map(TokenKeys.Shared::new);
         int ways = (fields.has("discovery") ? 1 : 0) + (fields.has("jwks") ? 1 : 0) + (fields.has("secret") ? 1 : 0);
         if (ways > 1) {
             fields.mistakes().add(fields.place(), "has more than one key source", "one of discovery, jwks, secret");
         }
-        if (ways == 0 && !issuer.isEmpty() && ServerUrls.secure(issuer).isEmpty()) {
+        // A pattern would let tokens choose the server that is asked for keys.
+        if (ways == 0
+                && issuers.stream()
+                        .anyMatch(issuer ->
+                                issuer.contains("*") || url(issuer, plaintext).isEmpty())) {
             fields.mistake(
-                    "issuer", "cannot be used for key discovery", "an https URL, or discovery, jwks or secret as well");
+                    "issuer",
+                    "cannot be used for key discovery",
+                    "an https URL without *, or discovery, jwks or secret as well" + PLAINTEXT);
         }
-        TokenKeys found = listed.or(() -> secret).orElse(new TokenKeys.Discovered(document, trust));
+        TokenKeys found = listed.or(() -> secret).orElse(new TokenKeys.Discovered(document, trust, plaintext));
         if (trust.isPresent() && (found instanceof TokenKeys.Kept || found instanceof TokenKeys.Shared)) {
             fields.mistake("trust", "has no effect here", "trust only with keys fetched from a URL");
+        }
+        if (plaintext && (found instanceof TokenKeys.Kept || found instanceof TokenKeys.Shared)) {
+            fields.mistake(
+                    "allow-plaintext", "has no effect here", "allow-plaintext only with keys fetched from a URL");
         }
         return found;
     }
 
-    private static Optional<TokenKeys> published(String text, Optional<SecretRef> trust) {
+    private static Optional<URI> url(String text, boolean plaintext) {
+        return plaintext ? ServerUrls.any(text).filter(uri -> uri.getRawQuery() == null) : ServerUrls.secure(text);
+    }
+
+    private static Optional<TokenKeys> published(String text, Optional<SecretRef> trust, boolean plaintext) {
         Optional<TokenKeys> kept = ValueParsers.secretRef(text).map(TokenKeys.Kept::new);
-        return kept.or(() -> ServerUrls.secure(text).map(uri -> new TokenKeys.Published(uri, trust)));
+        return kept.or(() -> url(text, plaintext).map(uri -> new TokenKeys.Published(uri, trust)));
     }
 
     /** The algorithms must match the key type: public key or shared secret. */
@@ -100,7 +124,7 @@ final class JwtReader {
         fields.pairs(
                 "required-claims",
                 "claims and their required values",
-                (claim, value, place) -> claims.put(claim, value));
+                (claim, value, place) -> claims.put(claim, Unicode.normalize(value)));
         return claims;
     }
 

@@ -2,7 +2,9 @@ package io.weir.config.parse;
 
 import io.weir.config.model.Credential;
 import io.weir.config.model.Credential.TokenKeys;
+import io.weir.config.model.EnumNames;
 import io.weir.config.model.SecretRef;
+import io.weir.protocol.http.value.Unicode;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -48,7 +50,8 @@ final class OidcReader {
                 fields.required("issuer", text -> ServerUrls.secure(text).map(URI::toString), ServerUrls.SECURE, "");
         TokenKeys.Discovered keys = new TokenKeys.Discovered(
                 fields.value("discovery", ServerUrls::secure, ServerUrls.SECURE),
-                fields.value("trust", ValueParsers::secretRef, ValueParsers.SECRET));
+                fields.value("trust", ValueParsers::secretRef, ValueParsers.SECRET),
+                false);
         Credential.Oidc oidc = new Credential.Oidc(
                 issuer,
                 keys,
@@ -65,7 +68,14 @@ final class OidcReader {
                 session(fields),
                 fields.words("claims", "a claim's name", ValueParsers::claim),
                 fields.words("keep-groups", "a group, e.g. admins or \"shop-*\"", OidcReader::group),
-                JwtReader.mapping(fields));
+                JwtReader.mapping(fields),
+                CredentialReader.clientAuth(fields),
+                fields.value("forward-access-token", HeaderEditTarget::addableHeader, ValueParsers.FIELD),
+                fields.value(
+                                "provider-logout",
+                                text -> ValueParsers.oneOf(Credential.ProviderLogout.values(), EnumNames::of, text),
+                                "id-token, client-id or off")
+                        .orElse(Credential.ProviderLogout.ID_TOKEN));
         fields.end();
         differ(fields, oidc);
         if (!oidc.groups().isEmpty() && oidc.mapping().groups().isEmpty()) {
@@ -141,7 +151,9 @@ final class OidcReader {
     }
 
     private static Optional<String> group(String text) {
-        return text.isEmpty() || text.length() > MAX_GROUP_LENGTH ? Optional.empty() : Optional.of(text);
+        return text.isEmpty() || text.length() > MAX_GROUP_LENGTH
+                ? Optional.empty()
+                : Optional.of(Unicode.normalize(text));
     }
 
     private static Optional<URI> base(String text) {

@@ -6,6 +6,7 @@ import io.weir.node.state.RevocationService;
 import io.weir.node.state.RevocationService.Revocation;
 import io.weir.node.state.Revocations.Kind;
 import io.weir.protocol.admin.RevocationsReport;
+import io.weir.protocol.http.value.Unicode;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
@@ -103,7 +104,7 @@ final class RevocationResource {
                 kind == Kind.API_KEY ? "the SHA-256 of the key in hex" : "the identifier of the " + EnumNames.of(kind);
         String value = body.text("value", MAX_VALUE_LENGTH, expected);
         if (kind != Kind.API_KEY) {
-            return value;
+            return kind == Kind.CONSUMER ? Unicode.normalize(value) : value;
         }
         String hash = value.toLowerCase(Locale.ROOT);
         if (hash.length() != 64 || !hash.chars().allMatch(c -> Character.digit(c, 16) >= 0 && c < 128)) {

@@ -78,6 +78,18 @@ public class ExchangeRecord implements FilterContext.Log {
         retries = 0;
     }
 
+    /** Gives every 401 and 403 a reason. */
+    public void completeDenialReason() {
+        if (denialReason != null || status != 401 && status != 403) {
+            return;
+        }
+        if (problemType != null) {
+            denialReason = DenialReason.ofProblem(problemType);
+        } else {
+            denialReason = endpoint != null || cache != null ? DenialReason.BACKEND : DenialReason.OTHER;
+        }
+    }
+
     @Override
     public void denialReason(DenialReason reason) {
         denialReason = reason;

@@ -252,7 +252,7 @@ class LoginChoicesOnTheWireTest {
             assertThat(callback).contains("/callback?");
             HttpResponse<String> again = browser.step(callback);
             assertThat(again.statusCode()).isEqualTo(302);
-            assertThat(again.headers().firstValue("Location")).contains(url(gateway, "/"));
+            assertThat(again.headers().firstValue("Location")).contains(url(gateway, "/shop"));
             assertThat(new TestBrowser().step(callback).statusCode()).isEqualTo(403);
         }
     }

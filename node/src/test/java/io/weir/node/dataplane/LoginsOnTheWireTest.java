@@ -389,4 +389,74 @@ class LoginsOnTheWireTest {
                 .isInstanceOf(StagingException.class)
                 .hasMessageContaining("weir.cluster.secret-file");
     }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "client_secret_post private_key_jwt | '' | 200",
+                "client_secret_post client_secret_basic | '' | 503",
+                "client_secret_post client_secret_basic | , client-auth: client_secret_post | 200"
+            })
+    void sendsTheSecretAsListedOrConfigured(String listed, String more, int status) {
+        issuer.logins().requireSecretInForm(listed.split(" "));
+        try (TestGateway gateway = gateway(more)) {
+            assertThat(browser.visit(url(gateway, "/")).statusCode()).isEqualTo(status);
+        }
+    }
+
+    @Test
+    void callbackOpenedAgainLeadsToItsPage() {
+        try (TestGateway gateway = gateway(", parameters: { audience: orders }")) {
+            browser.visit(url(gateway, "/shop?item=7"));
+            List<URI> hops = browser.hops();
+            assertThat(hops.get(1)).hasParameter("audience", "orders");
+            for (URI earlier : hops.subList(1, 3)) {
+                assertThat(browser.visit(earlier.toString()).uri()).hasToString(url(gateway, "/shop?item=7"));
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"id-token, /end, true", "client-id, /end, false", "off, /, false"})
+    void logoutSendsTheProviderWhatIsConfigured(String mode, String path, boolean hint) {
+        issuer.logins().endSessions();
+        try (TestGateway gateway = gateway(", provider-logout: " + mode)) {
+            browser.visit(url(gateway, "/"));
+            String location = browser.step(url(gateway, "/logout"))
+                    .headers()
+                    .firstValue("Location")
+                    .orElseThrow();
+            assertThat(URI.create(location)).hasPath(path);
+            assertThat(location.contains("id_token_hint=eyJ")).isEqualTo(hint);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"Authorization, Bearer x", "X-Access-Token, x"})
+    void accessTokenReplacesTheClientsHeader(String header, String value) {
+        try (TestGateway gateway = gateway("")) {
+            browser.visit(url(gateway, "/"));
+            assertThat(backend.request().values(header)).isEmpty();
+            gateway.change(document(", forward-access-token: " + header));
+            browser.visit(url(gateway, "/"));
+            assertThat(backend.request().values(header)).as("after a new login").containsExactly(value);
+            browser.send(HttpRequest.newBuilder(URI.create(url(gateway, "/"))).header(header, "own"));
+            assertThat(backend.request().values(header)).containsExactly(value);
+        }
+    }
+
+    @Test
+    void cookiesAreSecureBehindHttps() {
+        try (TestGateway gateway = gateway(", base-url: \"https://shop.test\"")) {
+            String provider = browser.step(url(gateway, "/"))
+                    .headers()
+                    .firstValue("Location")
+                    .orElseThrow();
+            String callback =
+                    browser.step(provider).headers().firstValue("Location").orElseThrow();
+            browser.step(callback.replace("https://shop.test", url(gateway, "")));
+            assertThat(session().marks()).contains("Secure");
+        }
+    }
 }

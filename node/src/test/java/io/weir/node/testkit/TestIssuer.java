@@ -189,7 +189,7 @@ public final class TestIssuer implements AutoCloseable {
     }
 
     private void introspect(HttpExchange exchange, Map<String, String> form) throws IOException {
-        if (!TestForm.basic(CLIENT, SECRET).equals(exchange.getRequestHeaders().getFirst("Authorization"))) {
+        if (!logins.isClient(exchange, form)) {
             send(exchange, 401, "{\"error\":\"invalid_client\"}");
         } else {
             send(exchange, 200, opaque.getOrDefault(form.get("token"), "{\"active\":false}"));

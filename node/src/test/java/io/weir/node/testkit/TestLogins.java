@@ -32,6 +32,7 @@ public final class TestLogins {
     private volatile boolean refreshes;
     private volatile boolean sendsIdTokens;
     private volatile boolean endsSessions;
+    private volatile List<String> listedMethods = List.of();
 
     TestLogins(TestIssuer issuer) {
         this.issuer = issuer;
@@ -68,6 +69,20 @@ public final class TestLogins {
         return refreshed.get();
     }
 
+    /** Accepts the secret only in the form from now on, and lists these methods. */
+    public void requireSecretInForm(String... listed) {
+        listedMethods = List.of(listed);
+    }
+
+    boolean isClient(HttpExchange exchange, Map<String, String> form) {
+        String header = exchange.getRequestHeaders().getFirst("Authorization");
+        return listedMethods.isEmpty()
+                ? TestForm.basic(TestIssuer.CLIENT, TestIssuer.SECRET).equals(header)
+                : header == null
+                        && TestIssuer.CLIENT.equals(form.get("client_id"))
+                        && TestIssuer.SECRET.equals(form.get("client_secret"));
+    }
+
     Map<String, Object> endpoints() {
         Map<String, Object> endpoints = new HashMap<>(Map.of(
                 "authorization_endpoint", issuer.issuer() + AUTHORIZE, "token_endpoint", issuer.issuer() + TOKEN));
@@ -76,6 +91,9 @@ public final class TestLogins {
         }
         if (endsSessions) {
             endpoints.put("end_session_endpoint", issuer.issuer() + "/end");
+        }
+        if (!listedMethods.isEmpty()) {
+            endpoints.put("token_endpoint_auth_methods_supported", listedMethods);
         }
         return endpoints;
     }
@@ -104,8 +122,7 @@ public final class TestLogins {
     }
 
     void token(HttpExchange exchange, Map<String, String> form) throws IOException {
-        if (!TestForm.basic(TestIssuer.CLIENT, TestIssuer.SECRET)
-                .equals(exchange.getRequestHeaders().getFirst("Authorization"))) {
+        if (!isClient(exchange, form)) {
             TestIssuer.send(exchange, 401, "{\"error\":\"invalid_client\"}");
             return;
         }
@@ -128,6 +145,8 @@ public final class TestLogins {
         Map<String, Object> response = new HashMap<>(Map.of(
                 "access_token",
                 "x",
+                "expires_in",
+                300,
                 "token_type",
                 "Bearer",
                 "scope",
@@ -162,8 +181,15 @@ public final class TestLogins {
             return;
         }
         refreshed.incrementAndGet();
-        Map<String, Object> response = new HashMap<>(
-                Map.of("access_token", "access " + of, "token_type", "Bearer", "refresh_token", refreshToken(of)));
+        Map<String, Object> response = new HashMap<>(Map.of(
+                "access_token",
+                "access " + of,
+                "expires_in",
+                "300",
+                "token_type",
+                "Bearer",
+                "refresh_token",
+                refreshToken(of)));
         if (sendsIdTokens) {
             response.put("id_token", issuer.key().sign(change.apply(claims(of))));
         }

@@ -37,12 +37,38 @@ public enum DenialReason {
     NAME_OF_A_CONSUMER,
     REVOKED,
     /** A rule requires a group, and the issuer omitted some groups. */
-    GROUPS_LEFT_OUT;
+    GROUPS_LEFT_OUT,
+    /** A token with more scopes would be admitted. */
+    INSUFFICIENT_SCOPE,
+    /** An authorize policy, or the lack of one, denies the request. */
+    NOT_AUTHORIZED,
+    LOGIN_FAILED,
+    /** The server of forward-auth denied the request. */
+    FORWARD_AUTH,
+    ADDRESS_DENIED,
+    CROSS_ORIGIN,
+    WEBSOCKET_REFUSED,
+    /** The response is the backend's own. */
+    BACKEND,
+    /** A fixed response, or a policy whose problem type has the cause. */
+    OTHER;
 
     private final String word = EnumNames.of(this);
 
     /** The label used in logs and metrics. */
     public String word() {
         return word;
+    }
+
+    /** The reason for a 401 or 403 of this problem type, where the filter has named none. */
+    public static DenialReason ofProblem(String type) {
+        return switch (type) {
+            case "unauthenticated" -> NO_CREDENTIAL;
+            case "forbidden" -> NOT_AUTHORIZED;
+            case "address-denied" -> ADDRESS_DENIED;
+            case "cross-origin", "preflight-refused" -> CROSS_ORIGIN;
+            case "websocket-refused" -> WEBSOCKET_REFUSED;
+            default -> OTHER;
+        };
     }
 }

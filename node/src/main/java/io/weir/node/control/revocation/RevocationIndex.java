@@ -3,6 +3,7 @@ package io.weir.node.control.revocation;
 import io.weir.node.state.RevocationService.Revocation;
 import io.weir.node.state.Revocations;
 import io.weir.node.state.StalenessGuard;
+import io.weir.protocol.http.value.Unicode;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -52,8 +53,13 @@ final class RevocationIndex implements Revocations {
         return Objects.requireNonNull(byValue.get(kind));
     }
 
+    /** Earlier releases stored names in any Unicode form, so several revocations may share a key. */
+    private static String key(Revocation revocation) {
+        return revocation.kind() == Kind.CONSUMER ? Unicode.normalize(revocation.value()) : revocation.value();
+    }
+
     void put(Revocation revocation) {
-        of(revocation.kind()).put(revocation.value(), revocation);
+        of(revocation.kind()).put(key(revocation), revocation);
         byId.put(revocation.id(), revocation);
         version.incrementAndGet();
     }
@@ -61,7 +67,15 @@ final class RevocationIndex implements Revocations {
     void remove(String id) {
         Revocation gone = byId.remove(id);
         if (gone != null) {
-            of(gone.kind()).remove(gone.value());
+            String key = key(gone);
+            boolean spellings = gone.kind() == Kind.CONSUMER && key.chars().anyMatch(c -> c > 0x7f);
+            Optional<Revocation> other = spellings
+                    ? byId.values().stream()
+                            .filter(one -> one.kind() == Kind.CONSUMER && key(one).equals(key))
+                            .findAny()
+                    : Optional.empty();
+            other.ifPresentOrElse(
+                    one -> of(gone.kind()).put(key, one), () -> of(gone.kind()).remove(key));
             version.incrementAndGet();
         }
     }

@@ -586,6 +586,7 @@ public final class Exchange implements CoreContext, FilterContext.Background {
         record.callTarget = changes.ownTarget;
         record.requestId = requestId.bytes();
         record.requestIdLength = requestId.length();
+        record.completeDenialReason();
         loop.recorder().exchangeEnded(record);
     }
 

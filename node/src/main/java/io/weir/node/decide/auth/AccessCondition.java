@@ -4,6 +4,8 @@ import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.weir.config.expression.Expression;
 import io.weir.config.model.AccessRule;
+import io.weir.policy.api.support.Claims;
+import io.weir.protocol.http.value.Unicode;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -42,7 +44,7 @@ interface AccessCondition {
         } else if (rule instanceof AccessRule.Anyone) {
             return subject -> Ternary.YES;
         } else if (rule instanceof AccessRule.Cel cel) {
-            return new ExpressionAccess(Expression.of(cel.text()));
+            return new ExpressionAccess(Expression.of(Unicode.normalize(cel.text())));
         }
         return ofCaller(rule);
     }
@@ -52,14 +54,15 @@ interface AccessCondition {
         if (rule instanceof AccessRule.Authenticated) {
             return subject -> subject.isAuthenticated() ? Ternary.YES : Ternary.UNKNOWN;
         } else if (rule instanceof AccessRule.Group group) {
-            return subject -> subject.isKnown() ? subject.inGroup(group.name()) : Ternary.UNKNOWN;
+            String name = Unicode.normalize(group.name());
+            return subject -> subject.isKnown() ? subject.inGroup(name) : Ternary.UNKNOWN;
         } else if (rule instanceof AccessRule.Scope scope) {
             return new ScopeAccess(scope.name());
         } else if (rule instanceof AccessRule.Claim claim) {
             return new ClaimAccess(claim);
         } else if (rule instanceof AccessRule.ConsumerNamed consumer) {
-            return subject ->
-                    subject.isKnown() ? Ternary.of(consumer.name().equals(subject.consumer())) : Ternary.UNKNOWN;
+            String name = Unicode.normalize(consumer.name());
+            return subject -> subject.isKnown() ? Ternary.of(name.equals(subject.consumer())) : Ternary.UNKNOWN;
         } else if (rule instanceof AccessRule.Plan plan) {
             return subject -> subject.isKnown() ? Ternary.of(plan.name().equals(subject.plan())) : Ternary.UNKNOWN;
         }
@@ -160,8 +163,8 @@ interface AccessCondition {
 
         CertificateAccess(AccessRule.Certificate rule) {
             san = rule.san().orElse(null);
-            subject = rule.subject().orElse(null);
-            issuer = rule.issuer().orElse(null);
+            subject = rule.subject().map(Unicode::normalize).orElse(null);
+            issuer = rule.issuer().map(Unicode::normalize).orElse(null);
         }
 
         @Override
@@ -177,7 +180,7 @@ interface AccessCondition {
         }
 
         private static Ternary name(@Nullable String pattern, X500Principal name) {
-            return Ternary.of(pattern == null || Glob.matches(pattern, name.getName()));
+            return Ternary.of(pattern == null || Glob.matches(pattern, Unicode.normalize(name.getName())));
         }
 
         private Ternary alternative(X509Certificate certificate) {
@@ -209,7 +212,7 @@ interface AccessCondition {
         ClaimAccess(AccessRule.Claim rule) {
             name = rule.name();
             path = rule.name().split("\\.", -1);
-            value = rule.value();
+            value = Unicode.normalize(rule.value());
         }
 
         @Override
@@ -238,7 +241,7 @@ interface AccessCondition {
         }
 
         private Ternary compareItem(@Nullable Object item) {
-            return isValue(item) ? Ternary.of(value.equals(String.valueOf(item))) : Ternary.UNKNOWN;
+            return isValue(item) ? Ternary.of(value.equals(Unicode.normalize(Claims.scalar(item)))) : Ternary.UNKNOWN;
         }
 
         private static boolean isValue(@Nullable Object claim) {

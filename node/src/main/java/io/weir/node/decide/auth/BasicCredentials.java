@@ -1,5 +1,6 @@
 package io.weir.node.decide.auth;
 
+import io.weir.protocol.http.value.Unicode;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
@@ -13,7 +14,9 @@ import org.jspecify.annotations.Nullable;
  * @param password UTF-8 as sent; the caller may overwrite it
  */
 public record BasicCredentials(String username, byte[] password) {
-    private static final int MAX_NAME_LENGTH = 400;
+    /** 200 characters in UTF-8. */
+    private static final int MAX_NAME_LENGTH = 800;
+
     private static final int MAX_FIELD_LENGTH = (MAX_NAME_LENGTH + 1 + Passwords.MAX_LENGTH) * 4 / 3 + 4;
 
     /** Null if malformed or too long. */
@@ -53,7 +56,8 @@ public record BasicCredentials(String username, byte[] password) {
             return null;
         }
         String username = new String(decoded, 0, colon, StandardCharsets.UTF_8);
-        return new BasicCredentials(username, Arrays.copyOfRange(decoded, colon + 1, decoded.length));
+        return new BasicCredentials(
+                Unicode.normalize(username), Arrays.copyOfRange(decoded, colon + 1, decoded.length));
     }
 
     @Override

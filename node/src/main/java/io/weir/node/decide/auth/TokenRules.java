@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Validates token claims (RFC 7519 §4.1, RFC 8725 §3). Pure; the signature is verified elsewhere.
  *
- * @param issuer must equal {@code iss}; empty to skip
+ * @param issuers patterns of which one must match {@code iss}; empty to skip
  * @param audiences one must be in {@code aud}; empty to skip
  * @param required claims that must have or contain a value
  * @param leewaySeconds allowed clock skew
@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param type the required {@code typ} (RFC 9068 §2.1: {@code at+jwt}); empty to skip
  */
 public record TokenRules(
-        String issuer,
+        List<String> issuers,
         Set<String> audiences,
         Map<String, String> required,
         long leewaySeconds,
@@ -30,6 +30,7 @@ public record TokenRules(
     private static final String PREFIX = "application/";
 
     public TokenRules {
+        issuers = List.copyOf(issuers);
         audiences = Set.copyOf(audiences);
         required = Map.copyOf(required);
     }
@@ -42,15 +43,26 @@ public record TokenRules(
 
     /** Whether the claims name this issuer, and one of the audiences. */
     public boolean matchesIssuerAndAudience(Map<String, Object> claims) {
-        return (issuer.isEmpty() || issuer.equals(claims.get("iss")))
-                && (audiences.isEmpty() || isForUs(claims.get("aud")));
+        return isIssuer(issuers, claims.get("iss")) && (audiences.isEmpty() || isForUs(claims.get("aud")));
+    }
+
+    /** Whether there are no patterns, or one matches. A star matches no slash, so that one in a host cannot reach into the path. */
+    public static boolean isIssuer(List<String> patterns, @Nullable Object issuer) {
+        return patterns.isEmpty()
+                || issuer instanceof String name
+                        && patterns.stream()
+                                .anyMatch(pattern -> slashes(pattern) == slashes(name) && Glob.matches(pattern, name));
+    }
+
+    private static long slashes(String text) {
+        return text.chars().filter(c -> c == '/').count();
     }
 
     private @Nullable Flaw flaw(String typ, Map<String, Object> claims) {
         if (!type.isEmpty() && !shortType(type).equals(shortType(typ))) {
             return Flaw.TYPE;
         }
-        if (!issuer.isEmpty() && !issuer.equals(claims.get("iss"))) {
+        if (!isIssuer(issuers, claims.get("iss"))) {
             return Flaw.ISSUER;
         }
         if (!audiences.isEmpty() && !isForUs(claims.get("aud"))) {

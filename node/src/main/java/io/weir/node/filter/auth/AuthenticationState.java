@@ -3,6 +3,7 @@ package io.weir.node.filter.auth;
 import io.weir.config.model.Policy.FailedLoginLimit;
 import io.weir.node.filter.CompilerPorts;
 import io.weir.node.filter.auth.BasicAuthenticator.PasswordChecks;
+import io.weir.node.filter.auth.token.SignatureProvider;
 import io.weir.node.state.Limiter.Limiters;
 import io.weir.policy.api.BoundedWork;
 import java.util.Map;
@@ -21,7 +22,7 @@ public final class AuthenticationState {
 
     public AuthenticationState(CompilerPorts ports) {
         passwords = new PasswordChecks(ports.workers());
-        signatures = new BoundedWork(ports.workers(), Runtime.getRuntime().availableProcessors(), MAX_WAITING);
+        signatures = new BoundedWork(ports.workers(), SignatureProvider.MAX_THREADS, MAX_WAITING);
         limiters = ports.limiters();
     }
 

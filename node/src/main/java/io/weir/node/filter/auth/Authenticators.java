@@ -8,6 +8,7 @@ import io.weir.node.decide.auth.ClientCertificateNames;
 import io.weir.node.filter.auth.Authenticator.AuthenticatorContext;
 import io.weir.policy.api.ClientTls;
 import io.weir.policy.api.FilterContext;
+import io.weir.protocol.http.value.Unicode;
 import java.security.cert.X509Certificate;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -101,7 +102,7 @@ final class Authenticators {
         private Result whose(X509Certificate certificate) {
             Set<Result> found = new HashSet<>();
             for (String name : ClientCertificateNames.of(by, certificate)) {
-                Result known = consumers.get(name);
+                Result known = consumers.get(Unicode.normalize(name));
                 if (known != null) {
                     found.add(known);
                 }

@@ -14,11 +14,13 @@ import io.weir.policy.api.DenialReason;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.Identity;
+import io.weir.policy.api.support.Claims;
 import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.Method;
 import io.weir.protocol.http.Problem;
 import io.weir.protocol.http.RequestHead;
 import io.weir.protocol.http.value.IpAddress;
+import io.weir.protocol.http.value.Unicode;
 import java.security.cert.X509Certificate;
 import java.util.AbstractMap;
 import java.util.LinkedHashMap;
@@ -56,10 +58,7 @@ public final class AuthorizeFilter implements Filter {
         if (truth == Ternary.YES) {
             return Outcome.CONTINUE;
         }
-        ConsumerPlan consumer = exchange.consumer();
-        if (truth == Ternary.UNKNOWN && consumer != null && !consumer.hasAllGroups()) {
-            exchange.log().denialReason(DenialReason.GROUPS_LEFT_OUT);
-        }
+
         if (couldAuthenticate(subject)) {
             Outcome begun = authenticate == null ? null : authenticate.redirectToLogin(exchange);
             if (begun != null) {
@@ -69,6 +68,11 @@ public final class AuthorizeFilter implements Filter {
             exchange.deny(AuthenticateFilter.UNAUTHENTICATED);
         } else {
             askForScopes(exchange, subject);
+            ConsumerPlan consumer = exchange.consumer();
+            if (truth == Ternary.UNKNOWN && consumer != null && !consumer.hasAllGroups()) {
+                exchange.log().denialReason(DenialReason.GROUPS_LEFT_OUT);
+            }
+
             exchange.deny(FORBIDDEN);
         }
         return Outcome.RESPONDED;
@@ -87,6 +91,7 @@ public final class AuthorizeFilter implements Filter {
                 ? decision.neededScopes(subject)
                 : Set.of();
         if (!needed.isEmpty()) {
+            exchange.log().denialReason(DenialReason.INSUFFICIENT_SCOPE);
             exchange.response()
                     .addHeader(
                             "WWW-Authenticate",
@@ -205,7 +210,7 @@ public final class AuthorizeFilter implements Filter {
                             : List.copyOf(identity.consumer().groups());
                 case Variables.PLAN -> identity.consumer().plan();
                 case Variables.SCOPES -> List.copyOf(identity.scopes());
-                case Variables.CLAIMS -> identity.claims();
+                case Variables.CLAIMS -> Claims.forExpression(identity.claims());
                 case Variables.CREDENTIAL -> identity.method();
                 default -> null;
             };
@@ -216,9 +221,9 @@ public final class AuthorizeFilter implements Filter {
                 case Variables.CERTIFICATE_NAMES ->
                     ClientCertificateNames.alternatives(certificate).orElse(null);
                 case Variables.CERTIFICATE_SUBJECT ->
-                    certificate.getSubjectX500Principal().getName();
+                    Unicode.normalize(certificate.getSubjectX500Principal().getName());
                 case Variables.CERTIFICATE_ISSUER ->
-                    certificate.getIssuerX500Principal().getName();
+                    Unicode.normalize(certificate.getIssuerX500Principal().getName());
                 default -> null;
             };
         }

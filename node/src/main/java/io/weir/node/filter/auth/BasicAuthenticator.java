@@ -16,6 +16,7 @@ import io.weir.policy.api.StagingException;
 import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.Problem;
 import io.weir.protocol.http.RequestHead;
+import io.weir.protocol.http.value.Unicode;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
@@ -90,6 +91,7 @@ final class BasicAuthenticator implements Authenticator {
             String name = line.substring(0, Math.max(0, line.indexOf(':')));
             String hashText =
                     line.substring(name.length()).replaceFirst("^:", "").strip();
+            name = Unicode.normalize(name);
             PasswordHash hash = PasswordHash.parse(hashText).orElse(null);
             if (name.isEmpty() || hash == null) {
                 throw new StagingException(file + ", line " + number

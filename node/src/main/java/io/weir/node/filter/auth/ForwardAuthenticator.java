@@ -5,6 +5,7 @@ import io.weir.node.filter.auth.Authenticator.AuthenticatorContext;
 import io.weir.node.filter.auth.Authenticator.CredentialStripper;
 import io.weir.node.filter.auth.token.IdentityProviders.TrustedCalls;
 import io.weir.node.state.HttpCalls;
+import io.weir.policy.api.DenialReason;
 import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.Identity;
 import io.weir.protocol.http.HeaderName;
@@ -111,6 +112,9 @@ final class ForwardAuthenticator implements Authenticator {
         }
         if (status < 300 || status >= 500 || status == 304) {
             return undecided();
+        }
+        if (status == 401 || status == 403) {
+            exchange.log().denialReason(DenialReason.FORWARD_AUTH);
         }
         relay(exchange, reply);
         return Result.RESPONDED;

@@ -7,6 +7,7 @@ import io.weir.config.model.IdentityTemplate.Part;
 import io.weir.config.model.Policy;
 import io.weir.policy.api.ConsumerPlan;
 import io.weir.policy.api.Identity;
+import io.weir.policy.api.support.Claims;
 import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.value.HeaderValueEncoder;
 import java.nio.charset.StandardCharsets;
@@ -39,8 +40,12 @@ public final class IdentityHeaders {
         return names.stream().distinct().map(HeaderName::loose).toArray(HeaderName[]::new);
     }
 
-    /** The headers that an auth server passes to backends, except credentials, which clients may send themselves. */
+    /** The headers that a login or an auth server passes to backends, except credentials, which clients may send themselves. */
     private static List<String> setBy(Credential credential) {
+        if (credential instanceof Credential.Oidc oidc) {
+            return oidc.accessTokenHeader().filter(name -> !name.equalsIgnoreCase("Authorization")).stream()
+                    .toList();
+        }
         if (!(credential instanceof Credential.ForwardAuth forward)) {
             return List.of();
         }
@@ -126,10 +131,10 @@ public final class IdentityHeaders {
                 boolean plain = values.stream().allMatch(IdentityHeaderTemplates::isPlain);
                 return plain
                         ? HeaderValueEncoder.list(
-                                values.stream().map(String::valueOf).toList())
+                                values.stream().map(Claims::scalar).toList())
                         : "";
             }
-            return isPlain(value) ? HeaderValueEncoder.value(String.valueOf(value)) : "";
+            return isPlain(value) ? HeaderValueEncoder.value(Claims.scalar(value)) : "";
         }
 
         private static boolean isPlain(@Nullable Object value) {

@@ -6,6 +6,7 @@ import io.weir.node.filter.auth.token.LoginFlow;
 import io.weir.node.filter.auth.token.LoginFlow.LoginResult;
 import io.weir.node.filter.auth.token.SessionToken;
 import io.weir.node.state.ReplayDetector;
+import io.weir.policy.api.DenialReason;
 import io.weir.policy.api.Filter.Outcome;
 import io.weir.policy.api.FilterContext;
 import io.weir.protocol.http.HeaderName;
@@ -19,6 +20,7 @@ import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Locale;
+import java.util.Optional;
 
 /**
  * The gateway's login endpoints for one issuer: redirects browsers to the issuer, handles the callback and returns them
@@ -180,8 +182,10 @@ final class LoginEndpoints {
         String ticket = possible ? Cookies.value(head, logins.cookie(state)) : null;
         if (ticket == null) {
             // Not an error if the user is already logged in, e.g. after navigating back or using another tab.
-            boolean in = isNavigation(head) && cookies.read(head, logins.sessions()) != null;
-            return in ? redirect(exchange, 302, base(exchange) + "/") : fail(exchange, "/");
+            SessionToken session = isNavigation(head) ? cookies.read(head, logins.sessions()) : null;
+            return session == null
+                    ? fail(exchange, "/")
+                    : redirect(exchange, 302, base(exchange) + session.pageOfLogin(state));
         }
         exchange.response().addHeader("Set-Cookie", logins.cookie(state) + "=" + attributes(exchange, loginPath(), 0));
         LoginFlow.CallbackParameters brought =
@@ -211,6 +215,7 @@ final class LoginEndpoints {
     }
 
     private Outcome fail(FilterContext exchange, String returnTo) {
+        exchange.log().denialReason(DenialReason.LOGIN_FAILED);
         if (isNavigation(exchange.head())) {
             LoginErrorPage.of(
                             "You could not be logged in",
@@ -283,7 +288,7 @@ final class LoginEndpoints {
             logins.end(session, "logout");
         }
         setSession(exchange, "");
-        return redirect(exchange, 303, logins.afterLogout(base(exchange)));
+        return redirect(exchange, 303, logins.afterLogout(base(exchange), Optional.ofNullable(session)));
     }
 
     /** @param value empty deletes the session cookie */

@@ -12,6 +12,7 @@ import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.Identity;
 import io.weir.policy.api.Identity.CredentialLifetime;
 import io.weir.protocol.hash.Sha256;
+import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.RequestHead;
 import io.weir.protocol.http.value.Cookies;
 import java.nio.charset.StandardCharsets;
@@ -32,6 +33,7 @@ final class OidcAuthenticator implements Authenticator {
     private final TokenIdentities identities;
     private final Revocations revocations;
     private final CredentialStripper stripping;
+    private final @Nullable HeaderName accessTokenHeader;
 
     OidcAuthenticator(Credential.Oidc policy, AuthenticatorContext parts) {
         this.policy = policy;
@@ -41,10 +43,11 @@ final class OidcAuthenticator implements Authenticator {
         pages = new LoginEndpoints(policy, logins, cookies, parts.ports().replays());
         revocations = parts.ports().revocations();
         stripping = parts.stripping();
+        accessTokenHeader = policy.accessTokenHeader().map(HeaderName::of).orElse(null);
         identities = new TokenIdentities(
                 parts.consumers(),
                 revocations,
-                policy.issuer(),
+                claims -> policy.issuer(),
                 policy.mapping(),
                 "oidc",
                 policy.groups().isEmpty() ? ConsumerPlan.ALL_GROUPS : policy.groups());
@@ -84,15 +87,24 @@ final class OidcAuthenticator implements Authenticator {
             }
             setSession(exchange, value);
         }
-        return logins.sessions().isOutdated(session) ? Result.UNAVAILABLE : concluded(session);
+        return logins.sessions().isOutdated(session) ? Result.UNAVAILABLE : admit(exchange, session);
     }
 
     private Result known(FilterContext exchange, SessionToken session) {
-        Result result = concluded(session);
+        Result result = admit(exchange, session);
         String renewed =
                 result instanceof Result.ValidCredential ? logins.sessions().renewed(session) : null;
         if (renewed != null) {
             setSession(exchange, renewed);
+        }
+        return result;
+    }
+
+    private Result admit(FilterContext exchange, SessionToken session) {
+        Result result = concluded(session);
+        if (accessTokenHeader != null && result instanceof Result.ValidCredential) {
+            exchange.request().removeClientHeader(accessTokenHeader);
+            exchange.request().addLines(session.accessTokenLine());
         }
         return result;
     }

@@ -12,6 +12,7 @@ import io.weir.policy.api.DenialReason;
 import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.Identity;
 import io.weir.policy.api.Identity.CredentialLifetime;
+import io.weir.policy.api.support.Claims;
 import io.weir.protocol.hash.Sha256;
 import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.Octets;
@@ -50,7 +51,8 @@ final class TokenAuthenticator implements Authenticator {
         return new TokenAuthenticator(
                 new TokenLocation(jwt.from(), parts.stripping()),
                 parts.ports().providers().validator(jwt),
-                new TokenIdentities(parts.consumers(), revocations, jwt.issuer(), jwt.mapping(), JWT),
+                new TokenIdentities(
+                        parts.consumers(), revocations, claims -> Claims.text(claims, "iss"), jwt.mapping(), JWT),
                 revocations);
     }
 
@@ -61,7 +63,7 @@ final class TokenAuthenticator implements Authenticator {
         return new TokenAuthenticator(
                 new TokenLocation(policy.from(), parts.stripping()),
                 parts.ports().providers().validator(policy),
-                new TokenIdentities(parts.consumers(), revocations, issuer, policy.mapping(), INTROSPECTION),
+                new TokenIdentities(parts.consumers(), revocations, claims -> issuer, policy.mapping(), INTROSPECTION),
                 revocations);
     }
 

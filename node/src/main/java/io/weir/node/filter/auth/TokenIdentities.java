@@ -7,11 +7,13 @@ import io.weir.policy.api.DenialReason;
 import io.weir.policy.api.Identity;
 import io.weir.policy.api.Identity.CredentialLifetime;
 import io.weir.policy.api.support.Claims;
+import io.weir.protocol.http.value.Unicode;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Maps token claims to a configured consumer or to an undeclared identity. */
@@ -20,13 +22,17 @@ final class TokenIdentities {
 
     private final ConsumerIndex consumers;
     private final Revocations revocations;
-    private final String issuer;
+    private final Function<Map<String, Object>, String> issuer;
     private final ClaimMapping mapping;
     private final String method;
     private final List<String> keptGroups;
 
     TokenIdentities(
-            ConsumerIndex consumers, Revocations revocations, String issuer, ClaimMapping mapping, String method) {
+            ConsumerIndex consumers,
+            Revocations revocations,
+            Function<Map<String, Object>, String> issuer,
+            ClaimMapping mapping,
+            String method) {
         this(consumers, revocations, issuer, mapping, method, ConsumerPlan.ALL_GROUPS);
     }
 
@@ -34,7 +40,7 @@ final class TokenIdentities {
     TokenIdentities(
             ConsumerIndex consumers,
             Revocations revocations,
-            String issuer,
+            Function<Map<String, Object>, String> issuer,
             ClaimMapping mapping,
             String method,
             List<String> keptGroups) {
@@ -55,20 +61,22 @@ final class TokenIdentities {
     /** Null if the subject is missing or not admitted, or the token is revoked. */
     @Nullable
     Identity of(Map<String, Object> claims) {
-        String subject = Claims.text(claims, mapping.consumer());
+        String subject = Unicode.normalize(Claims.text(claims, mapping.consumer()));
         if (subject.isEmpty() || subject.length() > MAX_NAME_LENGTH || isRevoked(claims)) {
             return null;
         }
-        ConsumerPlan declared = consumers.bySubject(issuer, subject);
-        if (isNameOfAnother(subject)) {
+        ConsumerPlan declared = consumers.bySubject(issuer.apply(claims), subject);
+        if (isNameOfAnother(claims, subject)) {
             return null;
         }
         return declared == null && mapping.declaredOnly() ? null : identity(claims, subject, declared);
     }
 
     /** Whether the subject merely shares a consumer's name. Rules, limits and backends would confuse the two. */
-    private boolean isNameOfAnother(String subject) {
-        return !mapping.byName() && !consumers.isDeclared(issuer, subject) && consumers.find(subject) != null;
+    private boolean isNameOfAnother(Map<String, Object> claims, String subject) {
+        return !mapping.byName()
+                && !consumers.isDeclared(issuer.apply(claims), subject)
+                && consumers.find(subject) != null;
     }
 
     /** The reason why {@link #of} returns null. */
@@ -76,10 +84,10 @@ final class TokenIdentities {
         if (isRevoked(claims)) {
             return DenialReason.REVOKED;
         }
-        String subject = Claims.text(claims, mapping.consumer());
+        String subject = Unicode.normalize(Claims.text(claims, mapping.consumer()));
         return subject.isEmpty() || subject.length() > MAX_NAME_LENGTH
                 ? DenialReason.TOKEN_WITHOUT_CONSUMER
-                : isNameOfAnother(subject) ? DenialReason.NAME_OF_A_CONSUMER : DenialReason.UNKNOWN_CONSUMER;
+                : isNameOfAnother(claims, subject) ? DenialReason.NAME_OF_A_CONSUMER : DenialReason.UNKNOWN_CONSUMER;
     }
 
     private CredentialLifetime tenure(Map<String, Object> claims, String consumer) {

@@ -24,4 +24,14 @@ final class RevocationIndexTest {
         board.remove("id");
         assertThat(board.version()).as("nothing has changed").isEqualTo(restored);
     }
+
+    @Test
+    void consumerIsRevokedWhileAnySpellingOfItsNameIs() {
+        board.put(new Revocation("old", Kind.CONSUMER, "zoe\u0308", Instant.EPOCH, Optional.empty(), "ops"));
+        board.put(new Revocation("new", Kind.CONSUMER, "zoë", Instant.EPOCH, Optional.empty(), "ops"));
+        board.remove("new");
+        assertThat(board.isRevoked(Kind.CONSUMER, "zoë")).isTrue();
+        board.remove("old");
+        assertThat(board.isRevoked(Kind.CONSUMER, "zoë")).isFalse();
+    }
 }

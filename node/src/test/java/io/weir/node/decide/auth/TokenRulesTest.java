@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class TokenRulesTest {
     private static final TokenRules RULES =
-            new TokenRules("https://id", Set.of("orders", "stock"), Map.of("tenant", "a"), 30, 0, "at+jwt");
+            new TokenRules(List.of("https://id"), Set.of("orders", "stock"), Map.of("tenant", "a"), 30, 0, "at+jwt");
 
     private static Map<String, Object> claims() {
         return new HashMap<>(Map.of("iss", "https://id", "aud", "orders", "tenant", "a", "exp", 1000));
@@ -104,7 +104,7 @@ class TokenRulesTest {
 
     @Test
     void anAgeEndsATokenEarlierAndNeedsToBeKnown() {
-        TokenRules aged = new TokenRules("", Set.of(), Map.of(), 10, 100, "");
+        TokenRules aged = new TokenRules(List.of(), Set.of(), Map.of(), 10, 100, "");
         assertThat(aged.validate("", Map.of("iat", 500, "exp", 9000))).isEqualTo(new Valid(490, 610));
         assertThat(aged.validate("", Map.of("iat", 500, "exp", 550))).isEqualTo(new Valid(490, 560));
         assertThat(aged.validate("", Map.of("iat", 500))).isEqualTo(new Valid(490, 610));

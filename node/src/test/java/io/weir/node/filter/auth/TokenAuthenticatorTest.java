@@ -59,7 +59,7 @@ class TokenAuthenticatorTest {
                         Runnable::run)
                 .apply(FakePorts.compiler(new EndpointStatuses(), FakePorts.NO_LIMITS, HostResolver.NONE));
         Credential.Jwt jwt = new Credential.Jwt(
-                "id",
+                List.of("id"),
                 List.of(),
                 new TokenKeys.Kept(new SecretRef(SecretRef.Kind.FILE, "keys")),
                 List.of(),

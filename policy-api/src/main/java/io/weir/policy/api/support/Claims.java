@@ -1,14 +1,22 @@
 package io.weir.policy.api.support;
 
+import io.weir.protocol.http.value.Unicode;
+import java.math.BigDecimal;
+import java.math.BigInteger;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Reads token claims (RFC 7519 §4) as JSON values: strings, numbers, booleans, lists and maps. */
 public final class Claims {
     private static final double LATEST = 1e15;
+    /** Beyond this an exponent is kept: 1e999999999 would fill the heap. */
+    private static final int MAX_PLAIN_SCALE = 40;
+
     private static final String ELSEWHERE = "_claim_names";
 
     private Claims() {}
@@ -32,10 +40,47 @@ public final class Claims {
 
     /** The claim as a string; empty if absent or not a scalar. */
     public static String text(Map<String, Object> claims, String name) {
-        Object value = at(claims, name);
-        return value instanceof String text
-                ? text
-                : value instanceof Number || value instanceof Boolean ? value.toString() : "";
+        return scalar(at(claims, name));
+    }
+
+    /** A string, boolean or number with the digits that it has in the token; empty for other values. */
+    public static String scalar(@Nullable Object value) {
+        if (value instanceof BigDecimal number
+                && number.scale() >= -MAX_PLAIN_SCALE
+                && number.scale() <= MAX_PLAIN_SCALE) {
+            return number.toPlainString();
+        }
+        return value instanceof String || value instanceof Number || value instanceof Boolean ? value.toString() : "";
+    }
+
+    /** A value in the types of CEL, with normalized strings. Integers beyond 64 bits become strings, since different ones would be equal as doubles. Only what changes is copied. */
+    public static @Nullable Object forExpression(@Nullable Object value) {
+        if (value instanceof Map<?, ?> map) {
+            Map<Object, @Nullable Object> copy = null;
+            for (Map.Entry<?, ?> entry : map.entrySet()) {
+                Object converted = forExpression(entry.getValue());
+                if (!Objects.equals(converted, entry.getValue())) {
+                    copy = copy == null ? new LinkedHashMap<>(map) : copy;
+                    copy.put(entry.getKey(), converted);
+                }
+            }
+            return copy == null ? map : copy;
+        } else if (value instanceof List<?> list) {
+            List<@Nullable Object> copy = null;
+            for (int i = 0; i < list.size(); i++) {
+                Object converted = forExpression(list.get(i));
+                if (!Objects.equals(converted, list.get(i))) {
+                    copy = copy == null ? new ArrayList<>(list) : copy;
+                    copy.set(i, converted);
+                }
+            }
+            return copy == null ? list : copy;
+        } else if (value instanceof BigDecimal number) {
+            return number.doubleValue();
+        } else if (value instanceof String || value instanceof BigInteger) {
+            return Unicode.normalize(value.toString());
+        }
+        return value;
     }
 
     /** The values of a list or string claim. Only {@code scope} and {@code scp} are split at spaces (RFC 8693 §4.2). */
@@ -43,7 +88,9 @@ public final class Claims {
         Object value = at(claims, name);
         boolean single = value instanceof String && !name.equals("scope") && !name.equals("scp");
         return single
-                ? Stream.of((String) value).filter(text -> !text.isEmpty()).toList()
+                ? Stream.of(Unicode.normalize((String) value))
+                        .filter(text -> !text.isEmpty())
+                        .toList()
                 : words(claims, name);
     }
 
@@ -103,15 +150,17 @@ public final class Claims {
 
     private static void addWord(List<String> words, @Nullable Object item) {
         if (item instanceof String word && !word.isEmpty()) {
-            words.add(word);
+            words.add(Unicode.normalize(word));
         }
     }
 
     /** Whether the claim equals {@code expected} or is a list containing it. */
     public static boolean has(Map<String, Object> claims, String name, String expected) {
         return at(claims, name) instanceof List<?> list
-                ? list.contains(expected)
-                : text(claims, name).equals(expected);
+                ? list.stream()
+                        .anyMatch(item -> item instanceof String text
+                                && Unicode.normalize(text).equals(expected))
+                : Unicode.normalize(text(claims, name)).equals(expected);
     }
 
     /** Unix seconds, clamped so that sums cannot overflow; null if the value is not a number. */

@@ -4,6 +4,7 @@ import com.nimbusds.jose.jwk.Curve;
 import io.weir.config.model.Consumer.SignatureKey;
 import io.weir.config.model.SignatureAlgorithm;
 import io.weir.node.filter.auth.token.SecretText;
+import io.weir.node.filter.auth.token.SignatureProvider;
 import io.weir.node.state.Secrets;
 import java.io.IOException;
 import java.io.StringReader;
@@ -18,6 +19,7 @@ import java.security.interfaces.RSAPublicKey;
 import java.security.spec.AlgorithmParameterSpec;
 import java.security.spec.MGF1ParameterSpec;
 import java.security.spec.PSSParameterSpec;
+import java.util.stream.IntStream;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 import org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
@@ -51,19 +53,21 @@ public final class VerificationKey {
     public static VerificationKey read(SignatureKey key, Secrets secrets) throws IOException {
         byte[] material = secrets.read(key.material());
         return key.algorithm().isShared()
-                ? ofSecret(key.algorithm(), secret(material))
+                ? ofShared(key, material)
                 : ofPublic(key.algorithm(), PublicKeyText.read(material, key.algorithm()));
     }
 
-    /** Binary secrets are not trimmed, because they may end in bytes that look like a newline. */
-    private static byte[] secret(byte[] material) {
-        byte[] trimmed = SecretText.trimmed(material);
-        for (byte b : trimmed) {
-            if (b < 0x20 || b == 0x7f) {
-                return material;
-            }
+    /** Earlier releases kept the line end of text other than one line of ASCII, so clients may sign with either. */
+    private static VerificationKey ofShared(SignatureKey key, byte[] material) throws IOException {
+        byte[] secret = SecretText.decode(key.material(), material);
+        boolean asciiLine = IntStream.range(0, secret.length).allMatch(i -> secret[i] >= 0x20);
+        if (asciiLine || key.material().base64() || secret.length == material.length) {
+            return ofSecret(key.algorithm(), secret);
         }
-        return trimmed;
+        VerificationKey whole = ofSecret(key.algorithm(), material);
+        VerificationKey trimmed = secret.length < MIN_SECRET_LENGTH ? whole : ofSecret(key.algorithm(), secret);
+        return new VerificationKey(
+                key.algorithm(), (base, signature) -> trimmed.verify(base, signature) || whole.verify(base, signature));
     }
 
     private static VerificationKey ofSecret(SignatureAlgorithm algorithm, byte[] secret) throws IOException {
@@ -99,12 +103,13 @@ public final class VerificationKey {
 
     private static VerificationKey of(
             SignatureAlgorithm algorithm, PublicKey key, String name, @Nullable AlgorithmParameterSpec parameters) {
+        SignatureProvider.PreparedKey prepared = SignatureProvider.prepare(key);
         return new VerificationKey(algorithm, (base, signature) -> {
-            Signature verifier = Signature.getInstance(name);
+            Signature verifier = prepared.signature(name);
             if (parameters != null) {
                 verifier.setParameter(parameters);
             }
-            verifier.initVerify(key);
+            verifier.initVerify(prepared.key());
             verifier.update(base);
             return verifier.verify(signature);
         });

@@ -1,13 +1,13 @@
 package io.weir.node.filter.auth.token;
 
 import io.weir.config.model.Credential;
+import io.weir.node.filter.auth.token.KeySource.ProviderMetadata;
 import io.weir.node.filter.auth.token.LoginFlow.LoginResult;
 import io.weir.node.filter.auth.token.Sessions.SessionClaims;
 import io.weir.node.filter.auth.token.TokenValidator.Outcome;
 import io.weir.node.state.HttpCalls;
 import io.weir.policy.api.support.Claims;
 import io.weir.protocol.hash.Sha256;
-import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -40,7 +40,7 @@ final class CodeExchange {
     }
 
     /** {@code then} is run on {@code loop}, once. */
-    void begin(URI endpoint, String code, LoginTicket ticket, Executor loop, Consumer<LoginResult> then) {
+    void begin(ProviderMetadata provider, String code, LoginTicket ticket, Executor loop, Consumer<LoginResult> then) {
         Map<String, String> form = Map.of(
                 "grant_type",
                 "authorization_code",
@@ -51,15 +51,17 @@ final class CodeExchange {
                 "code_verifier",
                 ticket.verifier());
         calls.post(
-                        endpoint,
+                        provider.token().orElseThrow(),
                         form,
-                        new ProviderClient.Client(policy.clientId(), policy.clientSecret()),
+                        provider.client(policy),
                         policy.keys().trust(),
                         TIMEOUT)
-                .whenComplete((reply, failure) -> loop.execute(() -> redeemed(reply, failure, ticket, loop, then)));
+                .whenComplete(
+                        (reply, failure) -> loop.execute(() -> redeemed(provider, reply, failure, ticket, loop, then)));
     }
 
     private void redeemed(
+            ProviderMetadata provider,
             HttpCalls.@Nullable Reply reply,
             @Nullable Throwable failure,
             LoginTicket ticket,
@@ -70,7 +72,7 @@ final class CodeExchange {
             boolean refused = failure != null && ProviderClient.isRejection(failure);
             if (!refused) {
                 LOG.warn(
-                        "{} does not support logout: {}",
+                        "a login at {} failed: {}; check client-id, client-secret and client-auth",
                         policy.issuer(),
                         failure == null ? "no ID token" : KeySource.reason(failure));
             }
@@ -78,16 +80,18 @@ final class CodeExchange {
             return;
         }
         byte[] token = idToken.getBytes(StandardCharsets.ISO_8859_1);
-        String scope = Claims.text(response, "scope");
-        String refreshToken = Claims.text(response, "refresh_token");
+        boolean hint =
+                provider.endSession().isPresent() && policy.providerLogout() == Credential.ProviderLogout.ID_TOKEN;
+        SessionToken.Login login = SessionToken.Login.of(ticket, hint ? idToken : "");
         Outcome now = idTokens.verify(
-                Sha256.of(token), token, loop, outcome -> then.accept(ended(outcome, scope, refreshToken, ticket)));
+                Sha256.of(token), token, loop, outcome -> then.accept(ended(outcome, response, login, ticket)));
         if (now != null) {
-            then.accept(ended(now, scope, refreshToken, ticket));
+            then.accept(ended(now, response, login, ticket));
         }
     }
 
-    private LoginResult ended(Outcome outcome, String scope, String refreshToken, LoginTicket ticket) {
+    private LoginResult ended(
+            Outcome outcome, Map<String, Object> response, SessionToken.Login login, LoginTicket ticket) {
         if (!(outcome instanceof Outcome.Good good)) {
             return outcome instanceof Outcome.Unknown ? LoginResult.UNKNOWN : new LoginResult.Failed(ticket.returnTo());
         }
@@ -97,13 +101,18 @@ final class CodeExchange {
         if (!ticket.nonce().equals(claims.get("nonce")) || !policy.clientId().equals(party) || several) {
             return new LoginResult.Failed(ticket.returnTo());
         }
-        if (refreshToken.isEmpty() && policy.session().refresh().isPresent() && !warned) {
+        SessionToken.Grant grant = sessions.granted(response, "");
+        if (sessions.lacksAccessToken(grant)) {
+            LOG.warn("{} issues no access token that forward-access-token can use", policy.issuer());
+            return LoginResult.UNKNOWN;
+        }
+        if (grant.refreshToken().isEmpty() && policy.session().refresh().isPresent() && !warned) {
             warned = true;
             LOG.warn(
                     "{} issues no refresh token, so sessions end after session.refresh: request the scope offline_access",
                     policy.issuer());
         }
-        String cookie = sessions.begin(SessionClaims.of(policy, claims, scope), refreshToken);
+        String cookie = sessions.begin(SessionClaims.of(policy, claims, Claims.text(response, "scope")), grant, login);
         if (cookie == null) {
             LOG.warn("a login at {} does not fit into its cookies: keep fewer claims", policy.issuer());
             return new LoginResult.Failed(ticket.returnTo());

@@ -64,7 +64,7 @@ public final class IdentityProviders implements ProviderCounters {
     private final Cache<Credential.Oidc, LoginFlow> logins =
             Caffeine.newBuilder().weakValues().build();
 
-    private record Source(String issuer, TokenKeys keys) {}
+    private record Source(List<String> issuers, TokenKeys keys) {}
 
     /** @param workers where signatures are checked and files read; may block */
     public IdentityProviders(HttpCalls calls, Secrets secrets, Sealer sealing, Executor workers, SessionRevoker ends) {
@@ -77,7 +77,7 @@ public final class IdentityProviders implements ProviderCounters {
         this.secrets = secrets;
         this.sealing = sealing;
         this.clock = clock;
-        this.work = new BoundedWork(workers, Runtime.getRuntime().availableProcessors(), MAX_WAITING);
+        this.work = new BoundedWork(workers, SignatureProvider.MAX_THREADS, MAX_WAITING);
         this.providerCalls = new ProviderClient(calls, secrets, workers);
         this.fetches = new KeyFetches(providerCalls, secrets, workers);
     }
@@ -108,7 +108,16 @@ public final class IdentityProviders implements ProviderCounters {
      * @throws StagingException when a secret that is referred to cannot be read here
      */
     public TokenValidator validator(Credential.Jwt jwt) {
-        KeySource source = source(jwt.issuer(), jwt.keys());
+        if (jwt.issuers().size() > 1
+                && jwt.keys() instanceof TokenKeys.Discovered keys
+                && keys.document().isEmpty()) {
+            return new SeveralIssuers(
+                    jwt.issuers(),
+                    jwt.issuers().stream()
+                            .map(issuer -> validator(jwt.of(issuer)))
+                            .toList());
+        }
+        KeySource source = source(jwt.issuers(), jwt.keys());
         source.keys();
         return validators.get(
                 jwt, any -> new JwtVerifier(source, new HashSet<>(jwt.algorithms()), rules(jwt), work, clock));
@@ -135,13 +144,19 @@ public final class IdentityProviders implements ProviderCounters {
             throw new StagingException("browser sessions must be encrypted. " + Sealer.NO_SECRET_MESSAGE);
         }
         check(oidc.clientSecret());
-        KeySource source = source(oidc.issuer(), oidc.keys());
+        KeySource source = source(List.of(oidc.issuer()), oidc.keys());
         source.keys();
         return logins.get(oidc, any -> {
-            TokenRules rules = new TokenRules(oidc.issuer(), Set.of(oidc.clientId()), Map.of(), LEEWAY_SECONDS, 0, "");
+            TokenRules rules =
+                    new TokenRules(List.of(oidc.issuer()), Set.of(oidc.clientId()), Map.of(), LEEWAY_SECONDS, 0, "");
             JwtVerifier idTokens = JwtVerifier.ofIssuer(source, rules, work, clock);
             TokenRules logout = new TokenRules(
-                    oidc.issuer(), Set.of(oidc.clientId()), Map.of(), LEEWAY_SECONDS, MAX_LOGOUT_AGE_SECONDS, "");
+                    List.of(oidc.issuer()),
+                    Set.of(oidc.clientId()),
+                    Map.of(),
+                    LEEWAY_SECONDS,
+                    MAX_LOGOUT_AGE_SECONDS,
+                    "");
             JwtVerifier logoutTokens = JwtVerifier.ofIssuer(source, logout, work, clock);
             return new LoginFlow(oidc, source, idTokens, logoutTokens, providerCalls, sealing, ends, clock);
         });
@@ -163,7 +178,7 @@ public final class IdentityProviders implements ProviderCounters {
 
     private static TokenRules rules(Credential.Jwt jwt) {
         return new TokenRules(
-                jwt.issuer(),
+                jwt.issuers(),
                 new HashSet<>(jwt.audience()),
                 jwt.requiredClaims(),
                 jwt.leeway().toSeconds(),
@@ -171,26 +186,27 @@ public final class IdentityProviders implements ProviderCounters {
                 jwt.type().orElse(""));
     }
 
-    private KeySource source(String issuer, TokenKeys keys) {
-        return sources.get(new Source(issuer, keys), this::newSource);
+    private KeySource source(List<String> issuers, TokenKeys keys) {
+        return sources.get(new Source(issuers, keys), this::newSource);
     }
 
     private KeySource newSource(Source of) {
         TokenKeys keys = of.keys;
+        String name = String.join(", ", of.issuers);
         if (keys instanceof TokenKeys.Published published) {
             check(published.trust());
             return source(published.uri().toString(), () -> fetches.published(published.uri(), published.trust()));
         }
         if (keys instanceof TokenKeys.Discovered discovered) {
             check(discovered.trust());
-            URI document = discovered.document().orElseGet(() -> wellKnownUri(of.issuer));
-            return source(of.issuer, () -> fetches.discovered(of.issuer, document, discovered.trust()));
+            URI document = discovered.document().orElseGet(() -> wellKnownUri(of.issuers.get(0)));
+            return source(name, () -> fetches.discovered(of.issuers, document, discovered));
         }
         try {
             KeySource.Fetched now = fetches.read(keys);
-            return source(of.issuer, () -> fetches.kept(keys)).startingWith(now);
+            return source(name, () -> fetches.kept(keys)).startingWith(now);
         } catch (IOException e) {
-            throw new StagingException("the keys of " + of.issuer + " cannot be used: " + e.getMessage());
+            throw new StagingException("the keys of " + name + " cannot be used: " + e.getMessage());
         }
     }
 
@@ -236,15 +252,15 @@ public final class IdentityProviders implements ProviderCounters {
         }
 
         /** Over HTTP, through the issuer's discovery document. */
-        CompletionStage<Fetched> discovered(String issuer, URI document, Optional<SecretRef> trust) {
-            return provider(issuer, document, trust).thenCompose(provider -> published(provider.keys(), trust)
+        CompletionStage<Fetched> discovered(List<String> issuers, URI document, TokenKeys.Discovered keys) {
+            return provider(issuers, document, keys).thenCompose(provider -> published(provider.keys(), keys.trust())
                     .thenApply(fetched -> new Fetched(fetched.keys(), fetched.freshFor(), Optional.of(provider))));
         }
 
-        CompletionStage<ProviderMetadata> provider(String issuer, URI document, Optional<SecretRef> trust) {
-            return calls.get(document, trust).thenApply(reply -> {
+        CompletionStage<ProviderMetadata> provider(List<String> issuers, URI document, TokenKeys.Discovered keys) {
+            return calls.get(document, keys.trust()).thenApply(reply -> {
                 try {
-                    return ProviderMetadata.read(reply.body(), issuer);
+                    return ProviderMetadata.read(reply.body(), issuers, keys.plaintext());
                 } catch (IOException e) {
                     throw new CompletionException(new IOException(document + ": " + e.getMessage(), e));
                 }
@@ -270,14 +286,17 @@ public final class IdentityProviders implements ProviderCounters {
             byte[] text = secrets.read(ref);
             try {
                 return new Fetched(
-                        where instanceof TokenKeys.Kept ? PublicKeyParser.read(text) : shared(text), FILES_FRESH);
+                        where instanceof TokenKeys.Kept
+                                ? PublicKeyParser.read(text)
+                                : shared(SecretText.decode(ref, text)),
+                        FILES_FRESH);
             } catch (IOException e) {
                 throw new IOException(ref + ": " + e.getMessage(), e);
             }
         }
 
         private static KeySet shared(byte[] text) throws IOException {
-            JwsKey key = JwsKey.ofSecret(SecretText.trimmed(text));
+            JwsKey key = JwsKey.ofSecret(text);
             if (key == null) {
                 throw new IOException("a shared secret needs at least 32 bytes");
             }

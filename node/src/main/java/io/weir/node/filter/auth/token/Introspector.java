@@ -63,7 +63,7 @@ final class Introspector implements TokenValidator {
         this.calls = calls;
         this.clock = clock;
         this.counters = counters;
-        this.rules = new TokenRules("", new HashSet<>(policy.audience()), policy.requiredClaims(), 0, 0, "");
+        this.rules = new TokenRules(List.of(), new HashSet<>(policy.audience()), policy.requiredClaims(), 0, 0, "");
         this.cacheSeconds = policy.cache().toSeconds();
         this.quietUntil = clock.nanos();
     }
@@ -112,7 +112,7 @@ final class Introspector implements TokenValidator {
                                     new String(token, StandardCharsets.ISO_8859_1),
                                     "token_type_hint",
                                     "access_token"),
-                            new ProviderClient.Client(policy.clientId(), policy.clientSecret()),
+                            new ProviderClient.Client(policy.clientId(), policy.clientSecret(), policy.clientAuth()),
                             policy.trust(),
                             policy.timeout())
                     .whenComplete((reply, failure) -> onResponse(hash, reply, failure));

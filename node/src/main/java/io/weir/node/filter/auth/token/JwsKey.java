@@ -75,7 +75,10 @@ final class JwsKey {
 
     private static JWSVerifier verifier(ECPublicKey key) {
         try {
-            return new ECDSAVerifier(key);
+            SignatureProvider.PreparedKey prepared = SignatureProvider.prepare(key);
+            ECDSAVerifier verifier = new ECDSAVerifier((ECPublicKey) prepared.key());
+            prepared.provider().ifPresent(verifier.getJCAContext()::setProvider);
+            return verifier;
         } catch (JOSEException e) {
             throw new IllegalStateException("the validated key has an unsupported curve", e);
         }

@@ -1,7 +1,13 @@
 package io.weir.node.filter.auth.token;
 
+import static io.weir.config.model.Credential.ClientAuth.CLIENT_SECRET_BASIC;
+import static io.weir.config.model.Credential.ClientAuth.CLIENT_SECRET_POST;
+
+import io.weir.config.model.Credential;
 import io.weir.node.decide.auth.FetchSchedule;
+import io.weir.node.decide.auth.TokenRules;
 import io.weir.node.filter.auth.token.IdentityProviders.FetchCounters;
+import io.weir.policy.api.support.Claims;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -196,29 +202,51 @@ final class KeySource implements IssuerKeys {
             Optional<URI> token,
             Optional<URI> introspection,
             Optional<URI> userInfo,
-            Optional<URI> endSession) {
+            Optional<URI> endSession,
+            Credential.ClientAuth clientAuth) {
         private static final Pattern LOOPBACK = Pattern.compile("localhost|127(\\.\\d{1,3}){3}|\\[::1]");
 
         /** @throws IOException if it is invalid or names another issuer (§4.3) */
-        static ProviderMetadata read(byte[] text, String issuer) throws IOException {
+        static ProviderMetadata read(byte[] text, List<String> issuers, boolean plaintextKeys) throws IOException {
             Map<String, Object> document = StrictJson.object(text);
             if (document == null) {
                 throw new IOException("it is not a JSON object");
             }
-            if (!issuer.equals(document.get("issuer"))) {
-                throw new IOException("it does not belong to the issuer " + issuer);
+            if (!TokenRules.isIssuer(issuers, document.get("issuer"))) {
+                throw new IOException("it does not belong to the issuer " + String.join(" or ", issuers));
             }
             return new ProviderMetadata(
-                    uri(document, "jwks_uri").orElseThrow(() -> new IOException("it has no usable jwks_uri")),
+                    uri(document, "jwks_uri", plaintextKeys)
+                            .orElseThrow(() -> new IOException("it has no usable jwks_uri")),
                     uri(document, "authorization_endpoint"),
                     uri(document, "token_endpoint"),
                     uri(document, "introspection_endpoint"),
                     uri(document, "userinfo_endpoint"),
-                    uri(document, "end_session_endpoint"));
+                    uri(document, "end_session_endpoint"),
+                    clientAuth(Claims.values(document, "token_endpoint_auth_methods_supported")));
+        }
+
+        /** HTTP Basic is the default (§3). */
+        private static Credential.ClientAuth clientAuth(List<String> supported) {
+            return supported.contains(CLIENT_SECRET_POST.word()) && !supported.contains(CLIENT_SECRET_BASIC.word())
+                    ? CLIENT_SECRET_POST
+                    : CLIENT_SECRET_BASIC;
+        }
+
+        /** The gateway's credentials for the token endpoint. */
+        ProviderClient.Client client(Credential.Oidc policy) {
+            return new ProviderClient.Client(
+                    policy.clientId(),
+                    policy.clientSecret(),
+                    policy.clientAuth().orElse(clientAuth));
         }
 
         /** Requires TLS or loopback: an attacker who could replace keys in transit could sign tokens. */
         private static Optional<URI> uri(Map<String, Object> document, String name) {
+            return uri(document, name, false);
+        }
+
+        private static Optional<URI> uri(Map<String, Object> document, String name, boolean plaintext) {
             if (!(document.get(name) instanceof String text)) {
                 return Optional.empty();
             }
@@ -227,7 +255,8 @@ final class KeySource implements IssuerKeys {
                 String scheme = uri.getScheme() == null ? "" : uri.getScheme().toLowerCase(Locale.ROOT);
                 String host = uri.getHost() == null ? "" : uri.getHost().toLowerCase(Locale.ROOT);
                 boolean secure = scheme.equals("https")
-                        || (scheme.equals("http") && LOOPBACK.matcher(host).matches());
+                        || (scheme.equals("http")
+                                && (plaintext || LOOPBACK.matcher(host).matches()));
                 return secure && !host.isEmpty() && uri.getRawUserInfo() == null ? Optional.of(uri) : Optional.empty();
             } catch (URISyntaxException e) {
                 return Optional.empty();

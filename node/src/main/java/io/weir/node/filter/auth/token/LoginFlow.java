@@ -285,13 +285,14 @@ public final class LoginFlow {
         if (ticket.isLate(clock.seconds())) {
             return new LoginResult.Late(ticket.returnTo());
         }
-        Optional<URI> endpoint = provider().flatMap(ProviderMetadata::token);
-        if (endpoint.isEmpty() || ending.incrementAndGet() > MAX_AT_ONCE) {
-            endpoint.ifPresent(any -> ending.decrementAndGet());
+        Optional<ProviderMetadata> provider =
+                provider().filter(known -> known.token().isPresent());
+        if (provider.isEmpty() || ending.incrementAndGet() > MAX_AT_ONCE) {
+            provider.ifPresent(any -> ending.decrementAndGet());
             return LoginResult.UNKNOWN;
         }
         try {
-            redemption.begin(endpoint.get(), brought.code, ticket, loop, ended -> {
+            redemption.begin(provider.get(), brought.code, ticket, loop, ended -> {
                 ending.decrementAndGet();
                 then.accept(ended);
             });
@@ -303,11 +304,16 @@ public final class LoginFlow {
     }
 
     /** The redirect after logout: the issuer's end-session endpoint, if it has one. */
-    public String afterLogout(String base) {
+    public String afterLogout(String base, Optional<SessionToken> session) {
+        Map<String, String> query =
+                new HashMap<>(Map.of("client_id", policy.clientId(), "post_logout_redirect_uri", base + "/"));
+        session.map(ended -> ended.login().idToken())
+                .filter(token -> !token.isEmpty() && policy.providerLogout() == Credential.ProviderLogout.ID_TOKEN)
+                .ifPresent(token -> query.put("id_token_hint", token));
         return provider()
+                .filter(any -> policy.providerLogout() != Credential.ProviderLogout.OFF)
                 .flatMap(ProviderMetadata::endSession)
-                .map(endpoint ->
-                        with(endpoint, Map.of("client_id", policy.clientId(), "post_logout_redirect_uri", base + "/")))
+                .map(endpoint -> with(endpoint, query))
                 .orElse(base + "/");
     }
 }

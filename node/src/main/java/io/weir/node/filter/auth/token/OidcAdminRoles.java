@@ -11,15 +11,17 @@ import io.weir.node.state.AdminRole;
 import io.weir.node.state.Revocations;
 import io.weir.policy.api.support.Claims;
 import io.weir.protocol.hash.Sha256;
+import io.weir.protocol.http.value.Unicode;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Derives admin roles from an issuer's tokens, verified as in the data plane. Thread-safe, never blocks. */
 public final class OidcAdminRoles implements AdminIssuer {
@@ -53,7 +55,9 @@ public final class OidcAdminRoles implements AdminIssuer {
         NodeSettings.AdminClients roles = oidc.roles();
         RoleClaims claims = new RoleClaims(
                 oidc.roleClaim(),
-                List.of(Set.copyOf(roles.admins()), Set.copyOf(roles.operators()), Set.copyOf(roles.viewers())));
+                Stream.of(roles.admins(), roles.operators(), roles.viewers())
+                        .map(names -> names.stream().map(Unicode::normalize).collect(Collectors.toUnmodifiableSet()))
+                        .toList());
         return new OidcAdminRoles(
                 providers.validator(credential(oidc)), claims, oidc.nameClaim(), revocations, executor);
     }
@@ -64,9 +68,9 @@ public final class OidcAdminRoles implements AdminIssuer {
                         new SecretRef(SecretRef.Kind.FILE, file.toAbsolutePath().toString()));
         TokenKeys keys = oidc.jwks().isPresent()
                 ? new TokenKeys.Published(oidc.jwks().get(), trust)
-                : new TokenKeys.Discovered(Optional.empty(), trust);
+                : new TokenKeys.Discovered(Optional.empty(), trust, false);
         return new Credential.Jwt(
-                oidc.issuer(),
+                List.of(oidc.issuer()),
                 oidc.audience(),
                 keys,
                 List.of(),

@@ -1,5 +1,6 @@
 package io.weir.node.filter.auth.token;
 
+import io.weir.config.model.Credential;
 import io.weir.config.model.SecretRef;
 import io.weir.node.state.HttpCalls;
 import io.weir.node.state.Secrets;
@@ -14,6 +15,7 @@ import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.Base64;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -36,7 +38,7 @@ final class ProviderClient {
     private final Executor workers;
 
     /** The gateway's client credentials. */
-    record Client(String id, SecretRef secret) {}
+    record Client(String id, SecretRef secret, Credential.ClientAuth auth) {}
 
     /** @param workers where files are read */
     ProviderClient(HttpCalls calls, Secrets secrets, Executor workers) {
@@ -64,16 +66,21 @@ final class ProviderClient {
                 .thenApply(reply -> requireOk(uri, reply));
     }
 
-    /** Posts a form, as {@code client} (RFC 6749 §2.3.1, HTTP Basic). */
+    /** Posts a form, as {@code client} (RFC 6749 §2.3.1). */
     CompletionStage<HttpCalls.Reply> post(
             URI uri, Map<String, String> form, Client client, Optional<SecretRef> trust, Duration timeout) {
         return trusted(trust)
                 .thenCombine(secret(client.secret), (those, secret) -> {
-                    Map<String, String> fields = Map.of(
-                            "Content-Type", "application/x-www-form-urlencoded",
-                            "Accept", "application/json",
-                            "Authorization", basic(client.id, secret));
-                    return new HttpCalls.Call("POST", uri, fields, body(form), timeout, MAX_BYTES, those);
+                    Map<String, String> fields = new HashMap<>(
+                            Map.of("Content-Type", "application/x-www-form-urlencoded", "Accept", "application/json"));
+                    String body = body(form);
+                    if (client.auth == Credential.ClientAuth.CLIENT_SECRET_POST) {
+                        body += "&client_id=" + encoded(client.id) + "&client_secret=" + secret;
+                    } else {
+                        fields.put("Authorization", basic(client.id, secret));
+                    }
+                    return new HttpCalls.Call(
+                            "POST", uri, fields, body.getBytes(StandardCharsets.US_ASCII), timeout, MAX_BYTES, those);
                 })
                 .thenCompose(calls::send)
                 .thenApply(reply -> requireOk(uri, reply));
@@ -109,11 +116,14 @@ final class ProviderClient {
                 : CompletableFuture.supplyAsync(() -> TrustedCertificates.read(trust.get(), secrets), workers);
     }
 
+    /** Form-encoded, byte for byte. */
     private CompletionStage<String> secret(SecretRef ref) {
         return CompletableFuture.supplyAsync(
                 () -> {
                     try {
-                        return new String(SecretText.trimmed(secrets.read(ref)), StandardCharsets.UTF_8);
+                        byte[] secret = SecretText.decode(ref, secrets.read(ref));
+                        return URLEncoder.encode(
+                                new String(secret, StandardCharsets.ISO_8859_1), StandardCharsets.ISO_8859_1);
                     } catch (IOException e) {
                         throw new CompletionException(e);
                     }
@@ -121,16 +131,15 @@ final class ProviderClient {
                 workers);
     }
 
-    private static String basic(String id, String secret) {
-        String both = encoded(id) + ":" + encoded(secret);
+    private static String basic(String id, String encodedSecret) {
+        String both = encoded(id) + ":" + encodedSecret;
         return "Basic " + Base64.getEncoder().encodeToString(both.getBytes(StandardCharsets.UTF_8));
     }
 
-    private static byte[] body(Map<String, String> form) {
+    private static String body(Map<String, String> form) {
         return form.entrySet().stream()
                 .map(field -> encoded(field.getKey()) + "=" + encoded(field.getValue()))
-                .collect(Collectors.joining("&"))
-                .getBytes(StandardCharsets.US_ASCII);
+                .collect(Collectors.joining("&"));
     }
 
     private static String encoded(String text) {

@@ -130,7 +130,8 @@ final class SessionRefresh {
     }
 
     private void ask(SessionToken session, Executor loop, CompletableFuture<RefreshResult> then) {
-        Optional<URI> endpoint = provider.get().flatMap(ProviderMetadata::token);
+        Optional<ProviderMetadata> metadata = provider.get();
+        Optional<URI> endpoint = metadata.flatMap(ProviderMetadata::token);
         if (endpoint.isEmpty()) {
             then.complete(RefreshResult.UNKNOWN);
             return;
@@ -138,7 +139,7 @@ final class SessionRefresh {
         calls.post(
                         endpoint.get(),
                         Map.of("grant_type", "refresh_token", "refresh_token", session.refreshToken()),
-                        new ProviderClient.Client(policy.clientId(), policy.clientSecret()),
+                        metadata.orElseThrow().client(policy),
                         policy.keys().trust(),
                         TIMEOUT)
                 .thenCompose(reply -> refreshed(session, reply, loop))
@@ -165,11 +166,10 @@ final class SessionRefresh {
         if (response == null) {
             return CompletableFuture.failedFuture(new IOException("the token response is invalid"));
         }
-        String next = Claims.text(response, "refresh_token");
-        String token = next.isEmpty() ? session.refreshToken() : next;
+        SessionToken.Grant grant = sessions.granted(response, session.refreshToken());
         return claims(response, loop).thenApply(claims -> {
             if (claims == null) {
-                return renewed(session, session.claims(), token);
+                return renewed(session, session.claims(), grant);
             }
             if (!Claims.text(session.claims(), "sub").equals(Claims.text(claims, "sub"))) {
                 return RefreshResult.OVER; // OpenID Connect Core §5.3.2, §12.2
@@ -179,12 +179,12 @@ final class SessionRefresh {
             if (id != null) {
                 kept.putIfAbsent(ProviderSessions.ID, id);
             }
-            return renewed(session, kept, token);
+            return renewed(session, kept, grant);
         });
     }
 
-    private RefreshResult renewed(SessionToken session, Map<String, Object> claims, String token) {
-        String value = sessions.refreshed(session, claims, token);
+    private RefreshResult renewed(SessionToken session, Map<String, Object> claims, SessionToken.Grant grant) {
+        String value = sessions.refreshed(session, claims, grant);
         if (value == null) {
             LOG.warn("a session at {} does not fit into its cookies any more: keep fewer claims", policy.issuer());
         }

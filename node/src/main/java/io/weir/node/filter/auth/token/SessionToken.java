@@ -13,6 +13,8 @@ public final class SessionToken extends VerifiedToken {
     private final long seen;
     private final Use use;
     private final Grant grant;
+    private final Login login;
+    private final byte[] accessTokenLine;
     private final List<String> names;
 
     /**
@@ -20,14 +22,43 @@ public final class SessionToken extends VerifiedToken {
      *
      * @param checked the last check with the issuer, in Unix seconds; 0 disables refresh
      * @param refreshToken empty if none was issued
+     * @param accessToken empty unless it is forwarded
+     * @param accessEnd its expiry in Unix seconds; {@link Long#MAX_VALUE} if unknown
      */
-    record Grant(long checked, String refreshToken) {
-        static final Grant NONE = new Grant(0, "");
+    record Grant(long checked, String refreshToken, String accessToken, long accessEnd) {
+        static final Grant NONE = new Grant(0, "", "", Long.MAX_VALUE);
 
         /** Omits the token. */
         @Override
         public String toString() {
             return "a grant";
+        }
+    }
+
+    /**
+     * What a session keeps of its login.
+     *
+     * @param page where the login led
+     * @param idToken for the logout at the issuer; empty if not kept
+     */
+    record Login(String state, String page, String idToken) {
+        static final Login NONE = new Login("", "", "");
+
+        private static final int MAX_PAGE_LENGTH = 300;
+        /** It is sent in a URL, which servers limit to 8 KiB or less. */
+        private static final int MAX_ID_TOKEN_LENGTH = 4_096;
+
+        static Login of(LoginTicket ticket, String idToken) {
+            return new Login(
+                    ticket.state(),
+                    ticket.returnTo().length() > MAX_PAGE_LENGTH ? "" : ticket.returnTo(),
+                    idToken.length() > MAX_ID_TOKEN_LENGTH ? "" : idToken);
+        }
+
+        /** Omits the token. */
+        @Override
+        public String toString() {
+            return "a login";
         }
     }
 
@@ -54,6 +85,8 @@ public final class SessionToken extends VerifiedToken {
             Map<String, Object> claims,
             Use use,
             Grant grant,
+            Login login,
+            byte[] accessTokenLine,
             List<String> names) {
         super(hash, claims, new TokenVerdict.Valid(Long.MIN_VALUE, end));
         this.id = id;
@@ -61,6 +94,8 @@ public final class SessionToken extends VerifiedToken {
         this.seen = seen;
         this.use = use;
         this.grant = grant;
+        this.login = login;
+        this.accessTokenLine = accessTokenLine;
         this.names = names;
         use.until(end);
     }
@@ -87,6 +122,20 @@ public final class SessionToken extends VerifiedToken {
             }
         }
         return false;
+    }
+
+    /** The page for a callback with this state that is opened again. */
+    public String pageOfLogin(String state) {
+        return login.state.equals(state) && !login.page.isEmpty() ? login.page : "/";
+    }
+
+    /** The header line that forwards the access token, or nothing; not to be modified. */
+    public byte[] accessTokenLine() {
+        return accessTokenLine;
+    }
+
+    Login login() {
+        return login;
     }
 
     Grant grant() {

@@ -22,6 +22,8 @@ import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.zip.Deflater;
 import java.util.zip.DeflaterOutputStream;
 import java.util.zip.InflaterInputStream;
@@ -39,6 +41,13 @@ public final class Sessions {
     /** How long a session keeps its old claims while the issuer is unavailable. */
     private static final long WITHOUT_ISSUER_SECONDS = 3_600;
 
+    /** An access token is refreshed this long before it expires, so that it is still valid at the backend. */
+    private static final long ACCESS_MARGIN_SECONDS = 30;
+    /** RFC 6749 §A.12. */
+    private static final Pattern ACCESS_TOKEN = Pattern.compile("[\\x20-\\x7e]+");
+
+    private static final Pattern SECONDS = Pattern.compile("[1-9][0-9]{0,9}");
+
     private static final int REMEMBERED = 16 * 1024;
     private static final int LONG_REMEMBERED = 512;
     /** Browsers keep cookies of 4096 bytes, with name and attributes. */
@@ -53,6 +62,7 @@ public final class Sessions {
     private final SessionTimeouts terms;
     private final TokenClock clock;
     private final long refreshSeconds;
+    private final Optional<String> accessTokenHeader;
     private final ProviderSessions provider;
     /** Binds sealed cookies to this policy. */
     private final String name;
@@ -72,6 +82,7 @@ public final class Sessions {
                 policy.session().lifetime().toSeconds(), policy.session().idle().toSeconds());
         this.refreshSeconds =
                 policy.session().refresh().map(Duration::toSeconds).orElse(Long.MAX_VALUE);
+        this.accessTokenHeader = policy.accessTokenHeader();
         this.provider = new ProviderSessions(policy);
         this.name = policy.issuer() + " " + policy.clientId() + " "
                 + policy.session().cookie();
@@ -111,9 +122,12 @@ public final class Sessions {
             return null;
         }
         SessionToken.Grant grant = grant(session);
+        if (lacksAccessToken(grant)) {
+            return null;
+        }
         long end = terms.end(started.longValue(), seen.longValue());
         if (grant.checked() > 0 && grant.refreshToken().isEmpty()) {
-            end = Math.min(end, grant.checked() + refreshSeconds);
+            end = Math.min(end, refreshDue(grant));
         }
         Map<String, Object> all = new HashMap<>((Map<String, Object>) claims);
         all.put(ID, id);
@@ -126,6 +140,9 @@ public final class Sessions {
                 all,
                 uses.get(id, any -> new SessionToken.Use()),
                 grant,
+                new SessionToken.Login(
+                        Claims.text(session, "state"), Claims.text(session, "page"), Claims.text(session, "id-token")),
+                accessTokenLine(grant),
                 provider.names(all));
         long now = clock.seconds();
         if (!token.isValidAt(now)) {
@@ -137,21 +154,66 @@ public final class Sessions {
 
     /** Sessions created before refresh was enabled have no grant. */
     private SessionToken.Grant grant(Map<String, Object> session) {
-        return refreshSeconds < Long.MAX_VALUE
-                        && session.get("checked") instanceof Number checked
-                        && session.get("refresh") instanceof String token
-                ? new SessionToken.Grant(checked.longValue(), token)
+        return session.get("checked") instanceof Number checked && session.get("refresh") instanceof String token
+                ? new SessionToken.Grant(
+                        checked.longValue(),
+                        token,
+                        Claims.text(session, "access"),
+                        session.get("access-end") instanceof Number end ? end.longValue() : Long.MAX_VALUE)
                 : SessionToken.Grant.NONE;
+    }
+
+    /**
+     * What the policy needs of a token response (RFC 6749 §5.1).
+     *
+     * @param refreshToken stays in use unless the response has a new one
+     */
+    SessionToken.Grant granted(Map<String, Object> response, String refreshToken) {
+        if (refreshSeconds == Long.MAX_VALUE && accessTokenHeader.isEmpty()) {
+            return SessionToken.Grant.NONE;
+        }
+        long now = clock.seconds();
+        String next = Claims.text(response, "refresh_token");
+        String access = Claims.text(response, "access_token");
+        String lifetime = Claims.text(response, "expires_in");
+        return new SessionToken.Grant(
+                now,
+                next.isEmpty() ? refreshToken : next,
+                accessTokenHeader.isPresent() && ACCESS_TOKEN.matcher(access).matches() ? access : "",
+                SECONDS.matcher(lifetime).matches() ? now + Long.parseLong(lifetime) : Long.MAX_VALUE);
+    }
+
+    boolean lacksAccessToken(SessionToken.Grant grant) {
+        return accessTokenHeader.isPresent() && grant.accessToken().isEmpty();
+    }
+
+    private byte[] accessTokenLine(SessionToken.Grant grant) {
+        return accessTokenHeader
+                .map(header -> header + (header.equalsIgnoreCase("Authorization") ? ": Bearer " : ": ")
+                        + grant.accessToken() + "\r\n")
+                .orElse("")
+                .getBytes(StandardCharsets.US_ASCII);
+    }
+
+    /** When the claims are too old or the forwarded access token is about to expire, in Unix seconds. */
+    private long refreshDue(SessionToken.Grant grant) {
+        long claims = refreshSeconds == Long.MAX_VALUE ? Long.MAX_VALUE : grant.checked() + refreshSeconds;
+        long margin = Math.min(ACCESS_MARGIN_SECONDS, (grant.accessEnd() - grant.checked()) / 2);
+        return accessTokenHeader.isEmpty() ? claims : Math.min(claims, grant.accessEnd() - margin);
     }
 
     /** Whether a refresh is due. */
     public boolean isStale(SessionToken session) {
-        return session.checked() > 0 && clock.seconds() - session.checked() >= refreshSeconds;
+        return session.checked() > 0 && clock.seconds() >= refreshDue(session.grant());
     }
 
     /** Whether the refresh is so overdue that the session cannot continue without it. */
     public boolean isOutdated(SessionToken session) {
-        return isStale(session) && clock.seconds() - session.checked() - refreshSeconds >= WITHOUT_ISSUER_SECONDS;
+        long now = clock.seconds();
+        return isStale(session)
+                && (now - refreshDue(session.grant()) >= WITHOUT_ISSUER_SECONDS
+                        || accessTokenHeader.isPresent()
+                                && now >= session.grant().accessEnd());
     }
 
     /** A new cookie value if renewal is due, otherwise null. */
@@ -163,40 +225,52 @@ public final class Sessions {
         session.usedUntil(terms.end(session.started(), now));
         Map<String, Object> claims = new HashMap<>(session.claims());
         claims.remove(ID);
-        return seal(session.id(), session.started(), claims, session.grant());
+        return seal(session.id(), session.started(), claims, session.grant(), session.login());
     }
 
     /** The cookie value with refreshed claims; null if it is too large. */
     @Nullable
-    String refreshed(SessionToken session, Map<String, Object> claims, String refreshToken) {
+    String refreshed(SessionToken session, Map<String, Object> claims, SessionToken.Grant grant) {
         long now = clock.seconds();
         session.usedUntil(terms.end(session.started(), now));
         Map<String, Object> kept = new HashMap<>(claims);
         kept.remove(ID);
-        return seal(session.id(), session.started(), kept, new SessionToken.Grant(now, refreshToken));
+        return seal(session.id(), session.started(), kept, grant, session.login());
     }
 
     /** The cookie value for a new login; null if it is too large. */
     @Nullable
-    String begin(Map<String, Object> claims, String refreshToken) {
-        long now = clock.seconds();
-        boolean refreshes = refreshSeconds < Long.MAX_VALUE;
-        SessionToken.Grant grant = refreshes ? new SessionToken.Grant(now, refreshToken) : SessionToken.Grant.NONE;
-        return seal(Randoms.text(16), now, claims, grant);
+    String begin(Map<String, Object> claims, SessionToken.Grant grant, SessionToken.Login login) {
+        return seal(Randoms.text(16), clock.seconds(), claims, grant, login);
     }
 
-    private @Nullable String seal(String id, long started, Map<String, Object> claims, SessionToken.Grant grant) {
+    private @Nullable String seal(
+            String id, long started, Map<String, Object> claims, SessionToken.Grant grant, SessionToken.Login login) {
         Map<String, Object> session =
                 new HashMap<>(Map.of("id", id, "started", started, "seen", clock.seconds(), "claims", claims));
         if (grant.checked() > 0) {
             session.put("checked", grant.checked());
             session.put("refresh", grant.refreshToken());
         }
+        if (!grant.accessToken().isEmpty()) {
+            session.put("access", grant.accessToken());
+            session.put("access-end", grant.accessEnd());
+        }
+        if (!login.page().isEmpty()) {
+            session.put("state", login.state());
+            session.put("page", login.page());
+        }
+        if (!login.idToken().isEmpty()) {
+            session.put("id-token", login.idToken());
+        }
         byte[] content = StrictJson.bytes(session);
         String value = sealed(content);
         // Compress only when necessary, so that other releases in the cluster can read the cookie.
         String packed = value.length() > MAX_PART_LENGTH ? sealed(Packed.pack(content)) : value;
-        return packed.length() > MAX_LENGTH ? null : packed;
+        if (packed.length() <= MAX_LENGTH) {
+            return packed;
+        }
+        return login.equals(SessionToken.Login.NONE) ? null : seal(id, started, claims, grant, SessionToken.Login.NONE);
     }
 
     private String sealed(byte[] content) {

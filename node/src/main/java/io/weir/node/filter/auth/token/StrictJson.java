@@ -1,12 +1,17 @@
 package io.weir.node.filter.auth.token;
 
 import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.core.type.TypeReference;
+import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonDeserializer;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.module.SimpleModule;
 import java.io.IOException;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -24,7 +29,7 @@ final class StrictJson {
                             .build())
                     .build())
             .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
-            .enable(DeserializationFeature.USE_LONG_FOR_INTS) // the only integer type in CEL
+            .addModule(new SimpleModule().addDeserializer(Number.class, new ExactNumbers()))
             .build();
 
     private StrictJson() {}
@@ -41,8 +46,21 @@ final class StrictJson {
     static @Nullable Map<String, Object> object(byte[] text) {
         try {
             return MAPPER.readValue(text, OBJECT);
-        } catch (IOException malformed) {
+        } catch (IOException | NumberFormatException malformed) {
             return null;
+        }
+    }
+
+    /** Keeps all digits. Integers are longs where they fit, the only integer type in CEL. */
+    private static final class ExactNumbers extends JsonDeserializer<Number> {
+        @Override
+        public Number deserialize(JsonParser parser, DeserializationContext context) throws IOException {
+            if (parser.hasToken(JsonToken.VALUE_NUMBER_FLOAT)) {
+                return parser.getDecimalValue();
+            }
+            return parser.getNumberType() == JsonParser.NumberType.BIG_INTEGER
+                    ? parser.getBigIntegerValue()
+                    : Long.valueOf(parser.getLongValue());
         }
     }
 }

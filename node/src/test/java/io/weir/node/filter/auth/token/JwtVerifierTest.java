@@ -77,7 +77,7 @@ class JwtVerifierTest {
     }
 
     private static TokenRules joe() {
-        return new TokenRules("joe", Set.of(), Map.of(), 0, 0, "");
+        return new TokenRules(List.of("joe"), Set.of(), Map.of(), 0, 0, "");
     }
 
     private static KeySet jwks(Map<?, ?>... keys) {

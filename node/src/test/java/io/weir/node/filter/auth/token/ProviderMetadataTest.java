@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.weir.node.filter.auth.token.KeySource.ProviderMetadata;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -29,7 +30,10 @@ final class ProviderMetadataTest {
                 ("{\"issuer\":\"" + issuer + "\",\"jwks_uri\":\"" + keys + "\"}").getBytes(StandardCharsets.UTF_8);
         boolean taken;
         try {
-            taken = ProviderMetadata.read(document, issuer).keys().toString().equals(keys);
+            taken = ProviderMetadata.read(document, List.of(issuer), false)
+                    .keys()
+                    .toString()
+                    .equals(keys);
         } catch (IOException refused) {
             taken = false;
         }

@@ -52,6 +52,10 @@ class RefreshedSessionsTest {
     }
 
     private TestGateway gateway(String session) {
+        return gateway(session, "");
+    }
+
+    private TestGateway gateway(String session, String more) {
         HttpCalls calls = new OutboundCalls();
         Secrets secrets = ref -> TestIssuer.SECRET.getBytes(StandardCharsets.UTF_8);
         TokenClock clock = new TokenClock() {
@@ -91,7 +95,7 @@ class RefreshedSessionsTest {
                         .route("policies: [in]")
                         .more("policies: [{ name: in, authenticate: { any-of: [{ oidc: { issuer: \"" + issuer.issuer()
                                 + "\", client-id: \"" + TestIssuer.CLIENT + "\", client-secret: \"env:SECRET\","
-                                + " groups-claim: roles, session: { " + session + " } } }] } }]")
+                                + " groups-claim: roles, session: { " + session + " }" + more + " } }] } }]")
                         .toString());
     }
 
@@ -232,6 +236,31 @@ class RefreshedSessionsTest {
             ahead.addAndGet(590);
             assertThat(groups(gateway)).isEqualTo("staff");
             ahead.addAndGet(20);
+            assertThat(browser.script(url(gateway, "/")).statusCode()).isEqualTo(401);
+        }
+    }
+
+    @Test
+    void forwardedAccessTokenIsRefreshedAndNeverExpired() {
+        issuer.logins().refreshTokens(false);
+        issuer.logins().requireSecretInForm("client_secret_post");
+        try (TestGateway gateway = gateway("idle: 1h", ", forward-access-token: X-Token")) {
+            browser.visit(url(gateway, "/"));
+            assertThat(backend.request().field("X-Token")).contains("x");
+            ahead.addAndGet(280);
+            browser.script(url(gateway, "/"));
+            assertThat(backend.request().field("X-Token")).contains("access ann");
+            issuer.mood(TestIssuer.Mood.ERROR_500);
+            ahead.addAndGet(310);
+            assertThat(browser.script(url(gateway, "/")).statusCode()).isEqualTo(503);
+        }
+    }
+
+    @Test
+    void withoutARefreshTokenTheSessionEndsWithItsAccessToken() {
+        try (TestGateway gateway = gateway("idle: 1h", ", forward-access-token: X-Token")) {
+            assertThat(browser.visit(url(gateway, "/")).statusCode()).isEqualTo(200);
+            ahead.addAndGet(280);
             assertThat(browser.script(url(gateway, "/")).statusCode()).isEqualTo(401);
         }
     }

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Test;
 final class RenewedSessionTest {
     private static final Credential.Oidc OIDC = new Credential.Oidc(
             "https://id.example",
-            new TokenKeys.Discovered(Optional.empty(), Optional.empty()),
+            new TokenKeys.Discovered(Optional.empty(), Optional.empty(), false),
             "weir",
             new SecretRef(SecretRef.Kind.ENV, "S"),
             List.of("openid"),
@@ -48,7 +48,10 @@ final class RenewedSessionTest {
             Credential.Session.DEFAULT,
             List.of(),
             List.of(),
-            ClaimMapping.DEFAULT);
+            ClaimMapping.DEFAULT,
+            Optional.empty(),
+            Optional.empty(),
+            Credential.ProviderLogout.ID_TOKEN);
     private static final Secrets SECRETS = ref -> new byte[] {1};
     private static final HttpCalls NOBODY = call -> CompletableFuture.failedFuture(new IOException("nobody"));
 
@@ -93,7 +96,10 @@ final class RenewedSessionTest {
     @Test
     void noCacheKeepsAResponseThatBringsTheNewCookie() {
         AuthenticateFilter filter = filter();
-        String cookie = Objects.requireNonNull(providers.logins(OIDC).sessions().begin(Map.of("sub", "ann"), ""));
+        String cookie = Objects.requireNonNull(providers
+                .logins(OIDC)
+                .sessions()
+                .begin(Map.of("sub", "ann"), SessionToken.Grant.NONE, SessionToken.Login.NONE));
         String head = "GET /a HTTP/1.1\r\nHost: h\r\nCookie: weir-session=" + cookie;
         TestExchange soon = TestExchange.of(head);
         assertThat(filter.onRequest(soon)).isEqualTo(Outcome.CONTINUE);

@@ -45,7 +45,7 @@ class SessionsTest {
     private Sessions sessions(String client, Sealer sealing, Optional<Duration> refresh) {
         Credential.Oidc policy = new Credential.Oidc(
                 "https://id.example",
-                new TokenKeys.Discovered(Optional.empty(), Optional.empty()),
+                new TokenKeys.Discovered(Optional.empty(), Optional.empty(), false),
                 client,
                 new SecretRef(SecretRef.Kind.ENV, "S"),
                 List.of("openid"),
@@ -58,7 +58,10 @@ class SessionsTest {
                 new Credential.Session("s", Duration.ofHours(1), Duration.ofMinutes(10), refresh),
                 List.of(),
                 List.of(),
-                ClaimMapping.DEFAULT);
+                ClaimMapping.DEFAULT,
+                Optional.empty(),
+                Optional.empty(),
+                Credential.ProviderLogout.ID_TOKEN);
         return new Sessions(policy, sealing, clock);
     }
 
@@ -68,7 +71,8 @@ class SessionsTest {
     }
 
     private String begin(Sessions at) {
-        return Objects.requireNonNull(at.begin(Map.of("sub", "ann", "groups", List.of("a", "b")), ""));
+        return Objects.requireNonNull(at.begin(
+                Map.of("sub", "ann", "groups", List.of("a", "b")), at.granted(Map.of(), ""), SessionToken.Login.NONE));
     }
 
     @Test
@@ -140,12 +144,16 @@ class SessionsTest {
                 .mapToObj(Character::toString)
                 .collect(Collectors.joining());
         for (int length : new int[] {2_700, 3_000, 12_000}) {
-            String value = Objects.requireNonNull(sessions.begin(Map.of("sub", noise.substring(0, length)), ""));
+            String value = Objects.requireNonNull(sessions.begin(
+                    Map.of("sub", noise.substring(0, length)), SessionToken.Grant.NONE, SessionToken.Login.NONE));
             assertThat(value.length() <= Sessions.MAX_PART_LENGTH).isEqualTo(length < 12_000);
             SessionToken session = Objects.requireNonNull(open(sessions, value));
             assertThat(session.claims()).containsEntry("sub", noise.substring(0, length));
         }
-        assertThat(sessions.begin(Map.of("sub", noise, "name", noise.toLowerCase(Locale.ROOT)), ""))
+        assertThat(sessions.begin(
+                        Map.of("sub", noise, "name", noise.toLowerCase(Locale.ROOT)),
+                        SessionToken.Grant.NONE,
+                        SessionToken.Login.NONE))
                 .isNull();
     }
 
