@@ -71,12 +71,13 @@ final class CertificateReader {
                     fields.child("external-account", "key-id and secret").map(AcmeReader::account),
                     fields.value("profile", ValueParsers::name, "a profile of the server, e.g. shortlived"));
             fields.end();
-            if (acme.challenge() != Challenge.DNS_PERSIST_01
-                    && acme.hosts().stream().anyMatch(host -> host.startsWith("*"))) {
-                fields.mistake(
-                        "hosts",
-                        "has a wildcard, which " + acme.challenge().word() + " cannot validate",
-                        "challenge: dns-persist-01, or names without a wildcard");
+            for (String host : acme.hosts()) {
+                if (host.startsWith("*") && acme.challenge() != Challenge.DNS_PERSIST_01) {
+                    fields.mistake(
+                            "hosts",
+                            "has \"" + host + "\", which " + acme.challenge().word() + " cannot validate",
+                            "challenge: dns-persist-01, or names without a wildcard");
+                }
             }
             return acme;
         }

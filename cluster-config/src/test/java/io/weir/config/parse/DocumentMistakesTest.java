@@ -177,7 +177,7 @@ class DocumentMistakesTest {
         certificates: [{name: a, acme: {directory: "http://acme.test/dir", hosts: [a.test]}}]     | certificates[0].acme.directory | "http://acme.test/dir"
         certificates: [{name: a, acme: {directory: "https://acme.test/dir"}}]                     | certificates[0].acme.hosts | is missing
         certificates: [{name: a, acme: {directory: "https://acme.test/dir", hosts: []}}]          | certificates[0].acme.hosts | has no names
-        certificates: [{name: a, acme: {directory: "https://acme.test/dir", hosts: ["*.a.test"]}}] | certificates[0].acme.hosts[0] | "*.a.test"
+        certificates: [{name: a, acme: {directory: "https://acme.test/dir", hosts: ["*.a.test"]}}] | certificates[0].acme.hosts    | "*.a.test"
         certificates: [{name: a, acme: {directory: "https://acme.test/dir", hosts: [10.0.0.1]}}]  | certificates[0].acme.hosts[0] | "10.0.0.1"
         certificates: [{name: a, acme: {directory: "https://acme.test/dir", hosts: [a.test, A.test]}}] | certificates[0].acme.hosts | has a.test twice
         certificates: [{name: a, acme: {directory: "https://acme.test/dir", hosts: [a.test], contact: ops@a.test}}] | certificates[0].acme.contact | "ops@a.test"
