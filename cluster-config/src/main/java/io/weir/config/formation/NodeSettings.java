@@ -41,7 +41,8 @@ public record NodeSettings(
         Duration shutdownDelay,
         IsolationMode isolated,
         String zone,
-        Dns dns) {
+        Dns dns,
+        DocumentMode documentMode) {
 
     /** Without a separate health endpoint or shutdown delay. */
     public NodeSettings(
@@ -72,7 +73,8 @@ public record NodeSettings(
                 Duration.ZERO,
                 IsolationMode.SERVE,
                 "",
-                new Dns(List.of(), Duration.ofSeconds(1), Duration.ofSeconds(5)));
+                new Dns(List.of(), Duration.ofSeconds(1), Duration.ofSeconds(5)),
+                DocumentMode.START);
     }
 
     /** A copy for a standalone node, without peer discovery. */
@@ -101,7 +103,8 @@ public record NodeSettings(
                 shutdownDelay,
                 isolated,
                 zone,
-                dns);
+                dns,
+                documentMode);
     }
 
     /**
@@ -297,4 +300,12 @@ public record NodeSettings(
      * @param servers empty: those of the system
      */
     public record Dns(List<HostPort> servers, Duration minTtl, Duration maxTtl) {}
+
+    /** When {@link #document} is applied. */
+    public enum DocumentMode {
+        /** While the cluster has no configuration. */
+        START,
+        /** Also whenever the file has changed. */
+        ALWAYS
+    }
 }

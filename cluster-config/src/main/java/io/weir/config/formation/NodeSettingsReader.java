@@ -67,7 +67,12 @@ public final class NodeSettingsReader {
                 reader.required("weir.isolated", IsolationMode::of, IsolationMode.WORDS, IsolationMode.SERVE),
                 reader.value("weir.node.zone", Quantities::name, ValueParsers.NAME)
                         .orElse(""),
-                dns(reader));
+                dns(reader),
+                reader.constant("weir.node.document-mode", NodeSettings.DocumentMode.values()));
+        if (settings.documentMode() == NodeSettings.DocumentMode.ALWAYS
+                && settings.document().isEmpty()) {
+            problems.add("weir.node.document: is missing (weir.node.document-mode = always expects a file)");
+        }
         if (!problems.isEmpty()) {
             throw new SettingsException(problems);
         }

@@ -13,7 +13,9 @@ import io.weir.config.formation.NodeSettingsReader.SettingSources;
 import io.weir.config.model.EnumNames;
 import io.weir.config.parse.NamedFiles;
 import io.weir.config.parse.Suggestion;
+import io.weir.protocol.http.value.Utf8;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -66,9 +68,13 @@ final class SettingLayers {
 
     private Config file(java.nio.file.Path path) {
         try {
-            NamedFiles.text("--config", path); // the library's message for a directory or an unreadable file is unclear
+            String text = NamedFiles.text("--config", path);
             ConfigParseOptions mustExist = ConfigParseOptions.defaults().setAllowMissing(false);
-            return longForm(ConfigFactory.parseFile(path.toFile(), mustExist));
+            // The library reads only UTF-8, but needs the file to find what that includes.
+            return longForm(
+                    Utf8.isValid(Files.readAllBytes(path))
+                            ? ConfigFactory.parseFile(path.toFile(), mustExist)
+                            : ConfigFactory.parseString(text, mustExist.setOriginDescription(path.toString())));
         } catch (ConfigException.Parse | IOException e) {
             problems.add(String.valueOf(e.getMessage()));
         } catch (ConfigException e) {
@@ -145,6 +151,7 @@ final class SettingLayers {
                 "weir.node.data-dir",
                 "weir.node.port-offset",
                 "weir.node.document",
+                "weir.node.document-mode",
                 "weir.node.zone",
                 "weir.dns.servers",
                 "weir.dns.min-ttl",

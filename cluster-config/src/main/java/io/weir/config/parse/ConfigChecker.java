@@ -6,7 +6,6 @@ import io.weir.config.parse.ParseResult.Mistake;
 import io.weir.config.size.HeapGuard.HeapFullException;
 import java.io.IOException;
 import java.io.PrintStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,7 +35,7 @@ public final class ConfigChecker {
     public static int run(Path file, PrintStream out, Function<GatewayConfig, Findings> files) {
         String text;
         try {
-            text = Files.readString(file);
+            text = NamedFiles.read(file);
         } catch (IOException e) {
             out.println(NamedFiles.unreadable(file, e));
             return 2;
@@ -54,6 +53,9 @@ public final class ConfigChecker {
                 .orElse(List.of()));
         wrong.addAll(found.mistakes());
         (wrong.isEmpty() ? lines(result, file.toString()) : wrong).forEach(out::println);
+        if (result.document().isPresent()) {
+            Mistakes.pasted(file.toString(), text, line -> true).forEach(one -> out.println("warning: " + one));
+        }
         found.warnings().forEach(warning -> out.println("warning: " + warning));
         return result.mistakes().isEmpty() && wrong.isEmpty() ? 0 : 1;
     }

@@ -41,12 +41,12 @@ public final class ConfigReader {
             tree = tree(text, fileName, mistakes, lists);
         } catch (SyntaxException e) {
             mistakes.add(e.at(), "", e.reason(), "a configuration in YAML or JSON");
-            return ParseResult.invalid(mistakes.sorted());
+            return ParseResult.invalid(mistakes.explained(text));
         }
         GatewayConfig document = document(reading, tree, lists);
         return mistakes.isEmpty()
                 ? ParseResult.of(document, reading.names().places(NameRegistry.Kind.POLICY))
-                : ParseResult.invalid(mistakes.sorted());
+                : ParseResult.invalid(mistakes.explained(text));
     }
 
     static SyntaxNode tree(String text, String fileName, Mistakes mistakes, ListItemSink lists) throws SyntaxException {

@@ -9,7 +9,6 @@ import io.weir.config.parse.ParseResult.Mistake;
 import io.weir.config.parse.SyntaxNode.ListItemSink;
 import io.weir.config.parse.SyntaxNode.SyntaxException;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -68,7 +67,7 @@ public final class ExampleFile {
     private static List<String> lines(Adaptation adaptation, String reference, java.nio.file.Path document) {
         java.nio.file.Path file = document.resolveSibling(reference.substring(SCHEME.length()));
         try {
-            return verify(adaptation, Files.readString(file), file.toString()).stream()
+            return verify(adaptation, NamedFiles.read(file), file.toString()).stream()
                     .map(Mistake::toString)
                     .toList();
         } catch (IOException e) {

@@ -4,12 +4,23 @@ import io.weir.config.parse.ConfigLocation.Position;
 import io.weir.config.parse.ParseResult.Mistake;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.Iterator;
 import java.util.List;
+import java.util.Set;
+import java.util.function.IntPredicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Collects the errors of one configuration. */
 public final class Mistakes {
     /** Bounds the size of the error response. */
     private static final int MAX = 1_000;
+
+    private static final Pattern QUOTED_OR_COMMENT = Pattern.compile("\"[^\"]*\"|'[^']*'|(?<!\\S)#.*");
+    private static final Pattern PASTED =
+            Pattern.compile("[\u00a0\u2007\u202f\u200b]|(?<=(?:^|[:,\\[{-]) {0,40})[\u2018-\u201e\u00ab\u00bb]");
 
     private final String file;
     private final List<Mistake> found = new ArrayList<>();
@@ -46,5 +57,42 @@ public final class Mistakes {
         List<Mistake> sorted = new ArrayList<>(found);
         sorted.sort(Comparator.comparingInt(Mistake::line).thenComparingInt(Mistake::column));
         return List.copyOf(sorted);
+    }
+
+    /** As {@link #sorted}, with the {@link #pasted} characters in or next to the lines of the errors. */
+    List<Mistake> explained(String text) {
+        Set<Integer> lines = found.stream()
+                .flatMap(one -> Stream.of(one.line() - 1, one.line(), one.line() + 1))
+                .collect(Collectors.toSet());
+        List<Mistake> all = new ArrayList<>(pasted(file, text, lines::contains));
+        all.addAll(sorted());
+        all.sort(Comparator.comparingInt(Mistake::line));
+        return List.copyOf(all);
+    }
+
+    /** No-break spaces and typographic quotes outside of quotes and comments. They come with text from web pages and chats. */
+    static List<Mistake> pasted(String file, String text, IntPredicate inLine) {
+        List<Mistake> pasted = new ArrayList<>();
+        Iterator<String> lines = text.lines().iterator();
+        for (int number = 1; lines.hasNext() && pasted.size() < MAX; number++) {
+            String line = lines.next();
+            if (inLine.test(number) && line.chars().anyMatch(c -> c > 127)) {
+                Matcher odd = PASTED.matcher(QUOTED_OR_COMMENT.matcher(line).replaceAll(part -> "x"
+                        .repeat(part.group().length())));
+                if (odd.find()) {
+                    char c = odd.group().charAt(0);
+                    boolean space = Character.isSpaceChar(c) || c == '\u200b';
+                    String name = !space ? "typographic quote" : c == '\u200b' ? "zero-width space" : "no-break space";
+                    pasted.add(new Mistake(
+                            file,
+                            number,
+                            odd.start() + 1,
+                            "",
+                            "has a %s (U+%04X)".formatted(name, (int) c),
+                            space ? "an ordinary space" : "a straight quote, \" or '"));
+                }
+            }
+        }
+        return pasted;
     }
 }

@@ -1,16 +1,85 @@
 package io.weir.config.parse;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /** Reads operator-configured files and explains I/O failures. The JDK's own messages are often just a path. */
 public final class NamedFiles {
+    private static final Pattern PEM_BLOCK = Pattern.compile(
+            "^[ \t\ufeff]*(-----BEGIN [^\r\n]*-----.*?-----END [^\r\n-]*-----)", Pattern.DOTALL | Pattern.MULTILINE);
+
     private NamedFiles() {}
+
+    /** Reads UTF-8 or UTF-16. */
+    public static String read(Path file) throws IOException {
+        return decode(Files.readAllBytes(file));
+    }
+
+    /** Decodes UTF-8, or the UTF-16 that PowerShell and Notepad write, and removes a byte-order mark. */
+    public static String decode(byte[] bytes) throws CharacterCodingException {
+        Charset charset = charset(bytes);
+        String text = new String(bytes, charset);
+        // The strict decoder needs twice the memory, so it only runs where something was replaced.
+        return ConfigText.stripBom(
+                text.indexOf('\ufffd') < 0
+                        ? text
+                        : charset.newDecoder().decode(ByteBuffer.wrap(bytes)).toString());
+    }
+
+    /** As {@link #decode}; other bytes are read as Windows-1252. For lists, whose comments may be in any encoding. */
+    public static String decodeAny(byte[] bytes) {
+        try {
+            return decode(bytes);
+        } catch (CharacterCodingException e) {
+            return new String(bytes, Charset.forName("windows-1252"));
+        }
+    }
+
+    private static Charset charset(byte[] bytes) {
+        if (bytes.length < 2) {
+            return StandardCharsets.UTF_8;
+        }
+        if (bytes[0] == (byte) 0xff && bytes[1] == (byte) 0xfe || bytes[0] > 0 && bytes[1] == 0) {
+            return StandardCharsets.UTF_16LE;
+        }
+        return bytes[0] == (byte) 0xfe && bytes[1] == (byte) 0xff || bytes[0] == 0 && bytes[1] > 0
+                ? StandardCharsets.UTF_16BE
+                : StandardCharsets.UTF_8;
+    }
+
+    /** The PEM blocks of a text, without indentation, blank lines and comments. A text with a broken block stays as it is. */
+    public static String pem(String text) {
+        List<String> blocks =
+                PEM_BLOCK.matcher(text).results().map(block -> block.group(1)).toList();
+        long begun = text.lines()
+                .filter(line ->
+                        line.contains("-----BEGIN ") && !line.stripLeading().startsWith("#"))
+                .count();
+        return blocks.isEmpty() || blocks.size() != begun
+                ? text
+                : blocks.stream()
+                        .flatMap(String::lines)
+                        .map(String::strip)
+                        .filter(line -> !line.isEmpty() && !line.startsWith("#"))
+                        .collect(Collectors.joining("\n", "", "\n"));
+    }
+
+    /** The same for a file in any encoding. Other content, such as DER, stays as it is. */
+    public static byte[] pem(byte[] bytes) {
+        String text = decodeAny(bytes);
+        return text.contains("-----BEGIN ") ? pem(text).getBytes(StandardCharsets.UTF_8) : bytes;
+    }
 
     /**
      * Reads the file.
@@ -20,7 +89,7 @@ public final class NamedFiles {
      */
     public static String text(String setting, Path file) throws IOException {
         try {
-            return ConfigText.stripBom(Files.readString(file));
+            return read(file);
         } catch (IOException e) {
             throw new IOException(setting + ": " + unreadable(file, e), e);
         }

@@ -108,7 +108,7 @@ class ConfigCheckerTest {
     @Test
     void aFileThatCannotBeReadIsSaid() throws Exception {
         assertThat(run(folder.resolve("none.yaml"))).isEqualTo(2);
-        Path binary = Files.write(folder.resolve("binary"), new byte[] {(byte) 0xff, (byte) 0xfe});
+        Path binary = Files.write(folder.resolve("binary"), new byte[] {(byte) 0xff, (byte) 0xfd});
         assertThat(run(binary)).isEqualTo(2);
         assertThat(text()).contains("none.yaml does not exist").contains("is not UTF-8 text");
     }

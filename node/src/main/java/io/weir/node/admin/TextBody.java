@@ -1,9 +1,7 @@
 package io.weir.node.admin;
 
-import io.weir.config.parse.ConfigText;
-import java.nio.ByteBuffer;
+import io.weir.config.parse.NamedFiles;
 import java.nio.charset.CharacterCodingException;
-import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -42,21 +40,10 @@ final class TextBody {
 
     private static String text(HttpEntity.Strict entity) {
         try {
-            return ConfigText.stripBom(decoded(entity.getData().toArrayUnsafe()));
+            return NamedFiles.decode(entity.getData().toArrayUnsafe());
         } catch (CharacterCodingException e) {
             throw AdminException.badRequest("body", "The body is not UTF-8 text.", "text in UTF-8");
         }
-    }
-
-    /** The strict decoder is slow, so it runs only if the lenient one produced a replacement character. */
-    private static String decoded(byte[] bytes) throws CharacterCodingException {
-        String text = new String(bytes, StandardCharsets.UTF_8);
-        return text.indexOf('\ufffd') < 0
-                ? text
-                : StandardCharsets.UTF_8
-                        .newDecoder()
-                        .decode(ByteBuffer.wrap(bytes))
-                        .toString();
     }
 
     private static AdminException tooLarge(long max) {

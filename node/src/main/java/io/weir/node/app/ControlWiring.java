@@ -158,6 +158,12 @@ final class ControlWiring {
             }
         });
         ConfigControl config = ConfigControl.start(system, settings.name(), settings.dataDir(), stager, document);
+        settings.document().map(file -> new StartFile(file, settings, config)).ifPresent(file -> system.scheduler()
+                .scheduleWithFixedDelay(
+                        WatchedFiles.INTERVAL,
+                        WatchedFiles.INTERVAL,
+                        file::poll,
+                        system.dispatchers().lookup(DispatcherSelector.blocking())));
         membership.watch(new PauseDetector(
                 snapshots.freshness(),
                 revocations.index().freshness(),

@@ -8,17 +8,28 @@ import io.weir.node.filter.SnapshotCompiler;
 import io.weir.node.state.Snapshot;
 import io.weir.node.state.Snapshots;
 import io.weir.node.state.Stager;
+import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Stages a revision on a blocking executor: loads certificates, compiles it and opens its sockets. */
 final class GatewayStager implements Stager {
+    private static final Logger LOG = LoggerFactory.getLogger(GatewayStager.class);
+
     private final NodeCertificates certificates;
     private final SnapshotCompiler compiler;
     private final DataPlane dataPlane;
     private final Snapshots snapshots;
     private final Executor blocking;
+    /** Those of the live revision. */
+    private volatile WatchedFiles files = new WatchedFiles();
+    /** Revisions that are neither activated nor discarded yet. */
+    private final AtomicInteger pending = new AtomicInteger();
 
     GatewayStager(
             NodeCertificates certificates,
@@ -38,28 +49,52 @@ final class GatewayStager implements Stager {
         return CompletableFuture.supplyAsync(() -> prepare(revision, documentHash, document, decided), blocking);
     }
 
-    private Staged prepare(long revision, String documentHash, GatewayConfig document, boolean decided) {
+    /** Compiles the live revision again if one of its files has changed. Blocks. */
+    synchronized void reloadFiles() {
+        List<Path> changed = pending.get() > 0 ? List.of() : files.poll();
+        if (changed.isEmpty()) {
+            return;
+        }
+        Snapshot live = snapshots.current();
+        try {
+            snapshots.replace(compiler.compile(live.revision(), live.documentHash(), live.document()));
+            LOG.info("files of revision {} were read again: {}", live.revision(), changed);
+        } catch (RuntimeException e) {
+            LOG.warn(
+                    "changed files {} cannot be used, and the previous contents stay in use: {}",
+                    changed,
+                    e.getMessage());
+        }
+    }
+
+    private synchronized Staged prepare(long revision, String documentHash, GatewayConfig document, boolean decided) {
         NodeCertificates.Staged loaded = certificates.stage(document, decided);
         try {
-            Snapshot snapshot = compiler.compile(revision, documentHash, document);
-            return staged(loaded, snapshot, dataPlane.stage(snapshot.listeners()));
+            WatchedFiles read = new WatchedFiles();
+            Snapshot snapshot = read.recording(() -> compiler.compile(revision, documentHash, document));
+            return staged(loaded, snapshot, read, dataPlane.stage(snapshot.listeners()));
         } catch (RuntimeException e) {
             loaded.discard();
             throw e;
         }
     }
 
-    private Staged staged(NodeCertificates.Staged loaded, Snapshot snapshot, ListenerSet.Staged sockets) {
+    private Staged staged(
+            NodeCertificates.Staged loaded, Snapshot snapshot, WatchedFiles read, ListenerSet.Staged sockets) {
+        pending.incrementAndGet();
         return new Staged() {
             @Override
             public void activate() {
                 loaded.activate();
                 snapshots.activate(snapshot);
                 sockets.activate();
+                files = read;
+                pending.decrementAndGet();
             }
 
             @Override
             public void discard() {
+                pending.decrementAndGet();
                 sockets.discard();
                 loaded.discard();
             }

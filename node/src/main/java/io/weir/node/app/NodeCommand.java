@@ -5,11 +5,7 @@ import io.weir.config.formation.NodeSettings.IsolationMode;
 import io.weir.config.formation.NodeSettingsReader;
 import io.weir.config.formation.NodeSettingsReader.SettingSources;
 import io.weir.config.formation.NodeSettingsReader.SettingsException;
-import io.weir.config.parse.ConfigChecker;
-import io.weir.config.parse.ConfigReader;
 import io.weir.config.parse.Configuration;
-import io.weir.config.parse.NamedFiles;
-import io.weir.config.parse.ParseResult;
 import io.weir.node.telemetry.Logging;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
@@ -58,7 +54,7 @@ final class NodeCommand implements Callable<Integer> {
         try {
             NodeSettings settings =
                     NodeSettingsReader.read(SettingSources.ofProcess(Optional.ofNullable(config), sets));
-            Optional<Configuration> document = settings.document().map(NodeCommand::document);
+            Optional<Configuration> document = StartFile.initial(settings);
             RejoinLoop node = new RejoinLoop(
                     new WeirNode(formCluster ? settings.standalone() : settings, document),
                     settings.isolated() != IsolationMode.STOP);
@@ -71,24 +67,12 @@ final class NodeCommand implements Callable<Integer> {
         } catch (SettingsException e) {
             e.problems().forEach(System.err::println);
             return CALLED_WRONGLY;
-        } catch (InvalidConfigException e) {
+        } catch (StartFile.InvalidConfigException e) {
             e.lines.forEach(System.err::println);
             return CALLED_WRONGLY;
         } catch (IOException | RuntimeException e) {
             System.err.println("weir: the node cannot start: " + reason(e));
             return FAILED;
-        }
-    }
-
-    private static Configuration document(Path file) {
-        try {
-            String text = NamedFiles.text("weir.node.document", file);
-            ParseResult result = ConfigReader.read(text, file.toString());
-            return result.document()
-                    .map(document -> new Configuration(text, document))
-                    .orElseThrow(() -> new InvalidConfigException(ConfigChecker.lines(result, file.toString())));
-        } catch (IOException e) {
-            throw new InvalidConfigException(List.of(String.valueOf(e.getMessage())));
         }
     }
 
@@ -99,17 +83,6 @@ final class NodeCommand implements Callable<Integer> {
             cause = cause.getCause();
         }
         return cause.getMessage() == null ? cause.toString() : cause.getMessage();
-    }
-
-    /** The configuration file named in the settings is missing or invalid. */
-    private static final class InvalidConfigException extends RuntimeException {
-        private static final long serialVersionUID = 1L;
-        private final transient List<String> lines;
-
-        InvalidConfigException(List<String> lines) {
-            super(String.join("\n", lines));
-            this.lines = List.copyOf(lines);
-        }
     }
 
     /** Handles SIGTERM and SIGINT: the first signal shuts down gracefully, the second immediately. */

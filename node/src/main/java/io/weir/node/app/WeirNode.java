@@ -5,6 +5,7 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import io.weir.config.formation.NodeSettings;
 import io.weir.config.formation.NodeSettings.IsolationMode;
 import io.weir.config.model.HostPort;
+import io.weir.config.model.SecretRef;
 import io.weir.config.model.Upstream;
 import io.weir.config.parse.Configuration;
 import io.weir.config.parse.NamedFiles;
@@ -269,7 +270,13 @@ final class WeirNode implements RejoinLoop.Node {
             TlsResources tls)
             throws IOException {
         NodeCertificates certificates = keys.certificates();
-        Secrets secrets = keys.secrets();
+        ConfigFiles files = new ConfigFiles(CertificateWiring.documentFolder(settings), WatchedFiles::onRead);
+        Secrets secrets = ref -> {
+            if (ref.kind() == SecretRef.Kind.FILE) {
+                WatchedFiles.onRead(files.folder().resolve(ref.name()));
+            }
+            return keys.secrets().read(ref);
+        };
         ExecutionContextExecutor blocking = own.system().dispatchers().lookup(DispatcherSelector.blocking());
         BackendTlsCompiler backendTls = new BackendTlsCompiler(tls, blocking);
         own.system()
@@ -300,7 +307,7 @@ final class WeirNode implements RejoinLoop.Node {
                 secrets,
                 control.revocations().index(),
                 calls,
-                new ConfigFiles(CertificateWiring.documentFolder(settings)),
+                files,
                 CryptoWorkers.start(),
                 providers,
                 control.replays(),
@@ -311,6 +318,9 @@ final class WeirNode implements RejoinLoop.Node {
                 dataPlane,
                 snapshots,
                 own.system().dispatchers().lookup(DispatcherSelector.blocking()));
+        own.system()
+                .scheduler()
+                .scheduleWithFixedDelay(WatchedFiles.INTERVAL, WatchedFiles.INTERVAL, stager::reloadFiles, blocking);
         own.beforeLeaving("drain", () -> {
             control.endWaiting();
             control.caches().leave();

@@ -32,6 +32,12 @@ public final class Snapshots {
         refreshEndpoints();
     }
 
+    /** Replaces the current snapshot by another compilation of the same revision. */
+    public void replace(Snapshot recompiled) {
+        current = recompiled;
+        refreshEndpoints();
+    }
+
     /** As {@link #onActivate}, and also when the addresses of endpoints have changed. */
     public synchronized void onEndpoints(Consumer<Snapshot> listener) {
         endpointListeners.add(listener);

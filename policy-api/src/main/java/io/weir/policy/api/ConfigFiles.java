@@ -5,14 +5,25 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.function.Consumer;
 
 /**
  * Reads the local files that a configuration references ({@code file:PATH}) during staging.
  *
  * @param folder the base for relative paths: the directory of the node's configuration file
+ * @param onRead called before a file is read, so that it can be watched
  */
-public record ConfigFiles(Path folder) {
+public record ConfigFiles(Path folder, Consumer<Path> onRead) {
     private static final String SCHEME = "file:";
+
+    public ConfigFiles(Path folder) {
+        this(folder, path -> {});
+    }
+
+    /** As {@link #read}, for text in any of the usual encodings. */
+    public String text(String reference, int maxBytes) {
+        return NamedFiles.decodeAny(read(reference, maxBytes));
+    }
 
     /**
      * Blocks: never on a loop.
@@ -22,6 +33,7 @@ public record ConfigFiles(Path folder) {
      */
     public byte[] read(String reference, int maxBytes) {
         Path path = path(reference);
+        onRead.accept(path);
         try (InputStream in = Files.newInputStream(path)) {
             byte[] bytes = in.readNBytes(maxBytes + 1);
             if (bytes.length > maxBytes) {

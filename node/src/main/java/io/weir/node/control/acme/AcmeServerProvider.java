@@ -1,6 +1,7 @@
 package io.weir.node.control.acme;
 
 import io.weir.config.model.SecretRef;
+import io.weir.config.parse.NamedFiles;
 import io.weir.node.control.certificates.PemText;
 import io.weir.node.control.certificates.UnusableCertificateException;
 import io.weir.node.state.Secrets;
@@ -12,7 +13,6 @@ import java.net.ProxySelector;
 import java.net.URI;
 import java.net.URL;
 import java.net.http.HttpClient;
-import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.X509Certificate;
@@ -50,7 +50,7 @@ final class AcmeServerProvider extends AbstractAcmeProvider {
 
     private static SSLContext context(SecretRef trust, Secrets secrets) throws OrderFailure {
         try {
-            String text = new String(secrets.read(trust), StandardCharsets.UTF_8);
+            String text = NamedFiles.decodeAny(secrets.read(trust));
             KeyStore store = KeyStore.getInstance("PKCS12");
             store.load(null, null);
             for (X509Certificate one : PemText.read(text, trust.toString()).certificates()) {

@@ -2,8 +2,8 @@ package io.weir.node.control.certificates;
 
 import io.weir.config.model.Certificate;
 import io.weir.node.control.certificates.ActiveCertificates.CertificateSet;
-import io.weir.node.control.certificates.CertificateFiles.FileStamp;
 import io.weir.node.state.Certificates.CertificateMaterial;
+import io.weir.node.state.FileStamp;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.InstantSource;

@@ -3,11 +3,9 @@ package io.weir.node.control.certificates;
 import io.weir.config.model.Certificate;
 import io.weir.config.model.SecretRef;
 import io.weir.node.control.secret.LocalSecrets;
+import io.weir.node.state.FileStamp;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.BasicFileAttributes;
-import java.nio.file.attribute.FileTime;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -58,25 +56,5 @@ final class CertificateFiles {
                 .map(secrets::path)
                 .forEach(path -> marks.put(path, FileStamp.of(path)));
         return marks;
-    }
-
-    /**
-     * File metadata that reveals changes without reading the file. Symlinks are followed, to detect swapped links (as in
-     * Kubernetes volumes) as well as files replaced by an editor.
-     *
-     * @param identity the inode; empty if the file does not exist
-     */
-    record FileStamp(String identity, long bytes, FileTime modified) {
-        private static final FileStamp MISSING = new FileStamp("", 0, FileTime.fromMillis(0));
-
-        static FileStamp of(Path path) {
-            try {
-                BasicFileAttributes attributes = Files.readAttributes(path, BasicFileAttributes.class);
-                return new FileStamp(
-                        String.valueOf(attributes.fileKey()), attributes.size(), attributes.lastModifiedTime());
-            } catch (IOException e) {
-                return MISSING;
-            }
-        }
     }
 }

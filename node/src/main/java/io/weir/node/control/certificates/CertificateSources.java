@@ -1,10 +1,10 @@
 package io.weir.node.control.certificates;
 
 import io.weir.config.model.Certificate;
-import io.weir.node.control.certificates.CertificateFiles.FileStamp;
 import io.weir.node.control.certificates.ClusterCertificateStore.Origin;
 import io.weir.node.control.certificates.ClusterCertificateStore.StoredCertificate;
 import io.weir.node.state.Certificates.CertificateMaterial;
+import io.weir.node.state.FileStamp;
 import io.weir.node.state.Sealer;
 import java.nio.file.Path;
 import java.time.Instant;

@@ -1,5 +1,6 @@
 package io.weir.node.control.certificates;
 
+import io.weir.config.parse.NamedFiles;
 import io.weir.node.decide.certificate.CertificateRules;
 import io.weir.node.decide.certificate.CertificateRules.ChainOrder;
 import io.weir.node.state.Certificates.CertificateMaterial;
@@ -27,7 +28,7 @@ record CertificateTexts(Named chain, Named key, Named ocsp) {
     /** @param content must not be modified; may be a private key */
     record Named(String what, byte[] content) {
         String text() {
-            return new String(content, StandardCharsets.UTF_8);
+            return NamedFiles.decodeAny(content);
         }
 
         @Override

@@ -1,5 +1,6 @@
 package io.weir.node.control.certificates;
 
+import io.weir.config.parse.NamedFiles;
 import java.io.IOException;
 import java.io.StringReader;
 import java.security.GeneralSecurityException;
@@ -45,7 +46,7 @@ public record PemText(List<X509Certificate> certificates, @Nullable PrivateKey k
     public static PemText read(String text, String what) throws UnusableCertificateException {
         List<X509Certificate> certificates = new ArrayList<>();
         PrivateKey key = null;
-        try (PEMParser parser = new PEMParser(new StringReader(text))) {
+        try (PEMParser parser = new PEMParser(new StringReader(NamedFiles.pem(text)))) {
             for (Object block = parser.readObject(); block != null; block = parser.readObject()) {
                 if (block instanceof X509CertificateHolder holder) {
                     certificates.add(new JcaX509CertificateConverter().getCertificate(holder));

@@ -18,6 +18,7 @@ import io.weir.protocol.cluster.ConfigWriterMessage.Verdict;
 import io.weir.protocol.hash.Sha256;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -119,6 +120,12 @@ public final class ConfigControl implements ConfigService {
         ConfigControl control = new ConfigControl(system, new Parts(board, writer, agent, source, work));
         proposer.desk.complete(control);
         return control;
+    }
+
+    /** Whether the data directory has a live revision. Blocks. */
+    public static boolean hasStoredRevision(Path dataDir) throws IOException {
+        Path folder = dataDir.resolve("config");
+        return Files.isDirectory(folder) && RevisionStore.open(folder).state().live() > 0;
     }
 
     private static Behavior<ConfigWriterMessage> writer(LiveConfigState board) {

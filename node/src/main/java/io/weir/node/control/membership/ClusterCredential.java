@@ -146,7 +146,7 @@ record ClusterCredential(SSLContext context, List<X509Certificate> chain, Set<St
 
     private static List<Object> parts(String pem, String setting) throws IOException {
         List<Object> parts = new ArrayList<>();
-        try (PEMParser parser = new PEMParser(new StringReader(pem))) {
+        try (PEMParser parser = new PEMParser(new StringReader(NamedFiles.pem(pem)))) {
             for (Object part = parser.readObject(); part != null; part = parser.readObject()) {
                 parts.add(part);
             }

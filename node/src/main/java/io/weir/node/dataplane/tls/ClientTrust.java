@@ -1,6 +1,7 @@
 package io.weir.node.dataplane.tls;
 
 import io.weir.config.model.Listener.ListenerTls;
+import io.weir.config.parse.NamedFiles;
 import io.weir.node.state.Secrets;
 import io.weir.protocol.hash.Sha256;
 import java.io.ByteArrayInputStream;
@@ -160,7 +161,8 @@ final class ClientTrust extends RejectAllTrustManager {
         static RevokedCertificates parse(byte[] pem, List<X509Certificate> anchors) throws IOException {
             Map<X500Principal, List<X509CRL>> byIssuer = new HashMap<>();
             try {
-                for (CRL one : CertificateFactory.getInstance("X.509").generateCRLs(new ByteArrayInputStream(pem))) {
+                for (CRL one : CertificateFactory.getInstance("X.509")
+                        .generateCRLs(new ByteArrayInputStream(NamedFiles.pem(pem)))) {
                     X509CRL list = (X509CRL) one;
                     requireSignature(list, anchors);
                     byIssuer.computeIfAbsent(list.getIssuerX500Principal(), any -> new ArrayList<>())
@@ -235,7 +237,7 @@ final class ClientTrust extends RejectAllTrustManager {
             List<X509Certificate> anchors = new ArrayList<>();
             try {
                 CertificateFactory factory = CertificateFactory.getInstance("X.509");
-                for (Certificate one : factory.generateCertificates(new ByteArrayInputStream(pem))) {
+                for (Certificate one : factory.generateCertificates(new ByteArrayInputStream(NamedFiles.pem(pem)))) {
                     anchors.add((X509Certificate) one);
                 }
             } catch (CertificateException e) {

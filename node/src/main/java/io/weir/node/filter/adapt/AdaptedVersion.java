@@ -11,7 +11,6 @@ import io.weir.policy.api.ConfigFiles;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.StagingException;
 import io.weir.protocol.http.HeaderName;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
@@ -89,7 +88,7 @@ public record AdaptedVersion(
         }
 
         private static void verify(Adaptation adaptation, String reference, ConfigFiles files) {
-            String text = new String(files.read(reference, MAX_BYTES), StandardCharsets.UTF_8);
+            String text = files.text(reference, MAX_BYTES);
             List<Mistake> mistakes = ExampleFile.verify(adaptation, text, reference);
             if (!mistakes.isEmpty()) {
                 throw new StagingException(mistakes.get(0).toString());

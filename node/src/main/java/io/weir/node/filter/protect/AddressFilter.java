@@ -8,7 +8,6 @@ import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.StagingException;
 import io.weir.protocol.http.Problem;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -46,7 +45,7 @@ public final class AddressFilter implements Filter {
             List<IpNetwork> networks = new ArrayList<>();
             for (String entry : entries) {
                 if (entry.startsWith("file:")) {
-                    String text = new String(files.read(entry, MAX_BYTES), StandardCharsets.UTF_8);
+                    String text = files.text(entry, MAX_BYTES);
                     readLines(text, entry, networks);
                 } else {
                     networks.add(network(entry, entry));
@@ -57,7 +56,8 @@ public final class AddressFilter implements Filter {
 
         private static void readLines(String text, String file, List<IpNetwork> networks) {
             int number = 0;
-            for (String line : text.split("\n", -1)) {
+            for (String line :
+                    text.replace('\u00a0', ' ').replace('\ufeff', ' ').lines().toList()) {
                 number++;
                 int comment = line.indexOf('#');
                 String entry = (comment < 0 ? line : line.substring(0, comment)).strip();

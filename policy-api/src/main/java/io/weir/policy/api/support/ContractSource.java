@@ -6,9 +6,10 @@ import io.weir.config.json.BoundedJsonParser;
 import io.weir.config.json.JsonLimits;
 import io.weir.config.model.JsonSource;
 import io.weir.config.parse.ContractText;
+import io.weir.config.parse.NamedFiles;
 import io.weir.policy.api.ConfigFiles;
 import io.weir.policy.api.StagingException;
-import io.weir.protocol.http.value.Utf8;
+import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 
 /**
@@ -29,10 +30,13 @@ public record ContractSource(String label, ObjectNode tree) {
     public static ContractSource read(String policy, JsonSource source, ConfigFiles files) {
         if (source instanceof JsonSource.InFile file) {
             byte[] bytes = files.read(file.reference(), MAX_BYTES);
-            if (!Utf8.isValid(bytes)) {
+            String text;
+            try {
+                text = NamedFiles.decode(bytes);
+            } catch (CharacterCodingException e) {
                 throw new StagingException(file.reference() + ": is not UTF-8 text");
             }
-            String text = new String(bytes, StandardCharsets.UTF_8);
+
             return new ContractSource(file.reference(), tree(json(text, file.reference())));
         }
         return new ContractSource("policy \"" + policy + "\"", tree(((JsonSource.Inline) source).json()));

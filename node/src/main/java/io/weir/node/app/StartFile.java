@@ -1,0 +1,159 @@
+package io.weir.node.app;
+
+import io.weir.config.formation.NodeSettings;
+import io.weir.config.parse.ConfigChecker;
+import io.weir.config.parse.ConfigReader;
+import io.weir.config.parse.Configuration;
+import io.weir.config.parse.NamedFiles;
+import io.weir.config.parse.ParseResult;
+import io.weir.node.control.config.ConfigControl;
+import io.weir.node.state.ConfigService;
+import io.weir.node.state.ConfigService.Outcome;
+import io.weir.node.state.PrivateFiles;
+import io.weir.protocol.hash.Sha256;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.BiFunction;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Follows {@code weir.node.document}: applies the file, or logs that the stored revision is in force. One thread at a time. */
+final class StartFile {
+    private static final Logger LOG = LoggerFactory.getLogger(StartFile.class);
+    private static final String SETTING = "weir.node.document";
+
+    private final Path file;
+    private final boolean always;
+    private final ConfigService config;
+    /** Has the hash of the text that was applied last, so that a restart does not undo later changes over the admin API. */
+    private final Path applied;
+
+    private final WatchedFiles watch = new WatchedFiles();
+    private boolean due = true;
+    /** The revision that was live when the change was noticed. A repeated attempt replaces no later one. */
+    private OptionalLong base = OptionalLong.empty();
+
+    StartFile(Path file, NodeSettings settings, ConfigService config) {
+        this.file = file;
+        this.always = settings.documentMode() == NodeSettings.DocumentMode.ALWAYS;
+        this.config = config;
+        this.applied = settings.dataDir().resolve("applied-document");
+        watch.add(file);
+    }
+
+    /**
+     * The first configuration of a new cluster. Empty if the file is invalid, but the disk or other nodes may have a configuration.
+     *
+     * @throws InvalidConfigException if the file is invalid and the only source
+     */
+    static Optional<Configuration> initial(NodeSettings settings) throws IOException {
+        try {
+            return settings.document().map(file -> parse(file, text(file), ConfigReader::read));
+        } catch (InvalidConfigException e) {
+            NodeSettings.Cluster cluster = settings.cluster();
+            boolean alone = cluster.discoveryService().isEmpty()
+                    && cluster.seeds().stream().allMatch(cluster.address()::equals);
+            if (alone && !ConfigControl.hasStoredRevision(settings.dataDir())) {
+                throw e;
+            }
+            return Optional.empty();
+        }
+    }
+
+    private static String text(Path file) {
+        try {
+            return NamedFiles.text(SETTING, file);
+        } catch (IOException e) {
+            throw new InvalidConfigException(List.of(String.valueOf(e.getMessage())));
+        }
+    }
+
+    private static Configuration parse(Path file, String text, BiFunction<String, String, ParseResult> reader) {
+        ParseResult result = reader.apply(text, file.toString());
+        return result.document()
+                .map(document -> new Configuration(text, document))
+                .orElseThrow(() -> new InvalidConfigException(ConfigChecker.lines(result, file.toString())));
+    }
+
+    /** Blocks while a change is applied. */
+    void poll() {
+        if (!watch.poll().isEmpty()) {
+            due = true;
+            base = OptionalLong.empty();
+        }
+        if (!due || !config.ready()) {
+            return;
+        }
+        due = false;
+        ConfigService.Live live = config.live();
+        try {
+            String text = text(file);
+            String hash = Sha256.hex(text);
+            if (hash.equals(live.hash())) {
+                remember(hash);
+                return;
+            }
+            boolean known = Files.exists(applied) && Files.readString(applied).equals(hash);
+            Configuration wanted = parse(file, text, config::read);
+            if ((live.revision() == 0 || always && !known) && base.orElse(live.revision()) == live.revision()) {
+                apply(wanted, hash, live.revision());
+            } else if (!wanted.document().equals(live.document())) {
+                LOG.warn(
+                        "{} differs from the stored revision {}, which is in force. To apply the file, send it with PUT /v1/config, or {}",
+                        file,
+                        live.revision(),
+                        always ? "change it" : "set weir.node.document-mode=always");
+            }
+        } catch (IOException | RuntimeException e) {
+            notApplied(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private void apply(Configuration wanted, String hash, long revision) throws IOException {
+        boolean first = base.isEmpty();
+        base = OptionalLong.of(revision);
+        Outcome outcome =
+                config.put(wanted, base, false, SETTING).toCompletableFuture().join();
+        if (outcome instanceof Outcome.Accepted) {
+            remember(hash);
+        } else if (outcome instanceof Outcome.Refused refused) {
+            notApplied("on " + refused.node() + ": " + refused.reason());
+        } else {
+            due = true;
+            if (first && !(outcome instanceof Outcome.Stale)) {
+                LOG.warn("{}: the cluster has not confirmed the change; it is tried again", file);
+            }
+        }
+    }
+
+    private void remember(String hash) throws IOException {
+        if (!Files.exists(applied)) {
+            Files.createFile(applied, PrivateFiles.attributes(applied));
+        }
+        Files.writeString(applied, hash);
+    }
+
+    private void notApplied(String reason) {
+        long revision = config.live().revision();
+        LOG.warn(
+                "{} is not applied, and {}: {}",
+                file,
+                revision == 0 ? "the cluster has no configuration" : "the stored revision " + revision + " is in force",
+                reason);
+    }
+
+    /** The configuration file named in the settings is missing or invalid. */
+    static final class InvalidConfigException extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+        final transient List<String> lines;
+
+        InvalidConfigException(List<String> lines) {
+            super(String.join("\n", lines));
+            this.lines = List.copyOf(lines);
+        }
+    }
+}

@@ -1,0 +1,85 @@
+package io.weir.node.app;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.weir.node.testkit.ProcessCluster;
+import io.weir.node.testkit.WireClient;
+import io.weir.policy.api.testkit.Await;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Files that change under running nodes: lists, the configuration file and the access log. */
+class ProcessFilesTest {
+    private static final String DOCUMENT =
+            """
+            weir: 1
+            listeners: [{ name: public, address: "127.0.0.1:@PORT@" }]
+            policies: [{ name: list, address: { deny: ["file:deny.txt"] } }]
+            routes: [{ name: all, policies: [list], respond: { status: 200, body: first } }]
+            """;
+
+    @TempDir
+    private Path folder;
+
+    @Test
+    void nodesFollowTheirFiles() throws IOException {
+        Path list = Files.writeString(folder.resolve("deny.txt"), "# nobody\n");
+        Path file = folder.resolve("weir.yaml");
+        try (ProcessCluster cluster = ProcessCluster.start(folder, 2, DOCUMENT, "1:weir.node.document-mode=always")) {
+            Files.writeString(list, "\ufeff127.0.0.1 # here\r\n\r\n", StandardCharsets.UTF_16LE);
+            awaitOnAll(cluster, "address-denied");
+            awaitLog(cluster, 0, "files of revision 1 were read again: [" + list);
+            Files.writeString(list, "192.0.2.0/24\noops\n");
+            awaitLog(cluster, 0, "deny.txt:2");
+            assertThat(body(cluster, 0)).contains("address-denied");
+            Files.move(
+                    Files.writeString(folder.resolve("new"), "192.0.2.0/24\n"), list, StandardCopyOption.ATOMIC_MOVE);
+            awaitOnAll(cluster, "first");
+
+            Await.until(() -> "a log", () -> Files.exists(cluster.accessLog(0)));
+            Files.move(cluster.accessLog(0), folder.resolve("rotated"));
+            cluster.signal(0, "USR1");
+            Await.until(
+                    () -> "a new log", () -> body(cluster, 0).equals("first") && Files.exists(cluster.accessLog(0)));
+
+            String second = cluster.document(DOCUMENT.replace("first", "second"));
+            Files.writeString(file, second);
+            awaitOnAll(cluster, "second");
+            cluster.put(0, second.replace("second", "third"));
+
+            // Neither a mistake nor the text that was applied before undoes that change.
+            Files.writeString(file, "weir: 1\nrouts: []\n");
+            cluster.node(1).terminate();
+            cluster.startAgain(1);
+            awaitLog(cluster, 1, "is not applied, and the stored revision 3 is in force");
+            Files.writeString(file, second);
+            awaitLog(cluster, 0, file + " differs from the stored revision 3");
+            awaitLog(cluster, 1, file + " differs from the stored revision 3");
+            assertThat(body(cluster, 1)).isEqualTo("third");
+        }
+    }
+
+    private static String body(ProcessCluster cluster, int node) {
+        try (WireClient client = new WireClient(new InetSocketAddress("127.0.0.1", cluster.dataPort(node)))) {
+            return client.get("/").body();
+        }
+    }
+
+    private static void awaitOnAll(ProcessCluster cluster, String text) {
+        Await.until(
+                () -> text + " from both nodes",
+                () -> body(cluster, 0).contains(text) && body(cluster, 1).contains(text));
+    }
+
+    private static void awaitLog(ProcessCluster cluster, int node, String text) {
+        Await.until(
+                () -> text + " in " + cluster.node(node).output(),
+                () -> cluster.node(node).output().contains(text));
+    }
+}
