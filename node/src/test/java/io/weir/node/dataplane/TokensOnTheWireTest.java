@@ -2,6 +2,11 @@ package io.weir.node.dataplane;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.nimbusds.jose.JWSAlgorithm;
+import com.nimbusds.jose.JWSHeader;
+import com.nimbusds.jose.JWSObject;
+import com.nimbusds.jose.Payload;
+import com.nimbusds.jose.crypto.MACSigner;
 import io.weir.node.outbound.OutboundCalls;
 import io.weir.node.state.Revocations;
 import io.weir.node.testkit.Documents;
@@ -13,10 +18,12 @@ import io.weir.node.testkit.TestIssuer;
 import io.weir.node.testkit.TestKey;
 import io.weir.node.testkit.WireClient;
 import io.weir.node.testkit.WireMessage;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -211,5 +218,30 @@ class TokensOnTheWireTest {
             assertThat(backend.request().field("Cookie").orElse("")).doesNotContain(token);
             assertThat(issuer.asked(TestIssuer.DISCOVERY)).isZero();
         }
+    }
+
+    @Test
+    void aChangedSecretTakesEffectWhenTheConfigurationIsCompiledAgain() throws Exception {
+        String first = "1".repeat(32);
+        String second = "2".repeat(32);
+        AtomicReference<byte[]> file = new AtomicReference<>(first.getBytes(StandardCharsets.UTF_8));
+        String document = document(discovered() + ", algorithms: [HS256], secret: \"file:secret\"");
+        try (TestGateway gateway = TestGateway.start(
+                        FakePorts.asking(new OutboundCalls(), ref -> file.get(), revocations, workers), document);
+                WireClient client = gateway.client()) {
+            String old = signedWith(first);
+            assertThat(ask(client, old).status()).isEqualTo(200);
+            file.set(("\ufeff" + second + "\r\n").getBytes(StandardCharsets.UTF_16LE));
+            gateway.change(document);
+            assertThat(ask(client, old).status()).isEqualTo(401);
+            assertThat(ask(client, signedWith(second)).status()).isEqualTo(200);
+        }
+    }
+
+    private String signedWith(String secret) throws Exception {
+        JWSObject token =
+                new JWSObject(new JWSHeader(JWSAlgorithm.HS256), new Payload(issuer.claims("client-7", "orders")));
+        token.sign(new MACSigner(secret));
+        return token.serialize();
     }
 }

@@ -81,11 +81,11 @@ final class BasicAuthenticator implements Authenticator {
 
     /** Reads an htpasswd file. A user with a consumer's name is that consumer. */
     private void addAll(String file, AuthenticatorContext parts) {
-        String text = new String(parts.ports().files().read(file, MAX_BYTES), StandardCharsets.UTF_8);
+        String text = parts.ports().files().text(file, MAX_BYTES);
         int number = 0;
         for (String line : text.split("\\R", -1)) {
             number++;
-            if (line.isBlank() || line.startsWith("#")) {
+            if (line.isBlank() || line.stripLeading().startsWith("#")) {
                 continue;
             }
             String name = line.substring(0, Math.max(0, line.indexOf(':')));

@@ -3,12 +3,12 @@ package io.weir.node.filter.auth.signature;
 import com.nimbusds.jose.jwk.Curve;
 import io.weir.config.model.Consumer.SignatureKey;
 import io.weir.config.model.SignatureAlgorithm;
+import io.weir.config.parse.NamedFiles;
 import io.weir.node.filter.auth.token.SecretText;
 import io.weir.node.filter.auth.token.SignatureProvider;
 import io.weir.node.state.Secrets;
 import java.io.IOException;
 import java.io.StringReader;
-import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.security.PublicKey;
@@ -169,7 +169,7 @@ public final class VerificationKey {
         }
 
         private static PublicKey key(byte[] text) throws IOException {
-            try (PEMParser parser = new PEMParser(new StringReader(new String(text, StandardCharsets.US_ASCII)))) {
+            try (PEMParser parser = new PEMParser(new StringReader(NamedFiles.pem(NamedFiles.decodeAny(text))))) {
                 Object item = parser.readObject();
                 if (item instanceof X509CertificateHolder certificate) {
                     return new JcaPEMKeyConverter().getPublicKey(certificate.getSubjectPublicKeyInfo());

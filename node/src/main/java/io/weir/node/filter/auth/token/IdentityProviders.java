@@ -18,6 +18,7 @@ import io.weir.node.state.Sealer;
 import io.weir.node.state.Secrets;
 import io.weir.policy.api.BoundedWork;
 import io.weir.policy.api.StagingException;
+import io.weir.protocol.hash.Sha256;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
@@ -33,6 +34,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * This node's state for token issuers: their keys and verified tokens. It survives revisions that leave the issuer
@@ -58,13 +60,16 @@ public final class IdentityProviders implements ProviderCounters {
     private final Cache<Source, KeySource> sources =
             Caffeine.newBuilder().weakValues().build();
 
-    private final Cache<Credential, TokenValidator> validators =
+    private final Cache<Validated, TokenValidator> validators =
             Caffeine.newBuilder().weakValues().build();
 
     private final Cache<Credential.Oidc, LoginFlow> logins =
             Caffeine.newBuilder().weakValues().build();
 
-    private record Source(List<String> issuers, TokenKeys keys) {}
+    private record Source(List<String> issuers, TokenKeys keys, String contentHash) {}
+
+    /** Other keys need another validator, which has no tokens cached. */
+    private record Validated(Credential credential, @Nullable KeySource source) {}
 
     /** @param workers where signatures are checked and files read; may block */
     public IdentityProviders(HttpCalls calls, Secrets secrets, Sealer sealing, Executor workers, SessionRevoker ends) {
@@ -79,7 +84,7 @@ public final class IdentityProviders implements ProviderCounters {
         this.clock = clock;
         this.work = new BoundedWork(workers, SignatureProvider.MAX_THREADS, MAX_WAITING);
         this.providerCalls = new ProviderClient(calls, secrets, workers);
-        this.fetches = new KeyFetches(providerCalls, secrets, workers);
+        this.fetches = new KeyFetches(providerCalls);
     }
 
     @Override
@@ -120,7 +125,8 @@ public final class IdentityProviders implements ProviderCounters {
         KeySource source = source(jwt.issuers(), jwt.keys());
         source.keys();
         return validators.get(
-                jwt, any -> new JwtVerifier(source, new HashSet<>(jwt.algorithms()), rules(jwt), work, clock));
+                new Validated(jwt, source),
+                any -> new JwtVerifier(source, new HashSet<>(jwt.algorithms()), rules(jwt), work, clock));
     }
 
     /**
@@ -131,7 +137,9 @@ public final class IdentityProviders implements ProviderCounters {
     public TokenValidator validator(Credential.Introspection introspection) {
         check(introspection.trust());
         check(introspection.clientSecret());
-        return validators.get(introspection, any -> new Introspector(introspection, providerCalls, clock, asked));
+        return validators.get(
+                new Validated(introspection, null),
+                any -> new Introspector(introspection, providerCalls, clock, asked));
     }
 
     /**
@@ -187,7 +195,20 @@ public final class IdentityProviders implements ProviderCounters {
     }
 
     private KeySource source(List<String> issuers, TokenKeys keys) {
-        return sources.get(new Source(issuers, keys), this::newSource);
+        if (keys instanceof TokenKeys.Published || keys instanceof TokenKeys.Discovered) {
+            return sources.get(new Source(issuers, keys, ""), this::newSource);
+        }
+        String name = String.join(", ", issuers);
+        SecretRef ref = keys instanceof TokenKeys.Kept kept ? kept.text() : ((TokenKeys.Shared) keys).secret();
+        try {
+            byte[] text = secrets.read(ref);
+            Fetched local = KeyFetches.parse(keys, ref, text);
+            return sources.get(new Source(issuers, keys, Sha256.hex(text)), any -> source(
+                            name, () -> CompletableFuture.completedStage(local))
+                    .startingWith(local));
+        } catch (IOException e) {
+            throw new StagingException("the keys of " + name + " cannot be used: " + e.getMessage());
+        }
     }
 
     private KeySource newSource(Source of) {
@@ -197,17 +218,10 @@ public final class IdentityProviders implements ProviderCounters {
             check(published.trust());
             return source(published.uri().toString(), () -> fetches.published(published.uri(), published.trust()));
         }
-        if (keys instanceof TokenKeys.Discovered discovered) {
-            check(discovered.trust());
-            URI document = discovered.document().orElseGet(() -> wellKnownUri(of.issuers.get(0)));
-            return source(name, () -> fetches.discovered(of.issuers, document, discovered));
-        }
-        try {
-            KeySource.Fetched now = fetches.read(keys);
-            return source(name, () -> fetches.kept(keys)).startingWith(now);
-        } catch (IOException e) {
-            throw new StagingException("the keys of " + name + " cannot be used: " + e.getMessage());
-        }
+        TokenKeys.Discovered discovered = (TokenKeys.Discovered) keys;
+        check(discovered.trust());
+        URI document = discovered.document().orElseGet(() -> wellKnownUri(of.issuers.get(0)));
+        return source(name, () -> fetches.discovered(of.issuers, document, discovered));
     }
 
     private KeySource source(String name, Supplier<CompletionStage<KeySource.Fetched>> fetch) {
@@ -227,16 +241,11 @@ public final class IdentityProviders implements ProviderCounters {
 
     /** Fetches an issuer's keys from the configured location. Thread-safe. */
     private static final class KeyFetches {
-        private static final Duration FILES_FRESH = Duration.ofMinutes(1);
 
         private final ProviderClient calls;
-        private final Secrets secrets;
-        private final Executor workers;
 
-        KeyFetches(ProviderClient calls, Secrets secrets, Executor workers) {
+        KeyFetches(ProviderClient calls) {
             this.calls = calls;
-            this.secrets = secrets;
-            this.workers = workers;
         }
 
         /** Over HTTP. */
@@ -267,29 +276,13 @@ public final class IdentityProviders implements ProviderCounters {
             });
         }
 
-        /** Local keys are reread periodically to allow rotation. */
-        CompletionStage<Fetched> kept(TokenKeys where) {
-            return CompletableFuture.supplyAsync(
-                    () -> {
-                        try {
-                            return read(where);
-                        } catch (IOException e) {
-                            throw new CompletionException(e);
-                        }
-                    },
-                    workers);
-        }
-
-        /** Does blocking file I/O. */
-        Fetched read(TokenKeys where) throws IOException {
-            SecretRef ref = where instanceof TokenKeys.Kept kept ? kept.text() : ((TokenKeys.Shared) where).secret();
-            byte[] text = secrets.read(ref);
+        static Fetched parse(TokenKeys where, SecretRef ref, byte[] text) throws IOException {
             try {
                 return new Fetched(
                         where instanceof TokenKeys.Kept
                                 ? PublicKeyParser.read(text)
                                 : shared(SecretText.decode(ref, text)),
-                        FILES_FRESH);
+                        FetchSchedule.USUAL_FRESH);
             } catch (IOException e) {
                 throw new IOException(ref + ": " + e.getMessage(), e);
             }

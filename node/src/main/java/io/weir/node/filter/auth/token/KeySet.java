@@ -7,6 +7,8 @@ import com.nimbusds.jose.jwk.KeyOperation;
 import com.nimbusds.jose.jwk.KeyUse;
 import com.nimbusds.jose.jwk.OctetKeyPair;
 import com.nimbusds.jose.jwk.RSAKey;
+import io.weir.config.parse.ConfigText;
+import io.weir.config.parse.NamedFiles;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.charset.StandardCharsets;
@@ -67,8 +69,10 @@ record KeySet(List<JwsKey> keys) {
 
         /** @throws IOException if the format is unknown or no key is usable; the message never contains the text */
         static KeySet read(byte[] text) throws IOException {
-            String start = new String(text, 0, Math.min(text.length, 4096), StandardCharsets.US_ASCII);
-            List<JwsKey> keys = start.contains("-----BEGIN ") ? pem(text) : jwkSet(text);
+            String decoded = NamedFiles.decodeAny(text);
+            List<JwsKey> keys = !ConfigText.isJson(decoded) && decoded.contains("-----BEGIN ")
+                    ? pem(NamedFiles.pem(text))
+                    : jwkSet(decoded.getBytes(StandardCharsets.UTF_8));
             if (keys.isEmpty()) {
                 throw new IOException("it contains no usable key");
             }

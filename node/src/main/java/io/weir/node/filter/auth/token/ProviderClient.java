@@ -2,6 +2,7 @@ package io.weir.node.filter.auth.token;
 
 import io.weir.config.model.Credential;
 import io.weir.config.model.SecretRef;
+import io.weir.config.parse.NamedFiles;
 import io.weir.node.state.HttpCalls;
 import io.weir.node.state.Secrets;
 import io.weir.policy.api.StagingException;
@@ -154,12 +155,11 @@ final class ProviderClient {
         static List<X509Certificate> read(SecretRef ref, Secrets secrets) {
             try {
                 byte[] text = secrets.read(ref);
-                List<X509Certificate> found =
-                        CertificateFactory.getInstance("X.509")
-                                .generateCertificates(new ByteArrayInputStream(text))
-                                .stream()
-                                .map(X509Certificate.class::cast)
-                                .toList();
+                List<X509Certificate> found = CertificateFactory.getInstance("X.509")
+                        .generateCertificates(new ByteArrayInputStream(NamedFiles.pem(text)))
+                        .stream()
+                        .map(X509Certificate.class::cast)
+                        .toList();
                 if (found.isEmpty()) {
                     throw new StagingException(ref + " has no certificate");
                 }

@@ -1,6 +1,7 @@
 package io.weir.node.filter.auth.token;
 
 import io.weir.config.model.SecretRef;
+import io.weir.config.parse.NamedFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -15,7 +16,8 @@ public final class SecretText {
     private SecretText() {}
 
     /** The secret in what {@code ref} refers to. Binary content is not trimmed: it may end in bytes that look like a newline. */
-    public static byte[] decode(SecretRef ref, byte[] content) throws IOException {
+    public static byte[] decode(SecretRef ref, byte[] saved) throws IOException {
+        byte[] content = withoutMark(saved);
         String text = new String(content, StandardCharsets.UTF_8);
         if (!ref.base64()) {
             return BINARY.matcher(text).find() ? content : trimmed(content);
@@ -28,6 +30,14 @@ public final class SecretText {
         } catch (IllegalArgumentException quotesTheSecret) {
             throw new IOException("it is not base64 or base64url, as encoding: base64 requires");
         }
+    }
+
+    /** ASCII text with a byte-order mark, as Notepad and PowerShell save it. Random bytes do not decode to ASCII. */
+    private static byte[] withoutMark(byte[] saved) {
+        String text = NamedFiles.decodeAny(saved);
+        return saved.length > 0 && saved[0] < 0 && text.matches("[\\p{Print}\\s]+")
+                ? text.getBytes(StandardCharsets.US_ASCII)
+                : saved;
     }
 
     /** Removes trailing newlines left by editors. */
