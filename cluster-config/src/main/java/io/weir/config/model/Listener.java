@@ -15,6 +15,7 @@ import java.util.Optional;
  * @param tcp empty for an HTTP listener
  * @param proxyProtocol each connection starts with a PROXY header, which only {@code trusted} peers may send
  * @param protocols for plaintext; {@code tls} has its own list
+ * @param policies names of {@code errors} and {@code maintenance} policies for all its requests
  */
 public record Listener(
         String name,
@@ -25,7 +26,8 @@ public record Listener(
         Optional<ListenerTls> tls,
         Optional<ListenerTcp> tcp,
         boolean proxyProtocol,
-        List<String> protocols) {
+        List<String> protocols,
+        List<String> policies) {
     /** Supported plaintext protocols; {@code h2c} uses prior knowledge (RFC 9113 §3.3). */
     public static final List<String> PROTOCOLS = List.of("http/1.1", "h2c");
 
@@ -34,6 +36,7 @@ public record Listener(
 
     public Listener {
         trusted = List.copyOf(trusted);
+        policies = List.copyOf(policies);
         protocols = List.copyOf(protocols);
     }
 

@@ -15,6 +15,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /** A named rule that routes and APIs refer to. Each kind is registered as a {@link io.weir.config.parse.PolicyKind}. */
 public interface Policy {
@@ -228,6 +230,53 @@ public interface Policy {
         static Requirement anyOf(Credential... credentials) {
             return new AnyOf(
                     Arrays.stream(credentials).<Requirement>map(One::new).toList());
+        }
+    }
+
+    /** Bodies for error responses, in the order of preference. */
+    record Errors(String name, List<Page> pages) implements Policy {
+        public Errors {
+            pages = List.copyOf(pages);
+        }
+
+        /**
+         * @param problems types of the gateway's problems; empty for all
+         * @param type the {@code Content-Type}
+         * @param body text with variables, or {@code file:PATH}
+         * @param backend whether it replaces the bodies of backends too
+         */
+        public record Page(
+                List<RewritePolicy.Statuses> statuses,
+                List<String> problems,
+                String type,
+                String body,
+                boolean backend) {
+            public static final int MAX_BYTES = 256 * 1024;
+            public static final List<String> VARIABLES =
+                    List.of("status", "title", "detail", "problem", "request.id", "request.host", "request.path");
+
+            /** Other braces are text, so that styles, scripts and JSON need no escapes. */
+            public static final Pattern VARIABLE = Pattern.compile(
+                    VARIABLES.stream().map(Pattern::quote).collect(Collectors.joining("|", "\\{(", ")}")));
+
+            public Page {
+                statuses = List.copyOf(statuses);
+                problems = List.copyOf(problems);
+            }
+        }
+    }
+
+    /**
+     * Responds with 503 while it is switched on.
+     *
+     * @param enabled applies unless the admin API has switched the policy
+     * @param allow networks, or {@code file:PATH}, whose requests pass
+     * @param retryAfter zero sends no {@code Retry-After}
+     */
+    record Maintenance(String name, boolean enabled, List<String> allow, Duration retryAfter, String message)
+            implements Policy {
+        public Maintenance {
+            allow = List.copyOf(allow);
         }
     }
 }

@@ -6,7 +6,7 @@ import java.util.Optional;
 
 /** Reads the policy {@code address}. */
 final class AddressPolicyReader {
-    private static final String NETWORKS = ValueParsers.NETWORK + ", or file:PATH of a list of them";
+    static final String NETWORKS = ValueParsers.NETWORK + ", or file:PATH of a list of them";
 
     private AddressPolicyReader() {}
 
@@ -26,7 +26,7 @@ final class AddressPolicyReader {
         return new ProtectionPolicy.Address(name, allow, deny);
     }
 
-    private static Optional<String> networks(String text) {
+    static Optional<String> networks(String text) {
         boolean file = text.startsWith("file:");
         return file ? ValueParsers.secretRef(text).map(Object::toString) : ValueParsers.network(text);
     }

@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -53,6 +54,7 @@ final class CrossChecks {
     private final Map<String, ConfigLocation> credentials = new HashMap<>();
     private final Map<Integer, List<Listener>> byPort = new HashMap<>();
     private final List<Routable> routables = new ArrayList<>();
+    private final Map<Listener, ConfigLocation> listenerPolicies = new LinkedHashMap<>();
     private final AmbiguousRoutes ties;
     private final TcpChecks tcp;
     private boolean clientCertificatesRequested;
@@ -101,6 +103,22 @@ final class CrossChecks {
             }
         }
         samePort.add(listener);
+    }
+
+    void listenerPolicies(Listener listener, ConfigLocation place) {
+        listenerPolicies.put(listener, place);
+    }
+
+    private void checkListener(List<Policy> policies, ConfigLocation place) {
+        for (Policy policy : policies) {
+            if (!(policy instanceof Policy.Errors || policy instanceof Policy.Maintenance)) {
+                mistakes.add(
+                        place,
+                        "\"" + policy.name() + "\" is of the kind "
+                                + PolicyKind.of(policy).word() + ", which belongs on routes and APIs",
+                        "errors or maintenance");
+            }
+        }
     }
 
     private static boolean isEvery(String host) {
@@ -168,6 +186,7 @@ final class CrossChecks {
                 checkUpstreams(taker, forward, policyByName, upstreamByName);
             }
         }
+        listenerPolicies.forEach((listener, place) -> checkListener(named(listener.policies(), policyByName), place));
         ties.check();
         tcp.check(upstreamByName);
     }

@@ -46,10 +46,12 @@ final class ListenerReader {
                         .map(tcp.isPresent() ? ListenerTcpReader::tls : ListenerTlsReader::read),
                 tcp,
                 ProxyProtocolReader.accepts(fields),
-                ProtocolsReader.plain(fields));
+                ProtocolsReader.plain(fields),
+                RouteReader.policies(fields));
         fields.reserved("http2", "roles").end();
         reading.checks().listener(listener, fields.place("address"));
         reading.checks().tcp().listener(listener, fields.place("tcp"));
+        reading.checks().listenerPolicies(listener, fields.place("policies"));
         return listener;
     }
 
@@ -159,7 +161,7 @@ final class ListenerReader {
                 MappingReader listener, Optional<MappingReader> limits, Optional<MappingReader> timeouts) {
             limits.ifPresent(fields -> noMeaning(fields, "head", "fields", "body", "streams"));
             timeouts.ifPresent(fields -> noMeaning(fields, "idle", "body"));
-            noMeaning(listener, "protocols");
+            noMeaning(listener, "protocols", "policies");
             boolean perAddress = limits.filter(fields ->
                             fields.has("connections-per-address") || fields.has("new-connections-per-address"))
                     .isPresent();

@@ -99,6 +99,13 @@ public record PolicyKind<P extends Policy>(
                             Rule.GUARDS)
                     .needsConsumer(policy -> policy.rule().requiresIdentity()),
             of("headers", Policy.Headers.class, "a mapping with request and response", HeaderEditsReader::policy),
+            of("errors", Policy.Errors.class, "a mapping with pages", ErrorPolicyReader::errors, Rule.ONCE_PER_ROUTE),
+            of(
+                    "maintenance",
+                    Policy.Maintenance.class,
+                    "a mapping such as { allow: [10.0.0.0/8] }, or {}",
+                    ErrorPolicyReader::maintenance,
+                    Rule.GUARDS),
             of(
                     "address",
                     ProtectionPolicy.Address.class,

@@ -129,7 +129,7 @@ public final class RewriteReader {
         return statuses;
     }
 
-    private static Optional<Statuses> statuses(String text) {
+    static Optional<Statuses> statuses(String text) {
         if (CLASS.matcher(text).matches()) {
             int from = (text.charAt(0) - '0') * 100;
             return Optional.of(new Statuses(from, from + 99));

@@ -40,6 +40,7 @@ final class AdminApi {
         NodeResource node = new NodeResource(ports, health, adminAddress, blocking);
         ConfigResource config = new ConfigResource(system, ports, blocking);
         UpstreamResource upstreams = new UpstreamResource(ports.config(), ports.health());
+        MaintenanceResource maintenance = new MaintenanceResource(ports.config(), ports.maintenance());
         KeyedResource keyed = new KeyedResource(ports);
         RevocationResource revocations = new RevocationResource(system, ports.revocations());
         CacheResource cache = new CacheResource(ports.purges(), blocking);
@@ -72,6 +73,25 @@ final class AdminApi {
                 .add("GET", "/v1/upstreams", VIEWER, "endpoints with their health status", upstreams::get)
                 .add("POST", DRAIN, OPERATOR, "drains an endpoint", upstreams::drain)
                 .add("POST", UNDRAIN, OPERATOR, "stops draining an endpoint", upstreams::undrain)
+                .add("GET", "/v1/maintenance", VIEWER, "maintenance policies and their state", maintenance::get)
+                .add(
+                        "POST",
+                        "/v1/maintenance/{policy}/on",
+                        OPERATOR,
+                        "starts maintenance on all nodes",
+                        maintenance::on)
+                .add(
+                        "POST",
+                        "/v1/maintenance/{policy}/off",
+                        OPERATOR,
+                        "ends maintenance on all nodes",
+                        maintenance::off)
+                .add(
+                        "DELETE",
+                        "/v1/maintenance/{policy}",
+                        OPERATOR,
+                        "returns to the configured state",
+                        maintenance::reset)
                 .add("GET", "/v1/limits", VIEWER, "one bucket of a limit", keyed::limit)
                 .add("GET", "/v1/sessions", VIEWER, "learned sessions of an upstream", keyed::sessions)
                 .add("GET", "/v1/revocations", VIEWER, "lists revocations", revocations::list)

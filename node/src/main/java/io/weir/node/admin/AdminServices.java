@@ -9,6 +9,7 @@ import io.weir.node.state.ConfigService;
 import io.weir.node.state.HealthService;
 import io.weir.node.state.LimitQuery;
 import io.weir.node.state.Limiter.Limiters;
+import io.weir.node.state.MaintenanceService;
 import io.weir.node.state.PurgeService;
 import io.weir.node.state.RevocationService;
 import io.weir.node.state.SessionService.SessionQuery;
@@ -38,6 +39,7 @@ public record AdminServices(
         Limiters limiters,
         CertificateService certificates,
         TrafficService traffic,
+        MaintenanceService maintenance,
         Supplier<String> metrics) {
     /**
      * Information about this node.

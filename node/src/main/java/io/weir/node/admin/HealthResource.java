@@ -109,7 +109,9 @@ final class HealthResource {
         }
         addConfiguration(opened, missing);
         // An isolated node cannot synchronize, so it serves with the revocations and tokens it has.
-        boolean told = opened.revocations().caughtUp() && opened.tokens().caughtUp();
+        boolean told = opened.revocations().caughtUp()
+                && opened.tokens().caughtUp()
+                && opened.maintenance().caughtUp();
         if (!told && !opened.cluster().isolated()) {
             missing.add("the cluster's revocations");
         }

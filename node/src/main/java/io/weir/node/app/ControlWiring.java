@@ -26,10 +26,13 @@ import io.weir.node.control.replay.ClusterReplays;
 import io.weir.node.control.revocation.ClusterRevocations;
 import io.weir.node.control.session.ClusterSessions;
 import io.weir.node.control.session.CookieKeys;
+import io.weir.node.control.shared.SharedEntries;
 import io.weir.node.control.traffic.ClusterTraffic;
 import io.weir.node.dataplane.DataPlane;
 import io.weir.node.state.AdminIssuer;
 import io.weir.node.state.CookieSigner;
+import io.weir.node.state.MaintenanceService;
+import io.weir.node.state.ReplicationResult;
 import io.weir.node.state.Snapshots;
 import io.weir.node.state.Stager;
 import io.weir.node.state.UpstreamPlan;
@@ -42,6 +45,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 
@@ -61,6 +65,7 @@ final class ControlWiring {
     private final ClusterRevocations revocations;
     private final ClusterTokens tokens;
     private final ClusterAudit audit;
+    private final SharedEntries maintenance;
     private final ClusterReplays replays;
     private final Caches caches;
     private final ClusterPurges purges;
@@ -91,6 +96,7 @@ final class ControlWiring {
         peers = ClusterPeers.start(system, caches);
         dns = ClusterDns.start(system, settings.dns(), snapshots);
         tokens = ClusterTokens.start(system);
+        maintenance = SharedEntries.start(system, "maintenance", 1, snapshots.maintenance()::changed);
         audit = ClusterAudit.start(system, settings.name(), settings.dataDir());
     }
 
@@ -169,7 +175,7 @@ final class ControlWiring {
                 revocations.index().freshness(),
                 revocations.freshness(),
                 settings.isolated() == IsolationMode.REFUSE_CREDENTIALS,
-                new ClusterResync(membership, config, revocations, purges, tokens)));
+                new ClusterResync(membership, config, revocations, purges, tokens, maintenance)));
         ClusterHealth health =
                 ClusterHealth.start(system, settings.name(), snapshots, dataPlane, dataPlane, sessions::returning, dns);
         telemetry.watch(membership.view(), config, health);
@@ -217,6 +223,7 @@ final class ControlWiring {
                 limits,
                 certificates,
                 traffic,
+                new ClusterMaintenance(maintenance, snapshots.maintenance()),
                 telemetry::metricsText);
         admin.open(ports);
         telemetry.watch(revocations::count, admin::wrongCredentials);
@@ -247,6 +254,7 @@ final class ControlWiring {
         private final ClusterRevocations revocations;
         private final ClusterPurges purges;
         private final ClusterTokens tokens;
+        private final SharedEntries maintenance;
         private int absences;
         /** Number of the last absence after which the live revision was confirmed. */
         private volatile int confirmed;
@@ -258,12 +266,14 @@ final class ControlWiring {
                 ConfigControl config,
                 ClusterRevocations revocations,
                 ClusterPurges purges,
-                ClusterTokens tokens) {
+                ClusterTokens tokens,
+                SharedEntries maintenance) {
             this.membership = membership;
             this.config = config;
             this.revocations = revocations;
             this.purges = purges;
             this.tokens = tokens;
+            this.maintenance = maintenance;
         }
 
         @Override
@@ -272,6 +282,7 @@ final class ControlWiring {
             revocations.wasAway();
             purges.wasAway();
             tokens.wasAway();
+            maintenance.wasAway();
         }
 
         /** Also requires replies from a majority, because this node may be a configuration writer that has been replaced. */
@@ -296,12 +307,25 @@ final class ControlWiring {
 
         @Override
         public boolean areEntriesSynced() {
-            return revocations.caughtUp() && purges.caughtUp() && tokens.caughtUp();
+            return revocations.caughtUp() && purges.caughtUp() && tokens.caughtUp() && maintenance.caughtUp();
         }
 
         @Override
         public boolean isIsolated() {
             return membership.view().isolated();
+        }
+    }
+
+    private record ClusterMaintenance(SharedEntries entries, MaintenanceService.Switches switches)
+            implements MaintenanceService {
+        @Override
+        public CompletionStage<ReplicationResult> set(String policy, Optional<Boolean> on) {
+            return on.isPresent() ? entries.put(policy, on.get().toString()) : entries.remove(policy);
+        }
+
+        @Override
+        public boolean caughtUp() {
+            return entries.caughtUp();
         }
     }
 }

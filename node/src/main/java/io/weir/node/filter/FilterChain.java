@@ -5,7 +5,9 @@ import io.weir.config.model.CodingPolicy;
 import io.weir.config.model.FieldEdits;
 import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.HttpsPolicy;
+import io.weir.config.model.Listener;
 import io.weir.config.model.Policy;
+import io.weir.config.model.Policy.Errors.Page;
 import io.weir.config.model.ProtectionPolicy;
 import io.weir.config.model.RequestKey;
 import io.weir.config.model.RewritePolicy;
@@ -27,6 +29,7 @@ import io.weir.node.filter.coding.CompressFilter;
 import io.weir.node.filter.coding.CompressFilter.FixedResponseFilter;
 import io.weir.node.filter.coding.DecompressFilter;
 import io.weir.node.filter.protect.AddressFilter;
+import io.weir.node.filter.protect.AddressFilter.MaintenanceFilter;
 import io.weir.node.filter.protect.CorsFilter;
 import io.weir.node.filter.protect.CsrfFilter;
 import io.weir.node.filter.protect.RequestLimitsFilter;
@@ -54,6 +57,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /** Makes the filters of routes from their policies, in the order of {@link Stage}, and merges their header edits. */
 final class FilterChain implements PolicyModule.Gateway {
@@ -78,6 +82,8 @@ final class FilterChain implements PolicyModule.Gateway {
 
     private final Map<List<Filter>, Filter[]> chains = new HashMap<>();
     private final Map<String, Filter> limitFilters = new HashMap<>();
+    private final Map<String, List<Page>> listenerPages = new HashMap<>();
+    private final Map<String, ErrorPagesFilter> errorPages = new HashMap<>();
     private final FilterFactories factories = new FilterFactories();
     private final GatewayConfig document;
     private final ConsumerIndex consumers;
@@ -109,9 +115,45 @@ final class FilterChain implements PolicyModule.Gateway {
         dropIdentity = new StripIdentityHeadersFilter(identityFields);
         hostCredentials = new HostCredentials(document);
         deniesWithoutRule = document.defaults().deniesWithoutRule();
+        addErrorFilters(factories);
         addCoreFilters(factories);
         PolicyModule.all().forEach(module -> module.addFilters(factories, this));
         document.policies().forEach(factories::require);
+    }
+
+    /** The policies of listeners become filters of every route, because a route can serve any listener. */
+    private void addErrorFilters(FilterFactories filters) {
+        for (Listener listener : document.listeners()) {
+            for (Policy.Errors policy : of(listener.policies(), Policy.Errors.class)) {
+                listenerPages
+                        .computeIfAbsent(listener.name(), name -> new ArrayList<>())
+                        .addAll(ErrorPagesFilter.loaded(policy, files()));
+            }
+            for (Policy.Maintenance policy : of(listener.policies(), Policy.Maintenance.class)) {
+                Optional<Filter> filter = Optional.of(new MaintenanceFilter(policy, files()).on(listener.name()));
+                filters.optional(Stage.MAINTENANCE, route -> filter);
+            }
+        }
+        filters.perPolicy(
+                Stage.MAINTENANCE, Policy.Maintenance.class, policy -> new MaintenanceFilter(policy, files()));
+        filters.perPolicy(Stage.ERROR_PAGES, Policy.Errors.class, this::errorPages);
+        if (!listenerPages.isEmpty()) {
+            Optional<Filter> ofListeners = Optional.ofNullable(listenerPages());
+            filters.optional(
+                    Stage.ERROR_PAGES,
+                    route -> of(route.policies(), Policy.Errors.class).isEmpty() ? ofListeners : Optional.empty());
+        }
+    }
+
+    private ErrorPagesFilter errorPages(Policy.Errors policy) {
+        return errorPages.computeIfAbsent(
+                policy.name(), name -> new ErrorPagesFilter(ErrorPagesFilter.loaded(policy, files()), listenerPages));
+    }
+
+    /** Null if no listener has error pages. */
+    @Nullable
+    ErrorPagesFilter listenerPages() {
+        return listenerPages.isEmpty() ? null : new ErrorPagesFilter(List.of(), listenerPages);
     }
 
     private void addCoreFilters(FilterFactories filters) {
@@ -240,6 +282,7 @@ final class FilterChain implements PolicyModule.Gateway {
     Filter[] rejecting(List<String> names, Problem problem) {
         List<Filter> filters = new ArrayList<>();
         of(names, BrowserPolicy.Cors.class).forEach(policy -> filters.add(new CorsFilter(policy)));
+        of(names, Policy.Errors.class).forEach(policy -> filters.add(errorPages(policy)));
         filters.add(new DenyFilter(problem));
         return filters.toArray(Filter[]::new);
     }

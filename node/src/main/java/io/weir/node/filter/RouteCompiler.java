@@ -26,6 +26,7 @@ import io.weir.node.state.Routing;
 import io.weir.node.state.UpstreamPlan;
 import io.weir.policy.api.ConfigFiles;
 import io.weir.policy.api.Filter;
+import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.RouteMatch;
 import io.weir.policy.api.RouteRules;
 import io.weir.protocol.http.Method;
@@ -82,7 +83,7 @@ final class RouteCompiler {
         document.apis().forEach(this::add);
         RouteTable table = RouteTable.of(specs);
         PathGuards guards = PathGuards.of(table, specs, guarded);
-        return new CompiledRouting(table, guards, plans, ambiguousPath());
+        return new CompiledRouting(table, guards, plans, ambiguousPath(), chain.listenerPages());
     }
 
     /** The route for paths that {@link PathGuards} finds ambiguous. */
@@ -368,12 +369,32 @@ final class RouteCompiler {
         private final PathGuards guards;
         private final RoutePlan[] plans;
         private final RoutePlan ambiguousPath;
+        private final @Nullable ErrorPagesFilter listenerPages;
 
-        CompiledRouting(RouteTable table, PathGuards guards, List<RoutePlan> plans, RoutePlan ambiguousPath) {
+        CompiledRouting(
+                RouteTable table,
+                PathGuards guards,
+                List<RoutePlan> plans,
+                RoutePlan ambiguousPath,
+                @Nullable ErrorPagesFilter listenerPages) {
             this.table = table;
             this.guards = guards;
             this.plans = plans.toArray(RoutePlan[]::new);
             this.ambiguousPath = ambiguousPath;
+            this.listenerPages = listenerPages;
+        }
+
+        @Override
+        public @Nullable ErrorPage errorPage(
+                FilterContext exchange, @Nullable RoutePlan route, boolean parsed, Problem problem) {
+            if (route != null) {
+                for (Filter filter : route.filters()) {
+                    if (filter instanceof ErrorPagesFilter pages) {
+                        return pages.page(exchange, parsed, problem);
+                    }
+                }
+            }
+            return listenerPages == null ? null : listenerPages.page(exchange, parsed, problem);
         }
 
         @Override

@@ -1,5 +1,6 @@
 package io.weir.node.state;
 
+import io.weir.config.model.Policy;
 import io.weir.policy.api.FilterContext;
 import io.weir.protocol.http.ParsedResponse;
 import java.time.Duration;
@@ -34,4 +35,7 @@ public interface CoreContext extends FilterContext {
 
     /** Calls {@code listener} with the head of the upstream response, unless the attempt is retried. */
     void onUpstreamHead(Consumer<ParsedResponse> listener);
+
+    /** Whether the policy is switched on now. */
+    boolean isOn(Policy.Maintenance policy);
 }

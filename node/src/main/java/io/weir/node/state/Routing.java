@@ -1,10 +1,12 @@
 package io.weir.node.state;
 
+import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.RouteMatch;
+import io.weir.protocol.http.Problem;
 import io.weir.protocol.http.RequestHead;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the plan for a request: the compiled route table behind one method. Thread-safe, allocates nothing. */
+/** Finds the plan for a request: the compiled route table and error pages. Thread-safe. */
 public interface Routing {
     Routing NONE = (head, match) -> null;
 
@@ -14,4 +16,17 @@ public interface Routing {
      */
     @Nullable
     RoutePlan match(RequestHead head, RouteMatch match);
+
+    /**
+     * The configured body for an error of the gateway, or null. Adds the headers that go with the choice.
+     *
+     * @param route null if none has matched
+     * @param parsed whether the request's head could be read
+     */
+    default @Nullable ErrorPage errorPage(
+            FilterContext exchange, @Nullable RoutePlan route, boolean parsed, Problem problem) {
+        return null;
+    }
+
+    record ErrorPage(String type, byte[] body) {}
 }

@@ -9,6 +9,7 @@ public final class Snapshots {
     private final List<Consumer<Snapshot>> listeners = new CopyOnWriteArrayList<>();
     private final List<Consumer<Snapshot>> endpointListeners = new CopyOnWriteArrayList<>();
     private final StalenessGuard freshness = new StalenessGuard();
+    private final MaintenanceService.Switches maintenance = new MaintenanceService.Switches();
     private volatile Snapshot current = Snapshot.EMPTY;
 
     public Snapshot current() {
@@ -24,6 +25,11 @@ public final class Snapshots {
     public void onActivate(Consumer<Snapshot> listener) {
         listeners.add(listener);
         listener.accept(current);
+    }
+
+    /** They override the configuration and outlast its revisions. */
+    public MaintenanceService.Switches maintenance() {
+        return maintenance;
     }
 
     public void activate(Snapshot next) {

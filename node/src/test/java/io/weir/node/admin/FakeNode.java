@@ -10,6 +10,7 @@ import io.weir.node.state.AdminIssuer;
 import io.weir.node.state.ClusterView;
 import io.weir.node.state.ConfigService;
 import io.weir.node.state.HealthService;
+import io.weir.node.state.MaintenanceService;
 import io.weir.node.state.ReplicationResult;
 import io.weir.node.state.TrafficService;
 import io.weir.protocol.admin.LimitView;
@@ -106,6 +107,7 @@ final class FakeNode implements ClusterView, ConfigService, HealthService {
                 policy -> guessLimit,
                 certificates,
                 () -> CompletableFuture.completedFuture(traffic),
+                maintenance,
                 () -> "weir_requests_total 1\n");
     }
 
@@ -215,4 +217,25 @@ final class FakeNode implements ClusterView, ConfigService, HealthService {
         }
         return CompletableFuture.completedFuture(known ? Optional.of(drainSpread) : Optional.empty());
     }
+
+    /** Switches reach this node, but not node-2. */
+    private final MaintenanceService maintenance = new MaintenanceService() {
+        private final Switches switches = new Switches();
+
+        @Override
+        public Switches switches() {
+            return switches;
+        }
+
+        @Override
+        public CompletionStage<ReplicationResult> set(String policy, Optional<Boolean> on) {
+            switches.changed(Map.of(policy, on.map(String::valueOf).orElse("")));
+            return CompletableFuture.completedFuture(new ReplicationResult(List.of("node-1"), List.of("node-2"), true));
+        }
+
+        @Override
+        public boolean caughtUp() {
+            return true;
+        }
+    };
 }

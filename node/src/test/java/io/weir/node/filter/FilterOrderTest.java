@@ -48,6 +48,8 @@ class FilterOrderTest {
               - { name: grpc-web, grpc-web: {} }
               - { name: cors, cors: { origins: ["https://app.example.com"] } }
               - { name: request-id, request-id: {} }
+              - { name: maintenance, maintenance: {} }
+              - { name: errors, errors: { pages: [{ body: sorry }] } }
             routes:
               - { name: r, match: { path: / }, to: u }
               - { name: other, match: { path: /other }, to: u }
@@ -103,7 +105,7 @@ class FilterOrderTest {
 
         assertThat(filters(document, "GET /"))
                 .isEqualTo(
-                        "RequestIdFilter CorsFilter WebCallFilter HttpsRedirectFilter HstsFilter StripIdentityHeadersFilter RefererFilter"
+                        "RequestIdFilter ErrorPagesFilter CorsFilter WebCallFilter HttpsRedirectFilter HstsFilter MaintenanceFilter StripIdentityHeadersFilter RefererFilter"
                                 + " AddressFilter RequestLimitsFilter WebSocketFilter CsrfFilter AuthenticateFilter AuthorizeFilter"
                                 + " RateLimitFilter RateLimitFilter DecompressFilter JsonValidationFilter GraphqlFilter CacheFilter"
                                 + " CompressFilter WebBodyFilter EntityTagFilter TransformFilter RewriteFilter TranscodeFilter"

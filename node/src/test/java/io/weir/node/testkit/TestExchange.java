@@ -1,6 +1,7 @@
 package io.weir.node.testkit;
 
 import io.weir.config.model.FieldEdits;
+import io.weir.config.model.Policy;
 import io.weir.config.model.Route.Action;
 import io.weir.node.state.CoreContext;
 import io.weir.node.state.EndpointPlan;
@@ -277,5 +278,10 @@ public final class TestExchange implements StubContext, CoreContext {
     @Override
     public void onUpstreamHead(Consumer<ParsedResponse> listener) {
         throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public boolean isOn(Policy.Maintenance policy) {
+        return policy.enabled();
     }
 }

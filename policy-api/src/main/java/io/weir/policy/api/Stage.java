@@ -4,10 +4,13 @@ package io.weir.policy.api;
 public enum Stage {
     /** First, so that all problem responses have the id. */
     REQUEST_ID,
+    /** Before other translations of the response, so that none of them changes a page. */
+    ERROR_PAGES,
     /** Before any filter that may reject, so that pages can read problem responses. */
     CORS,
     GRPC_WEB_CALL,
     HTTPS,
+    MAINTENANCE,
     /** Removes identity headers that clients send, and credentials for other routes of the host. */
     SANITIZE,
     /** Checks that need no identity: address, sizes, WebSocket, CSRF. */

@@ -35,4 +35,13 @@ public record RoutesReport(long revision, List<Route> routes) {
             List<String> to,
             String deprecated,
             String sunset) {}
+
+    /** {@code GET /v1/maintenance}. */
+    public record Maintenance(List<State> policies) {
+        /** @param source {@code configuration} or {@code admin-api} */
+        public record State(String policy, boolean enabled, String source) {}
+
+        /** The result of a switch, with the nodes that have applied it and those that have not yet. */
+        public record Switched(String policy, boolean enabled, List<String> applied, List<String> missing) {}
+    }
 }

@@ -163,7 +163,8 @@ public final class ListenerSet {
                     Optional.empty(),
                     Optional.empty(),
                     false,
-                    Listener.DEFAULT_PROTOCOLS);
+                    Listener.DEFAULT_PROTOCOLS,
+                    List.of());
         }
 
         /** A route on which {@code server} responds to every request. */

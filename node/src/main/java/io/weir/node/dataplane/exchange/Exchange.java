@@ -1,6 +1,7 @@
 package io.weir.node.dataplane.exchange;
 
 import io.netty.buffer.ByteBuf;
+import io.weir.config.model.Policy;
 import io.weir.config.model.Route.Action;
 import io.weir.config.model.WebSocketPolicy;
 import io.weir.node.dataplane.body.BodyReader;
@@ -17,6 +18,7 @@ import io.weir.node.state.EndpointPlan;
 import io.weir.node.state.ExchangeRecord;
 import io.weir.node.state.PeerPlan;
 import io.weir.node.state.RoutePlan;
+import io.weir.node.state.Routing;
 import io.weir.node.state.Snapshot;
 import io.weir.node.state.UpstreamPlan;
 import io.weir.policy.api.ClientResponse;
@@ -494,6 +496,12 @@ public final class Exchange implements CoreContext, FilterContext.Background {
             replyToCall(problem.status(), problem.title() + detail);
             return;
         }
+        Routing routing = (decided ? snapshot : loop.snapshots().current()).routing();
+        Routing.ErrorPage page = background ? null : routing.errorPage(this, record.route, decided, problem);
+        if (page != null) {
+            reply(problem.status(), page.type(), page.body());
+            return;
+        }
         reply(problem.status(), ProblemBody.CONTENT_TYPE, ProblemBody.of(problem, requestId));
     }
 
@@ -877,5 +885,10 @@ public final class Exchange implements CoreContext, FilterContext.Background {
     @Override
     public void setSessionCookie(String headerValue) {
         response.sessionCookie = headerValue;
+    }
+
+    @Override
+    public boolean isOn(Policy.Maintenance policy) {
+        return loop.snapshots().maintenance().isOn(policy);
     }
 }

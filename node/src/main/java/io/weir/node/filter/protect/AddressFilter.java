@@ -1,8 +1,10 @@
 package io.weir.node.filter.protect;
 
+import io.weir.config.model.Policy;
 import io.weir.config.model.ProtectionPolicy;
 import io.weir.node.decide.protect.AddressSet;
 import io.weir.node.decide.protect.AddressSet.IpNetwork;
+import io.weir.node.state.CoreContext;
 import io.weir.policy.api.ConfigFiles;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
@@ -72,6 +74,39 @@ public final class AddressFilter implements Filter {
                 String shown = text.length() > 50 ? text.substring(0, 50) + "..." : text;
                 return new StagingException(where + ": \"" + shown + "\" is not an address or network");
             });
+        }
+    }
+
+    /** While its policy is on, responds with 503 to all addresses but the allowed ones. */
+    public static final class MaintenanceFilter implements Filter {
+        private final Policy.Maintenance policy;
+        private final AddressSet allow;
+        private final Problem problem;
+
+        public MaintenanceFilter(Policy.Maintenance policy, ConfigFiles files) {
+            this.policy = policy;
+            allow = NetworkList.read(policy.allow(), files);
+            problem = Problem.of(503, "maintenance", "Down for maintenance").withDetail(policy.message());
+        }
+
+        @Override
+        public Outcome onRequest(FilterContext exchange) {
+            if (!CoreContext.of(exchange).isOn(policy)
+                    || allow.contains(exchange.head().clientAddress())) {
+                return Outcome.CONTINUE;
+            }
+            if (!policy.retryAfter().isZero()) {
+                exchange.response()
+                        .addHeader(
+                                "Retry-After",
+                                String.valueOf(policy.retryAfter().toSeconds()));
+            }
+            return exchange.deny(problem);
+        }
+
+        /** The same for the requests of one listener only. */
+        public Filter on(String listener) {
+            return exchange -> listener.equals(exchange.head().listener()) ? onRequest(exchange) : Outcome.CONTINUE;
         }
     }
 }

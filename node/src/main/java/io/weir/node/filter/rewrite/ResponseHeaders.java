@@ -92,7 +92,7 @@ public final class ResponseHeaders {
         });
     }
 
-    void add(String name, String value) {
+    public void add(String name, String value) {
         lines.add(new Line(name, value));
     }
 
