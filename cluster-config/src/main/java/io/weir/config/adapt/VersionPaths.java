@@ -10,6 +10,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /**
  * Maps paths between a version and the last version of its chain. Uses only reversible {@code path} rules: a parameter
@@ -21,6 +23,7 @@ public final class VersionPaths {
 
     private final List<List<PathRule>> forward;
     private final List<List<PathRule>> back;
+    private final List<List<PathRule>> backForGet;
 
     /** @param chain from the client's version to the backend's; empty if they are the same */
     public VersionPaths(List<Adaptation> chain) {
@@ -30,12 +33,45 @@ public final class VersionPaths {
         back = chain.stream()
                 .map(one -> rules(one, path -> new PathRule(path.to(), path.from())))
                 .toList();
+        backForGet = chain.stream()
+                .map(one -> rules(
+                        one.request().stream().filter(VersionPaths::appliesToGet),
+                        path -> new PathRule(path.to(), path.from())))
+                .toList();
+    }
+
+    private static boolean appliesToGet(AdaptationRule rule) {
+        return !(rule instanceof AdaptationRule.Conditional only)
+                || only.when().methods().isEmpty()
+                || only.when().methods().contains("GET");
+    }
+
+    /** The path with which a client of this version gets the backend's {@code path}. */
+    public String forLink(String path) {
+        String link = path;
+        for (int i = backForGet.size() - 1; i >= 0; i--) {
+            link = first(backForGet.get(i), link);
+        }
+        return link;
+    }
+
+    /** Maps paths from one pattern, such as <code>/a/{id}/**</code>, to another. Other paths stay. */
+    public static UnaryOperator<String> mapping(String from, String to) {
+        List<PathRule> rule = List.of(new PathRule(from, to));
+        return path -> first(rule, path);
+    }
+
+    private static String first(List<PathRule> rules, String path) {
+        return made(rules, path).stream().findFirst().orElse(path);
     }
 
     /** Ignores conditions, because a resource is written and read with different methods. */
     private static List<PathRule> rules(Adaptation adaptation, Function<AdaptationRule.Path, PathRule> made) {
-        return adaptation.request().stream()
-                .map(AdaptationRule::action)
+        return rules(adaptation.request().stream(), made);
+    }
+
+    private static List<PathRule> rules(Stream<AdaptationRule> rules, Function<AdaptationRule.Path, PathRule> made) {
+        return rules.map(AdaptationRule::action)
                 .filter(AdaptationRule.Path.class::isInstance)
                 .map(AdaptationRule.Path.class::cast)
                 .map(made)

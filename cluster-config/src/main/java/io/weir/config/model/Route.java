@@ -158,6 +158,11 @@ public record Route(
      * @param mapsLocation whether URLs in responses are mapped back
      */
     public record Rewrite(String prefix, String replacement, boolean mapsLocation) {
+        /** Changes no path, for a route that only sets whether URLs in responses are mapped back. */
+        public static Rewrite identity(boolean mapsLocation) {
+            return new Rewrite("/", "/", mapsLocation);
+        }
+
         public Rewrite(String prefix, String replacement) {
             this(prefix, replacement, true);
         }

@@ -106,6 +106,7 @@ final class ApiReader {
                 : new Action.Forward(ActionReader.forward(fields).targets(), overrides);
         if (adapt.isPresent()) {
             AdaptedVersions.refuse(fields, "to");
+            AdaptedVersions.refuse(fields, "redirects");
             AdaptedVersions.refuse(fields.renamed("rewrite", "path-rewrite"), "path-rewrite");
         }
         boolean isDefault =

@@ -15,6 +15,7 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
@@ -50,8 +51,8 @@ final class RouteReader {
         Optional<PathPattern> path = PathPattern.of(match.path());
         Optional<Rewrite> rewrite = ActionReader.rewrite(fields, path);
         if (rewrite.isPresent() && !(action instanceof Action.Forward)) {
-            fields.mistake(
-                    "path-rewrite", "has no effect on a route that does not forward", "path-rewrite only with to");
+            String field = fields.has("path-rewrite") ? "path-rewrite" : "redirects";
+            fields.mistake(field, "has no effect on a route that does not forward", field + " only with to");
         }
         Route route = new Route(
                 name,
@@ -269,6 +270,7 @@ final class RouteReader {
         static final String TEXT = "text/plain; charset=utf-8";
 
         private static final String TO = "an upstream's name, or a list of { upstream, weight }";
+        private static final Map<String, Boolean> REDIRECTS = Map.of("rewrite", true, "keep", false);
         private static final int MAX_TARGETS = 100;
         private static final int MAX_WEIGHT = 1_000_000;
         private static final int MAX_BODY_LENGTH = 64 * 1024;
@@ -381,17 +383,25 @@ final class RouteReader {
 
         /** {@code { strip-prefix: /x }} or {@code { prefix: /x, replacement: /y }}; {@code path} is what the route matches. */
         static Optional<Rewrite> rewrite(MappingReader parent, Optional<PathPattern> path) {
+            Optional<Boolean> redirects =
+                    parent.value("redirects", text -> Optional.ofNullable(REDIRECTS.get(text)), "rewrite or keep");
             return parent.renamed("rewrite", "path-rewrite")
                     .child("path-rewrite", "{ strip-prefix: /x } or { prefix: /x, replacement: /y }")
-                    .map(fields -> rewriteOf(fields, path));
+                    .map(fields -> rewriteOf(fields, path, redirects))
+                    .or(() -> redirects.map(Rewrite::identity));
         }
 
-        private static Rewrite rewriteOf(MappingReader fields, Optional<PathPattern> path) {
+        private static Rewrite rewriteOf(
+                MappingReader fields, Optional<PathPattern> path, Optional<Boolean> redirects) {
             Optional<String> strip = prefix(fields, "strip-prefix", path);
             Optional<String> prefix = prefix(fields, "prefix", path);
             Optional<String> replacement = fields.value("replacement", PathPattern::literal, PathPattern.LITERAL);
             boolean maps = fields.value("map-location", ValueParsers::bool, ValueParsers.TRUTH)
+                    .or(() -> redirects)
                     .orElse(true);
+            if (redirects.isPresent() && redirects.get() != maps) {
+                fields.mistake("map-location", "contradicts redirects", "only redirects");
+            }
             fields.reserved("regex", "path").end();
             if (fields.has("strip-prefix") == fields.has("prefix")) {
                 fields.mistakes().add(fields.place(), "needs one of strip-prefix and prefix", "exactly one");

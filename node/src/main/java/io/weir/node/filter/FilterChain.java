@@ -179,6 +179,7 @@ final class FilterChain implements PolicyModule.Gateway {
                 route -> route.changeResponses() ? Optional.of(new EntityTagFilter(route.digest())) : Optional.empty());
         filters.optional(Stage.ADAPT, route -> route.adapted().map(version -> version.filter(adaptWorkers)));
         filters.perPolicy(Stage.REWRITE, RewritePolicy.class, RewriteFilter::new);
+        filters.anyRoute(Stage.REWRITE, RewriteFilter::locations);
         filters.optional(Stage.STICKY_SESSION, this::sticky);
     }
 

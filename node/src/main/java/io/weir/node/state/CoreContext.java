@@ -1,6 +1,7 @@
 package io.weir.node.state;
 
 import io.weir.config.model.Policy;
+import io.weir.node.decide.route.LocationRewriter;
 import io.weir.policy.api.FilterContext;
 import io.weir.protocol.http.ParsedResponse;
 import java.time.Duration;
@@ -38,4 +39,7 @@ public interface CoreContext extends FilterContext {
 
     /** Whether the policy is switched on now. */
     boolean isOn(Policy.Maintenance policy);
+
+    /** Sets how the URLs in the backend's response headers are mapped back, for a filter that changes the path. */
+    void mapLocations(LocationRewriter rewriter);
 }

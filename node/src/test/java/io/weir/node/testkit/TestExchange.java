@@ -3,6 +3,7 @@ package io.weir.node.testkit;
 import io.weir.config.model.FieldEdits;
 import io.weir.config.model.Policy;
 import io.weir.config.model.Route.Action;
+import io.weir.node.decide.route.LocationRewriter;
 import io.weir.node.state.CoreContext;
 import io.weir.node.state.EndpointPlan;
 import io.weir.node.state.RoutePlan;
@@ -284,4 +285,7 @@ public final class TestExchange implements StubContext, CoreContext {
     public boolean isOn(Policy.Maintenance policy) {
         return policy.enabled();
     }
+
+    @Override
+    public void mapLocations(LocationRewriter rewriter) {}
 }

@@ -13,6 +13,7 @@ import io.weir.node.dataplane.exchange.ResponseHeadWriter.ReasonPhrases;
 import io.weir.node.dataplane.loop.HeadBuffer;
 import io.weir.node.dataplane.loop.LoopContext;
 import io.weir.node.dataplane.tls.TlsConnection;
+import io.weir.node.decide.route.LocationRewriter;
 import io.weir.node.state.CoreContext;
 import io.weir.node.state.EndpointPlan;
 import io.weir.node.state.ExchangeRecord;
@@ -890,5 +891,10 @@ public final class Exchange implements CoreContext, FilterContext.Background {
     @Override
     public boolean isOn(Policy.Maintenance policy) {
         return loop.snapshots().maintenance().isOn(policy);
+    }
+
+    @Override
+    public void mapLocations(LocationRewriter rewriter) {
+        response.ownRelocation = rewriter;
     }
 }

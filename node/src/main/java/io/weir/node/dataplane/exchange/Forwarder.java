@@ -179,12 +179,12 @@ final class Forwarder implements ConnectionRequester, ResponseSink {
 
     /** The upstream head with its URLs rewritten for clients. Only the first call rewrites. */
     ParsedResponse relocated(ParsedResponse head) {
-        LocationRewriter relocation = relocates ? exchange.sheet().relocation : null;
+        LocationRewriter relocation = relocates ? exchange.response.relocation() : null;
         relocates = false;
         if (relocation == null || head.status() < 200) {
             return head;
         }
-        return RelocatedHead.of(head, relocation, exchange.request, endpoint().id());
+        return RelocatedHead.of(head, relocation, exchange, endpoint());
     }
 
     /** Stops translating after the response head. */

@@ -2,6 +2,7 @@ package io.weir.node.dataplane.exchange;
 
 import com.google.re2j.Matcher;
 import io.weir.config.model.Route;
+import io.weir.node.decide.route.LocationRewriter;
 import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.RouteMatch;
 import io.weir.protocol.http.Octets;
@@ -60,7 +61,7 @@ final class RedirectTemplate {
             }
             url.append(next);
         }
-        return absolute ? url.toString() : onThisHost(url);
+        return absolute ? url.toString() : LocationRewriter.absolute(url.toString());
     }
 
     /** Labels where the template begins one, otherwise the path that ends the host. */
@@ -69,15 +70,6 @@ final class RedirectTemplate {
             return !value.isEmpty() && value.chars().allMatch(Octets::isUnreserved);
         }
         return value.isEmpty() || value.startsWith("/");
-    }
-
-    /** Browsers read what follows two slashes or backslashes as a host. */
-    private static String onThisHost(StringBuilder url) {
-        int start = 0;
-        while (start < url.length() && (url.charAt(start) == '/' || url.charAt(start) == '\\')) {
-            start++;
-        }
-        return "/" + url.substring(start);
     }
 
     private static String value(String name, FilterContext exchange) {

@@ -1,5 +1,6 @@
 package io.weir.node.dataplane.exchange;
 
+import io.weir.node.decide.route.LocationRewriter;
 import io.weir.node.filter.coding.DecompressedResponse;
 import io.weir.policy.api.ClientResponse;
 import io.weir.policy.api.ResponseObserver;
@@ -39,6 +40,10 @@ final class ResponseChanges implements ClientResponse {
     @Nullable
     String sessionCookie;
 
+    /** In place of the route's. */
+    @Nullable
+    LocationRewriter ownRelocation;
+
     private final Exchange exchange;
     private byte[] extra = new byte[256];
     private int extraLength;
@@ -50,6 +55,7 @@ final class ResponseChanges implements ClientResponse {
     void clear() {
         translations.clear();
         local = null;
+        ownRelocation = null;
         watched = null;
         dropServed();
         live = null;
@@ -73,6 +79,12 @@ final class ResponseChanges implements ClientResponse {
         extraLength += length;
         extra[extraLength - 2] = '\r';
         extra[extraLength - 1] = '\n';
+    }
+
+    /** Null if the URLs in response headers stay as they are. */
+    @Nullable
+    LocationRewriter relocation() {
+        return ownRelocation == null ? exchange.sheet().relocation : ownRelocation;
     }
 
     byte[] extraLines() {

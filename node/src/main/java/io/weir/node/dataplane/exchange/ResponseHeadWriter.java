@@ -3,6 +3,7 @@ package io.weir.node.dataplane.exchange;
 import io.weir.node.dataplane.loop.HeadBuffer;
 import io.weir.node.dataplane.loop.LoopContext;
 import io.weir.node.decide.route.LocationRewriter;
+import io.weir.node.state.EndpointPlan;
 import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.HeaderTable;
 import io.weir.protocol.http.KnownHeader;
@@ -12,6 +13,7 @@ import io.weir.protocol.http.RequestHead;
 import io.weir.protocol.http.WebSocketHandshake;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Writes response heads for clients: edited upstream heads and local ones. Confined to one loop. */
@@ -238,34 +240,38 @@ public final class ResponseHeadWriter {
 
     /** Rewrites upstream URLs in a response head to their client-facing form. Only changed values are rewritten. */
     static final class RelocatedHead {
-        private static final HeaderName LOCATION = HeaderName.of("location");
-        private static final HeaderName CONTENT_LOCATION = HeaderName.of("content-location");
+        private static final HeaderName[] NAMES =
+                LocationRewriter.HEADERS.stream().map(HeaderName::of).toArray(HeaderName[]::new);
 
         private RelocatedHead() {}
 
-        /**
-         * @param request supplies the client-facing host
-         * @param endpoint {@code host:port}
-         */
         static ParsedResponse of(
-                ParsedResponse head, LocationRewriter relocation, RequestHead request, String endpoint) {
+                ParsedResponse head, LocationRewriter relocation, Exchange exchange, EndpointPlan endpoint) {
             ParsedResponse relocated = head;
-            for (int field = head.headers().count() - 1; field >= 0; field--) {
-                HeaderTable fields = relocated.headers();
-                byte[] buffer = relocated.buffer();
-                int nameStart = fields.nameStart(field);
-                int nameEnd = fields.nameEnd(field);
-                if (LOCATION.matches(buffer, nameStart, nameEnd)
-                        || CONTENT_LOCATION.matches(buffer, nameStart, nameEnd)) {
-                    int start = fields.valueStart(field);
-                    int end = fields.valueEnd(field);
-                    String address = new String(buffer, start, end - start, StandardCharsets.ISO_8859_1);
-                    String host = request.text(request.hostStart(), request.authorityEnd());
-                    String mapped = relocation.of(address, host, endpoint);
-                    relocated = mapped.equals(address) ? relocated : with(relocated, start, end, mapped);
+            HeaderTable fields = head.headers();
+            byte[] buffer = head.buffer();
+            // Backwards, so that the offsets of the remaining headers stay valid.
+            for (int field = fields.count() - 1; field >= 0; field--) {
+                for (int name = 0; name < NAMES.length; name++) {
+                    if (NAMES[name].matches(buffer, fields.nameStart(field), fields.nameEnd(field))) {
+                        int start = fields.valueStart(field);
+                        int end = fields.valueEnd(field);
+                        String value = new String(buffer, start, end - start, StandardCharsets.ISO_8859_1);
+                        String mapped = relocation.header(
+                                LocationRewriter.HEADERS.get(name), value, origins(exchange, endpoint));
+                        relocated = mapped.equals(value) ? relocated : with(relocated, start, end, mapped);
+                    }
                 }
             }
             return relocated;
+        }
+
+        private static LocationRewriter.Origins origins(Exchange exchange, EndpointPlan endpoint) {
+            RequestHead request = exchange.request;
+            return new LocationRewriter.Origins(
+                    request.text(request.hostStart(), request.authorityEnd()),
+                    exchange.isSecure(),
+                    List.of(endpoint.id()));
         }
 
         private static ParsedResponse with(ParsedResponse head, int start, int end, String value) {

@@ -9,6 +9,8 @@ import io.weir.config.json.BoundedJsonParser;
 import io.weir.config.json.JsonEncoding;
 import io.weir.config.model.Api;
 import io.weir.config.model.BodyFormat;
+import io.weir.node.decide.route.LocationRewriter;
+import io.weir.node.state.CoreContext;
 import io.weir.policy.api.BoundedWork;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
@@ -72,6 +74,10 @@ final class AdaptFilter implements Filter {
 
     @Override
     public Outcome onRequest(FilterContext exchange) {
+        LocationRewriter relocation = version.naming().relocation();
+        if (relocation != null) {
+            CoreContext.of(exchange).mapLocations(relocation);
+        }
         String field = exchange.request().header(CONTENT_TYPE);
         MediaType type = field == null ? null : MediaType.parse(field);
         AdaptInput asked = captureInput(exchange, type);

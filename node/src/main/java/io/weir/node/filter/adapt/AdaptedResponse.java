@@ -8,6 +8,7 @@ import io.weir.config.adapt.JsonBody;
 import io.weir.config.json.BoundedJsonParser;
 import io.weir.config.json.JsonEncoding;
 import io.weir.config.model.Api;
+import io.weir.node.decide.route.LocationRewriter;
 import io.weir.node.filter.rewrite.ResponseHeaders;
 import io.weir.policy.api.BoundedWork;
 import io.weir.policy.api.ResponseTranslation;
@@ -82,9 +83,12 @@ final class AdaptedResponse implements ResponseTranslation {
 
     /** Rewrites version references in headers to the client's version. */
     private void rewriteVersionHeaders() {
-        for (String name : new String[] {"Location", "Content-Location"}) {
+        for (String name : new String[] {"Location", "Content-Location", "Link", "Refresh"}) {
             String address = fields.value(name);
-            String own = address == null ? null : version.naming().location(address, host);
+            String own = address == null
+                    ? null
+                    : LocationRewriter.mapUrls(name.toLowerCase(Locale.ROOT), address, url -> version.naming()
+                            .location(url, host));
             if (own != null && !own.equals(address)) {
                 fields.set(name, own);
             }

@@ -1,8 +1,10 @@
 package io.weir.node.filter.adapt;
 
+import io.weir.config.adapt.VersionPaths;
 import io.weir.config.model.Api;
 import io.weir.config.model.Route.Rewrite;
 import io.weir.node.decide.route.LocationRewriter;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -15,6 +17,7 @@ final class VersionNaming {
     private final String backendVersion;
     private final Optional<Rewrite> rewrite;
     private final @Nullable LocationRewriter relocation;
+    private final VersionPaths paths;
 
     /**
      * @param own the client's version
@@ -27,7 +30,15 @@ final class VersionNaming {
         this.clientVersion = own.name();
         this.backendVersion = other.name();
         this.rewrite = other.rewrite();
-        this.relocation = LocationRewriter.of(other.rewrite().orElse(null));
+        this.relocation = LocationRewriter.of(other.rewrite().orElse(Rewrite.identity(true)));
+        this.paths = new VersionPaths(
+                api.chain(own).stream().flatMap(one -> one.adapt().stream()).toList());
+    }
+
+    /** Reverses the path rewrite of the backend's version; null if that keeps redirects. */
+    @Nullable
+    LocationRewriter relocation() {
+        return relocation;
     }
 
     Api.By by() {
@@ -101,8 +112,8 @@ final class VersionNaming {
      * @param host as sent by the client
      */
     String location(String told, String host) {
-        String address = relocation == null ? told : relocation.of(told, host, "");
-        int authority = address.indexOf("://");
+        String address = withClientPath(told, host);
+        int authority = address.startsWith("/") ? -1 : address.indexOf("://");
         int start = authority < 0 ? 0 : address.indexOf('/', authority + 3);
         if (start < 0) {
             return address;
@@ -136,6 +147,24 @@ final class VersionNaming {
             }
             case HEADER, MEDIA_TYPE -> address;
         };
+    }
+
+    /** Reverses the {@code path} rules in a URL of the backend's version on this host. */
+    private String withClientPath(String address, String host) {
+        String root = versioning.by() == Api.By.PATH ? begin + "/" + backendVersion : begin;
+        for (String origin : List.of("", "http://" + host, "https://" + host)) {
+            if (address.startsWith(origin + root + "/") && !address.startsWith("//")) {
+                int start = origin.length() + root.length();
+                int end = start;
+                while (end < address.length() && "?#".indexOf(address.charAt(end)) < 0) {
+                    end++;
+                }
+                return origin
+                        + LocationRewriter.absolute(root + paths.forLink(address.substring(start, end)))
+                        + address.substring(end);
+            }
+        }
+        return address;
     }
 
     /** Versions in media types: {@code application/vnd.acme.v1+json} and {@code application/json;version=v1}. */

@@ -1,10 +1,15 @@
 package io.weir.node.filter.rewrite;
 
+import io.weir.config.model.Policy;
 import io.weir.config.model.RewritePolicy;
 import io.weir.config.model.RewritePolicy.RequestEdits;
 import io.weir.config.model.RewritePolicy.TemplateEdits;
+import io.weir.config.model.Route;
+import io.weir.node.decide.route.LocationRewriter;
+import io.weir.node.state.CoreContext;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
+import io.weir.policy.api.RouteRules;
 import io.weir.policy.api.support.CompiledTemplate;
 import io.weir.policy.api.support.CompiledTemplate.EncodingContext;
 import io.weir.policy.api.support.CompiledTemplate.TemplateValueException;
@@ -69,6 +74,30 @@ public final class RewriteFilter implements Filter {
         } catch (TemplateValueException e) {
             return exchange.deny(e.problem());
         }
+    }
+
+    /** The filter that maps URLs back through the path of the route's policy, unless that sets {@code Location} itself. */
+    public static Optional<Filter> locations(RouteRules rules) {
+        for (Policy policy : rules.policies()) {
+            if (policy instanceof RewritePolicy rewrite && !setsLocation(rewrite)) {
+                return rules.route()
+                        .filter(route ->
+                                route.rewrite().map(Route.Rewrite::mapsLocation).orElse(true))
+                        .flatMap(route ->
+                                rewrite.request().path().flatMap(path -> LocationRewriter.of(route.match(), path)))
+                        .map(rewriter -> exchange -> {
+                            CoreContext.of(exchange).mapLocations(rewriter);
+                            return Outcome.CONTINUE;
+                        });
+            }
+        }
+        return Optional.empty();
+    }
+
+    private static boolean setsLocation(RewritePolicy policy) {
+        return policy.response().stream()
+                .flatMap(edits -> edits.headers().set().keySet().stream())
+                .anyMatch("location"::equalsIgnoreCase);
     }
 
     private void editTarget(FilterContext exchange) throws TemplateValueException {
