@@ -40,6 +40,6 @@ public interface CoreContext extends FilterContext {
     /** Whether the policy is switched on now. */
     boolean isOn(Policy.Maintenance policy);
 
-    /** Sets how the URLs in the backend's response headers are mapped back, for a filter that changes the path. */
-    void mapLocations(LocationRewriter rewriter);
+    /** Sets how the URLs in the backend's response headers are mapped back, in place of the route's way; null keeps them. */
+    void mapLocations(@Nullable LocationRewriter rewriter);
 }

@@ -19,7 +19,7 @@ final class LocationsTest {
             """
             weir: 1
             listeners: [ { name: public, address: 127.0.0.1:0 } ]
-            upstreams: [ { name: shop, endpoints: [ "%s" ] } ]
+            upstreams: [ { name: shop, endpoints: [ "%1$s" ] }, { name: named, endpoints: [ "%1$s" ], host: app.internal } ]
             policies:
               - { name: user, rewrite: { request: { path: "/users/{path.id}/profile" } } }
               - { name: group, rewrite: { request: { path: "/shop/{match.2}" } } }
@@ -38,6 +38,7 @@ final class LocationsTest {
               - { name: user, match: { path: "/u/{id}" }, policies: [user], to: shop }
               - { name: lossy, match: { path: "/l/{id}/**" }, policies: [user], to: shop }
               - { name: regex, match: { path: { regex: '^/re(/|$)(.*)' } }, policies: [group], to: shop }
+              - { name: named, match: { path: /named/** }, to: named }
               - { name: plain, match: { path: /plain/** }, to: shop }
             apis:
               - name: api
@@ -73,6 +74,8 @@ final class LocationsTest {
                     /l/1/a            | /users/7/profile             | /users/7/profile            | one that cannot be reversed
                     /re/a             | /shop/7                      | /re/7                       | a regex for a prefix
                     /api/v1/cart/1    | http://BACKEND/shop/v2/baskets/7 | /api/v1/cart/7              | a path rule
+                    /named/a          | http://app.internal/b        | /b                          | the upstream sets the host
+                    /named/a          | https://a/b                  | https://a/b                 | another port of this host
                     /plain/a          | /shop/7                      | /shop/7                     | nothing was rewritten
             /api/v2/orders    | /shop/v2/orders/7            | /api/v2/orders/7            | a version
             /api/v1/orders    | /shop/v2/orders/7            | /api/v1/orders/7            | one that is made of it

@@ -287,5 +287,5 @@ public final class TestExchange implements StubContext, CoreContext {
     }
 
     @Override
-    public void mapLocations(LocationRewriter rewriter) {}
+    public void mapLocations(@Nullable LocationRewriter rewriter) {}
 }

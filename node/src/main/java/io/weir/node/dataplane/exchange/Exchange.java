@@ -894,7 +894,8 @@ public final class Exchange implements CoreContext, FilterContext.Background {
     }
 
     @Override
-    public void mapLocations(LocationRewriter rewriter) {
+    public void mapLocations(@Nullable LocationRewriter rewriter) {
         response.ownRelocation = rewriter;
+        response.hasOwnRelocation = true;
     }
 }

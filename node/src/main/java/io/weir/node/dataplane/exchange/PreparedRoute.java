@@ -1,6 +1,7 @@
 package io.weir.node.dataplane.exchange;
 
 import io.weir.config.model.FieldEdits;
+import io.weir.config.model.Route;
 import io.weir.config.model.Route.Action;
 import io.weir.node.dataplane.loop.HeadBuffer;
 import io.weir.node.decide.route.LocationRewriter;
@@ -85,7 +86,9 @@ final class PreparedRoute {
                 .map(rewrite -> rewrite.apply(rewrite.barePrefix()))
                 .orElse(""));
         redirect = plan.action() instanceof Action.Redirect to ? new RedirectTemplate(to.location()) : null;
-        relocation = LocationRewriter.of(plan.rewrite().orElse(null));
+        boolean replacesHost = Stream.of(plan.targets().upstreams())
+                .anyMatch(upstream -> upstream.model().replacesHost());
+        relocation = LocationRewriter.of(plan.rewrite().orElse(Route.Rewrite.identity(replacesHost)));
     }
 
     /** Includes the headers to set, which are removed first. */

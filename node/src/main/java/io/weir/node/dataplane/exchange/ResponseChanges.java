@@ -44,6 +44,8 @@ final class ResponseChanges implements ClientResponse {
     @Nullable
     LocationRewriter ownRelocation;
 
+    boolean hasOwnRelocation;
+
     private final Exchange exchange;
     private byte[] extra = new byte[256];
     private int extraLength;
@@ -55,7 +57,7 @@ final class ResponseChanges implements ClientResponse {
     void clear() {
         translations.clear();
         local = null;
-        ownRelocation = null;
+        hasOwnRelocation = false;
         watched = null;
         dropServed();
         live = null;
@@ -84,7 +86,7 @@ final class ResponseChanges implements ClientResponse {
     /** Null if the URLs in response headers stay as they are. */
     @Nullable
     LocationRewriter relocation() {
-        return ownRelocation == null ? exchange.sheet().relocation : ownRelocation;
+        return hasOwnRelocation ? ownRelocation : exchange.sheet().relocation;
     }
 
     byte[] extraLines() {

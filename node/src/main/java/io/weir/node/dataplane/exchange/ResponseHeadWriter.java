@@ -271,7 +271,7 @@ public final class ResponseHeadWriter {
             return new LocationRewriter.Origins(
                     request.text(request.hostStart(), request.authorityEnd()),
                     exchange.isSecure(),
-                    List.of(endpoint.id()));
+                    List.of(endpoint.origin().authority(), endpoint.origin().name(), endpoint.id()));
         }
 
         private static ParsedResponse with(ParsedResponse head, int start, int end, String value) {

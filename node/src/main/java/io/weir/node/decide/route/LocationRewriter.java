@@ -50,10 +50,8 @@ public final class LocationRewriter {
     }
 
     /** Null if response URLs are not rewritten. */
-    public static @Nullable LocationRewriter of(@Nullable Rewrite rewrite) {
-        return rewrite == null || !rewrite.mapsLocation()
-                ? null
-                : ofPrefix(rewrite.barePrefix(), rewrite.bareReplacement());
+    public static @Nullable LocationRewriter of(Rewrite rewrite) {
+        return !rewrite.mapsLocation() ? null : ofPrefix(rewrite.barePrefix(), rewrite.bareReplacement());
     }
 
     /** Reverses the path of a {@code rewrite} policy. Empty if that loses a part of the client's path, or uses other values. */
@@ -160,9 +158,9 @@ public final class LocationRewriter {
         }
         for (String backend : origins.backend) {
             // Some servers combine the client's host name with their own port.
-            String mixed = name(origins.host) + backend.substring(name(backend).length());
-            if (authority.equalsIgnoreCase(withPort(backend, scheme))
-                    || url.group(2).equalsIgnoreCase(mixed)) {
+            String port = backend.substring(name(backend).length());
+            boolean mixed = !port.isEmpty() && url.group(2).equalsIgnoreCase(name(origins.host) + port);
+            if (authority.equalsIgnoreCase(withPort(backend, scheme)) || mixed) {
                 return target;
             }
         }

@@ -9,7 +9,6 @@ import io.weir.config.json.BoundedJsonParser;
 import io.weir.config.json.JsonEncoding;
 import io.weir.config.model.Api;
 import io.weir.config.model.BodyFormat;
-import io.weir.node.decide.route.LocationRewriter;
 import io.weir.node.state.CoreContext;
 import io.weir.policy.api.BoundedWork;
 import io.weir.policy.api.Filter;
@@ -74,10 +73,7 @@ final class AdaptFilter implements Filter {
 
     @Override
     public Outcome onRequest(FilterContext exchange) {
-        LocationRewriter relocation = version.naming().relocation();
-        if (relocation != null) {
-            CoreContext.of(exchange).mapLocations(relocation);
-        }
+        CoreContext.of(exchange).mapLocations(version.naming().relocation());
         String field = exchange.request().header(CONTENT_TYPE);
         MediaType type = field == null ? null : MediaType.parse(field);
         AdaptInput asked = captureInput(exchange, type);
