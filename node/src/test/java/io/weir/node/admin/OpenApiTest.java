@@ -38,6 +38,8 @@ import org.junit.jupiter.api.Test;
 /** The description of the admin API says what is so, and nothing else. */
 class OpenApiTest {
     private static final Map<String, Class<? extends Record>> RESPONSES = Map.ofEntries(
+            Map.entry("Maintenance", RoutesReport.Maintenance.class),
+            Map.entry("MaintenanceSwitched", RoutesReport.Maintenance.Switched.class),
             Map.entry("Problem", ProblemReport.class),
             Map.entry("DocumentMistake", ProblemReport.DocumentMistake.class),
             Map.entry("Ready", ReadyReport.class),
