@@ -284,11 +284,15 @@ final class LoginEndpoints {
 
     private Outcome handleLogout(FilterContext exchange) {
         SessionToken session = cookies.read(exchange.head(), logins.sessions());
-        if (session != null) {
-            logins.end(session, "logout");
-        }
         setSession(exchange, "");
-        return redirect(exchange, 303, logins.afterLogout(base(exchange), Optional.ofNullable(session)));
+        String location = logins.afterLogout(base(exchange), Optional.ofNullable(session));
+        if (session == null) {
+            return redirect(exchange, 303, location);
+        }
+        // Copies of the cookie must be invalid by the time the browser shows the logout.
+        logins.end(session, "logout")
+                .thenRunAsync(() -> exchange.resume(redirect(exchange, 303, location)), exchange.loop());
+        return Outcome.WAIT;
     }
 
     /** @param value empty deletes the session cookie */

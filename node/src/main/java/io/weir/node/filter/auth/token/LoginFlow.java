@@ -18,8 +18,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
@@ -34,6 +36,7 @@ import org.slf4j.LoggerFactory;
 public final class LoginFlow {
     private static final Logger LOG = LoggerFactory.getLogger(LoginFlow.class);
     private static final int MAX_AT_ONCE = 1_000;
+    private static final int REVOCATION_WAIT_SECONDS = 2;
     /** How long a browser may take for a login. */
     public static final int LOGIN_TIMEOUT_SECONDS = 600;
     /** How long the browser keeps the return URL; longer than the login is valid. */
@@ -148,15 +151,22 @@ public final class LoginFlow {
      * Revokes a session on all nodes, including copies of its cookie and open connections.
      *
      * @param by the author of the revocation
+     * @return completes when the nodes have applied it or the wait is over; never fails
      */
-    public void end(SessionToken session, String by) {
+    public CompletionStage<Boolean> end(SessionToken session, String by) {
         Instant forget =
                 Instant.ofEpochSecond(session.started()).plus(policy.session().lifetime());
-        ends.end(session.id(), forget, by).whenComplete((done, failure) -> {
-            if (failure != null || !done) {
-                LOG.warn("a session at {} was ended, but not on all nodes", policy.issuer());
-            }
-        });
+        return ends.end(session.id(), forget, by)
+                .handle((done, failure) -> {
+                    if (failure != null || !done) {
+                        LOG.warn("a session at {} was ended, but not on all nodes", policy.issuer());
+                        return false;
+                    }
+                    return true;
+                })
+                .toCompletableFuture()
+                .copy()
+                .completeOnTimeout(false, REVOCATION_WAIT_SECONDS, TimeUnit.SECONDS);
     }
 
     /**
