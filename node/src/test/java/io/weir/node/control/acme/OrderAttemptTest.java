@@ -187,7 +187,7 @@ final class OrderAttemptTest {
         assertThat(run.isCheckDue("shop")).isFalse();
         assertThat(order()).isEqualTo(Outcome.NOT_DUE);
 
-        ahead = Duration.ofSeconds(1200);
+        ahead = Duration.ofMinutes(20);
         assertThat(run.isCheckDue("shop")).isTrue();
         order();
         assertThat(server.orders())

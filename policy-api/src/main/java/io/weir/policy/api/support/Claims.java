@@ -8,7 +8,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Reads token claims (RFC 7519 §4) as JSON values: strings, numbers, booleans, lists and maps. */
@@ -86,12 +85,10 @@ public final class Claims {
     /** The values of a list or string claim. Only {@code scope} and {@code scp} are split at spaces (RFC 8693 §4.2). */
     public static List<String> values(Map<String, Object> claims, String name) {
         Object value = at(claims, name);
-        boolean single = value instanceof String && !name.equals("scope") && !name.equals("scp");
-        return single
-                ? Stream.of(Unicode.normalize((String) value))
-                        .filter(text -> !text.isEmpty())
-                        .toList()
-                : words(claims, name);
+        if (value instanceof String text && !name.equals("scope") && !name.equals("scp")) {
+            return text.isEmpty() ? List.of() : List.of(Unicode.normalize(text));
+        }
+        return words(claims, name);
     }
 
     /**
