@@ -60,7 +60,7 @@ final class NodeCommand implements Callable<Integer> {
                     settings.isolated() != IsolationMode.STOP);
             Signals.onTermination(node::stop);
             Signals.handle("USR1", node::reopenLogs);
-            if (System.console() == null) { // at a terminal, HUP means that it was closed
+            if (!hasTerminal()) { // at a terminal, HUP means that it was closed
                 Signals.handle("HUP", node::reopenLogs);
             }
             return node.run(() -> new WeirNode(settings, document));
@@ -74,6 +74,11 @@ final class NodeCommand implements Callable<Integer> {
             System.err.println("weir: the node cannot start: " + reason(e));
             return FAILED;
         }
+    }
+
+    @SuppressWarnings("SystemConsoleNull") // only Java 22 to 24 have a console without a terminal; there, USR1 remains
+    private static boolean hasTerminal() {
+        return System.console() != null;
     }
 
     /** Describes the cause, without the wrapper exceptions that futures add. */

@@ -33,6 +33,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -304,7 +305,7 @@ final class EndpointsOnTheWireTest {
                         TestBackend.at("127.0.0.3", Ports.lasting(1).get(0));
                 TestGateway gateway = TestGateway.resolving(
                         snapshots,
-                        name -> List.of(Address.of(container.get())),
+                        name -> List.of(Address.of(Objects.requireNonNull(container.get()))),
                         Files.readString(Path.of("../examples/compose-site/weir.yaml"))
                                 .replace("0.0.0.0:8080", "127.0.0.1:0")
                                 .replace("site:80", "site:" + recreated.port()));

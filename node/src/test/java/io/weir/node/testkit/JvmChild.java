@@ -30,6 +30,7 @@ public final class JvmChild implements AutoCloseable {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.add("@" + home().resolve("jvm/" + role + ".args"));
+        command.add("-XX:TieredStopAtLevel=1"); // optimizing takes half the CPU of a process that lives for seconds
         command.add("-Dweir.home=" + home());
         command.add("io.weir.node.app.Main");
         command.addAll(arguments);
