@@ -21,6 +21,7 @@ import io.weir.node.testkit.WireMessage;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicReference;
@@ -227,7 +228,9 @@ class TokensOnTheWireTest {
         AtomicReference<byte[]> file = new AtomicReference<>(first.getBytes(StandardCharsets.UTF_8));
         String document = document(discovered() + ", algorithms: [HS256], secret: \"file:secret\"");
         try (TestGateway gateway = TestGateway.start(
-                        FakePorts.asking(new OutboundCalls(), ref -> file.get(), revocations, workers), document);
+                        FakePorts.asking(
+                                new OutboundCalls(), ref -> Objects.requireNonNull(file.get()), revocations, workers),
+                        document);
                 WireClient client = gateway.client()) {
             String old = signedWith(first);
             assertThat(ask(client, old).status()).isEqualTo(200);
