@@ -11,13 +11,17 @@ import java.util.function.Consumer;
  */
 public final class QuotaCell {
     /** Demand is measured over this time, and a reserve covers twice as long. */
-    static final long WINDOW_NANOS = 500_000_000;
+    private static final long WINDOW_NANOS = 500_000_000;
 
     /** A reserve is at most the remaining quota divided by this, which bounds what a crash loses. */
     private static final int RESERVE_DIVISOR = 100;
 
-    /** Keys with fewer requests in a window get no reserve. */
-    private static final int MIN_DEMAND = 3;
+    /** From its second request on, even a slow key gets a reserve of this many requests. */
+    private static final int MIN_RESERVE = 10;
+    /** That reserve is kept for this long after the last request. */
+    static final long HOLD_NANOS = 30_000_000_000L;
+    /** Its holder looks this often whether other nodes need it. Well below {@link #MAX_WAIT_NANOS}. */
+    private static final long HOLD_CHECK_NANOS = 2_000_000_000L;
 
     /** Below the 5 s for which a request may wait. */
     private static final long MAX_WAIT_NANOS = 4_000_000_000L;
@@ -66,6 +70,7 @@ public final class QuotaCell {
     private long usedBeforeWindow;
     private long usedInLastWindow;
     private long activeNanos;
+    private long restored;
 
     QuotaCell(Terms terms, long endMillis, long nowNanos) {
         this.terms = terms;
@@ -118,6 +123,7 @@ public final class QuotaCell {
     /** Adds what this node counted before the cell existed. */
     void restore(long used) {
         granted += used;
+        restored += used;
         usedBeforeWindow += used;
         row = new Row(used, used, endMillis);
     }
@@ -157,14 +163,14 @@ public final class QuotaCell {
         long used = used();
         long left = terms.limit() - used;
         long needed = whole(Math.min(waiters.size() * terms.cost(), left - others.prior()));
-        long demand = demand(used, nowNanos);
-        long ahead = reserves && demand >= MIN_DEMAND * terms.cost()
-                ? whole(Math.min(2 * demand, (left - others.claimed() - needed) / RESERVE_DIVISOR))
-                : 0;
-        long spent = trim(needed + ahead);
-        if (spent != row.used()) {
+        if (used != row.used()) {
             activeNanos = nowNanos;
         }
+        boolean recurs = used - restored + needed > terms.cost() && nowNanos - activeNanos < HOLD_NANOS;
+        long wanted = Math.max(2 * demand(used, nowNanos), MIN_RESERVE * terms.cost());
+        long ahead =
+                reserves && recurs ? whole(Math.min(wanted, (left - others.claimed() - needed) / RESERVE_DIVISOR)) : 0;
+        long spent = trim(needed + ahead);
         renewBelow = 0;
         row = new Row(spent, spent + needed + ahead, endMillis);
         return row;
@@ -230,6 +236,13 @@ public final class QuotaCell {
                 || isLow()
                 || row.claimed() > granted
                 || !isSettled() && unclaimed < RESERVE_DIVISOR * terms.cost();
+    }
+
+    /** The longest time between rounds while the row is not {@link #isSettled settled}. */
+    long roundNanos() {
+        return reserve.get() >= 0 && row.claimed() - row.used() <= MIN_RESERVE * terms.cost()
+                ? HOLD_CHECK_NANOS
+                : WINDOW_NANOS;
     }
 
     /** Whether the row has the exact count. */

@@ -23,8 +23,6 @@ public final class QuotaLedger {
     /** Keeps nodes that add keys at the same time from exceeding {@link #MAX_ROWS} by much. */
     private static final int MAX_NEW_CELLS = 100;
 
-    private static final long IDLE_NANOS = 10_000_000_000L;
-
     /** After this many failed rounds in a row, requests no longer wait. */
     private static final int MAX_FAILURES = 2;
 
@@ -81,8 +79,8 @@ public final class QuotaLedger {
 
     /** Whether a round should start, if none is under way. */
     public boolean isDue(long nowNanos) {
-        boolean settles = stopping || nowNanos - plannedNanos >= QuotaCell.WINDOW_NANOS;
         for (QuotaCell cell : cells.values()) {
+            boolean settles = stopping || nowNanos - plannedNanos >= cell.roundNanos();
             if (cell.isUrgent() || settles && !cell.isSettled()) {
                 return true;
             }
@@ -156,7 +154,7 @@ public final class QuotaLedger {
     /** Ends overdue requests and drops idle cells. Call every few dozen milliseconds. */
     public void tick(long nowNanos) {
         cells.values().forEach(cell -> cell.giveUp(failures >= MAX_FAILURES, nowNanos));
-        cells.values().removeIf(cell -> cell.closeIfIdle(nowNanos - IDLE_NANOS));
+        cells.values().removeIf(cell -> cell.closeIfIdle(nowNanos - QuotaCell.HOLD_NANOS));
     }
 
     /** Returns the reserves with the next round, and claims no more. */

@@ -52,6 +52,15 @@ final class QuotaSimulationTest {
         assertThat(run.waited).isLessThan(run.admitted / 100);
     }
 
+    @Test
+    void slowKeysAreDecidedLocallyFromTheThirdRequestOfEachNode() {
+        Run run = new Run(1, 1_000_000, 0);
+        run.maxGap = 20_000 * MS;
+        run.scheduler.runUntil(1_000_000 * MS);
+        assertThat(run.admitted).isGreaterThan(100);
+        assertThat(run.waited).isLessThanOrEqualTo(6);
+    }
+
     private record Stored(long version, String sheet) {
         Stored newer(Stored other) {
             return other.version > version ? other : this;
@@ -67,6 +76,7 @@ final class QuotaSimulationTest {
         final List<Map<String, Stored>> replicas = List.of(new HashMap<>(), new HashMap<>(), new HashMap<>());
         final List<Member> members = new ArrayList<>();
         final Set<Long> running = new HashSet<>();
+        long maxGap = 10 * MS;
         long serial;
         long admitted;
         long admittedAtFirstDenial = -1;
@@ -137,7 +147,7 @@ final class QuotaSimulationTest {
                 round();
                 // One node loses its clients while it has a reserve.
                 if (index != 0 || scheduler.now() < 500 * MS) {
-                    after(random.nextLong(10 * MS), this::request);
+                    after(random.nextLong(maxGap), this::request);
                 }
             }
 
