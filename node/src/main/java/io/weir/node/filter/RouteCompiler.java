@@ -124,7 +124,8 @@ final class RouteCompiler {
             more.add(Guards.REJECTS);
             return GuardedRoute.local(more, opens);
         }
-        return GuardedRoute.local(guards, opens);
+        // A redirect reveals nothing to other origins. Taking other spellings for its lack of CORS would make it loop.
+        return GuardedRoute.local(guards, action instanceof Action.Redirect ? chain.opensAll() : opens);
     }
 
     private void add(Route route) {

@@ -253,6 +253,31 @@ class RoutePatternsTest {
                 .contains(expected);
     }
 
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '"',
+            textBlock =
+                    """
+                    { regex: '^/(.*)/$' }   | redirect: { location: /n } | /a/x/ | /a/x
+                    { regex: '^/a/(.*)/$' } | redirect: { location: /n } | /a/x/ | /a/x
+                    { regex: '[^/]$' }      | redirect: { location: /n } | /a/x  | /a/x/
+                    /a                      | redirect: { location: /n } | /a    | /a/
+                    { regex: '/$' }         | respond: { status: 403 }   | /a/x/ | /a/x
+                    { regex: '[A-Z]' }      | respond: { status: 403 }   | /a/X  | /a/x
+                    """)
+    void aRuleAboutSpellingLeavesTheOtherSpellingAlone(String path, String action, String taken, String forwarded) {
+        String document = ROUTES.substring(0, ROUTES.indexOf("policies:")).replace("BACKEND", backend.address())
+                + "policies: [{ name: open, cors: { origins: ['https://a.test'] } }]\n"
+                + "routes: [{ name: all, policies: [open], to: b }, { name: rule, match: { path: " + path + " }, "
+                + action + " }]";
+        try (TestGateway own = TestGateway.single(document);
+                WireClient client = own.client()) {
+            assertThat(client.get(forwarded).body()).isEqualTo(forwarded);
+            assertThat(client.get(taken).status()).isBetween(301, 403);
+        }
+    }
+
     @Test
     void unknownGroupsAreMistakes() {
         assertThat(ConfigReader.read(ROUTES.replace("BACKEND", "a:1").replace("{match.1}", "{match.5}"), "test.yaml")

@@ -214,6 +214,9 @@ public final class PathGuards {
         List<Contender> contenders = new ArrayList<>();
         for (RouteSpec spec : specs) {
             Match match = spec.match();
+            if (isAboutSpelling(match)) {
+                continue;
+            }
             if (match.pathRegex().isPresent() || match.priority() < highest && PathInterpretation.cues(match) != 0) {
                 Match form = match.at(match.hosts(), PathInterpretation.normalize(match.path(), reading));
                 contenders.add(new Contender(
@@ -223,6 +226,15 @@ public final class PathGuards {
             }
         }
         return contenders;
+    }
+
+    /** Whether an expression selects upper case or trailing slashes as such. Its other spellings would be all paths. */
+    private static boolean isAboutSpelling(Match match) {
+        return match.pathRegex()
+                .filter(regex -> !regex.matcher("/qx/zj").find()
+                        && (regex.matcher("/qx/zj/").find()
+                                || regex.matcher("/QX/ZJ").find()))
+                .isPresent();
     }
 
     /** The table of a stricter contender that matches the normal form but not the request as written, or null. */
