@@ -123,7 +123,10 @@ final class UpstreamConnectionsTest {
                         user.isEmpty()
                                 ? "HTTP/1.1 401 Unauthorized\r\nWWW-Authenticate: " + scheme
                                         + "\r\nContent-Length: 0\r\n\r\n"
-                                : TestBackend.ok(user).replaceFirst("\r\n", "\r\nCache-Control: max-age=60\r\n"));
+                                : TestBackend.ok(user)
+                                        .replaceFirst(
+                                                "\r\n",
+                                                "\r\nCache-Control: max-age=60\r\nCDN-Cache-Control: max-age=60\r\n"));
             }
         });
     }

@@ -307,7 +307,7 @@ final class Forwarder implements ConnectionRequester, ResponseSink {
         }
         WatchedResponse watch = exchange.response.watched;
         if (watch != null && bound) { // personal, although the request has no credentials
-            head = head.with("Cache-Control: private");
+            head = head.with("Cache-Control: private\r\nCDN-Cache-Control: private");
         }
         if (watch != null && watch.head(head, framing, exchange)) {
             replaced(head.status(), ended);
