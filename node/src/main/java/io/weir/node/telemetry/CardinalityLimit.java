@@ -12,10 +12,16 @@ final class CardinalityLimit {
     static final String OTHER = "(other)";
 
     private final Set<String> known = ConcurrentHashMap.newKeySet();
+    private final Set<String> addresses = ConcurrentHashMap.newKeySet();
     private final int max;
 
     CardinalityLimit(int max) {
         this.max = max;
+    }
+
+    /** Addresses from DNS keep changing, so they are counted apart and cannot crowd out configured names. */
+    boolean admitsAddress(String address) {
+        return addresses.contains(address) || (addresses.size() < max / 2 && addresses.add(address));
     }
 
     /** Whether {@code name} has a series of its own. */

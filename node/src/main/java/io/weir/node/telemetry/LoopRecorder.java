@@ -221,9 +221,11 @@ final class LoopRecorder implements TrafficRecorder {
         } else {
             endpoints = Arrays.copyOf(endpoints, Math.max(slot + 1, endpoints.length * 2));
         }
-        boolean own = names.admits("endpoint " + plan.upstream() + '/' + plan.id());
+        String configured = plan.origin().name();
+        boolean byAddress = !configured.equals(plan.id()) && names.admitsAddress(plan.upstream() + '/' + plan.id());
+        boolean own = byAddress || names.admits("endpoint " + plan.upstream() + '/' + configured);
         String upstream = own ? plan.upstream() : CardinalityLimit.OTHER;
-        String endpoint = own ? plan.id() : CardinalityLimit.OTHER;
+        String endpoint = byAddress ? plan.id() : own ? configured : CardinalityLimit.OTHER;
         SeriesCounters tally = endpointsByName.computeIfAbsent(
                 upstream + '/' + endpoint, key -> register(new SeriesCounters(Series.ENDPOINT, upstream, endpoint)));
         endpoints[slot] = tally;
