@@ -21,6 +21,8 @@ import org.slf4j.LoggerFactory;
 final class GatewayStager implements Stager {
     private static final Logger LOG = LoggerFactory.getLogger(GatewayStager.class);
 
+    private static final int POLLS_PER_RETRY = 10;
+
     private final NodeCertificates certificates;
     private final SnapshotCompiler compiler;
     private final DataPlane dataPlane;
@@ -28,6 +30,11 @@ final class GatewayStager implements Stager {
     private final Executor blocking;
     /** Those of the live revision. */
     private volatile WatchedFiles files = new WatchedFiles();
+    /** Changed files that could not be used. The cause may lie elsewhere and go away. */
+    private volatile List<Path> unused = List.of();
+
+    private long polls;
+
     /** Revisions that are neither activated nor discarded yet. */
     private final AtomicInteger pending = new AtomicInteger();
 
@@ -51,19 +58,27 @@ final class GatewayStager implements Stager {
 
     /** Compiles the live revision again if one of its files has changed. Blocks. */
     synchronized void reloadFiles() {
-        List<Path> changed = pending.get() > 0 ? List.of() : files.poll();
-        if (changed.isEmpty()) {
+        if (pending.get() > 0) {
+            return;
+        }
+        List<Path> changed = files.poll();
+        if (!changed.isEmpty()) {
+            unused = changed;
+        } else if (unused.isEmpty() || ++polls % POLLS_PER_RETRY != 0) {
             return;
         }
         Snapshot live = snapshots.current();
         try {
             snapshots.replace(compiler.compile(live.revision(), live.documentHash(), live.document()));
-            LOG.info("files of revision {} were read again: {}", live.revision(), changed);
+            LOG.info("files of revision {} were read again: {}", live.revision(), unused);
+            unused = List.of();
         } catch (RuntimeException e) {
-            LOG.warn(
-                    "changed files {} cannot be used, and the previous contents stay in use: {}",
-                    changed,
-                    e.getMessage());
+            if (!changed.isEmpty()) {
+                LOG.warn(
+                        "changed files {} cannot be used, and the previous contents stay in use: {}",
+                        changed,
+                        e.getMessage());
+            }
         }
     }
 
@@ -89,6 +104,7 @@ final class GatewayStager implements Stager {
                 snapshots.activate(snapshot);
                 sockets.activate();
                 files = read;
+                unused = List.of();
                 pending.decrementAndGet();
             }
 
