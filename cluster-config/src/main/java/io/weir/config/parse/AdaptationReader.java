@@ -7,7 +7,6 @@ import io.weir.config.model.AdaptationRule.ValuePlace;
 import io.weir.config.model.Api.Adaptation;
 import io.weir.config.parse.AdaptationRuleReader.Side;
 import io.weir.config.parse.ConfigLocation.ConfigPath;
-import io.weir.config.parse.MappingReader.NumberFields;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -37,7 +36,7 @@ final class AdaptationReader {
         Mistakes mistakes = fields.mistakes();
         int before = mistakes.count();
         String from = fields.required("from", ValueParsers::name, "the name of another version of this api", "");
-        int max = (int) NumberFields.size(fields, "max-body", Adaptation.BODY_BYTES, MIN_BODY, MAX_BODY);
+        int max = (int) fields.size("max-body", Adaptation.BODY_BYTES, MIN_BODY, MAX_BODY);
         boolean file = fields.tree("examples") instanceof SyntaxNode.Scalar;
         List<AdaptationRule> request = rules(fields, "request", Side.REQUEST);
         List<MappingReader> places = new ArrayList<>();
@@ -95,7 +94,7 @@ final class AdaptationReader {
                 .orElse(request ? POST : GET);
         String path =
                 fields.value("path", PathPattern::literal, PathPattern.LITERAL).orElse(ROOT);
-        int status = NumberFields.integer(fields, "status", 200, 200, 599);
+        int status = fields.integer("status", 200, 200, 599);
         String body = json(fields, request ? "request" : "response");
         Adaptation.Example example =
                 new Adaptation.Example(method, path, request ? 0 : status, body, json(fields, "becomes"));

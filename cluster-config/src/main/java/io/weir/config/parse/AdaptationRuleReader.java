@@ -225,8 +225,8 @@ final class AdaptationRuleReader {
         }
         Map<Integer, Integer> statuses = new TreeMap<>();
         fields.pairs("status", "a mapping such as { 200: 201 }", (from, to, place) -> {
-            Optional<Integer> key = statusOf(from);
-            Optional<Integer> value = statusOf(to);
+            Optional<Integer> key = RewriteReader.status(from);
+            Optional<Integer> value = RewriteReader.status(to);
             if (key.isPresent() && value.isPresent()) {
                 statuses.put(key.get(), value.get());
             } else {
@@ -239,10 +239,6 @@ final class AdaptationRuleReader {
             fields.mistake("status", "changes nothing", "at least one status");
         }
         return Optional.of(new AdaptationRule.Status(statuses));
-    }
-
-    private static Optional<Integer> statusOf(String text) {
-        return ValueParsers.integer(text, 200, 599).filter(status -> status != 206 && status != 304);
     }
 
     private ValuePlace at(MappingReader of) {

@@ -109,8 +109,7 @@ final class ApiReader {
             AdaptedVersions.refuse(fields, "redirects");
             AdaptedVersions.refuse(fields.renamed("rewrite", "path-rewrite"), "path-rewrite");
         }
-        boolean isDefault =
-                fields.value("default", ValueParsers::bool, ValueParsers.TRUTH).orElse(false);
+        boolean isDefault = fields.flag("default", false);
         Optional<LocalDate> deprecated = fields.value("deprecated", ValueParsers::date, ValueParsers.DATE);
         Optional<LocalDate> sunset = fields.value("sunset", ValueParsers::date, ValueParsers.DATE);
         if (deprecated.isPresent() && sunset.isPresent() && sunset.get().isBefore(deprecated.get())) {

@@ -23,8 +23,7 @@ final class AuthenticateReader {
     private AuthenticateReader() {}
 
     static Policy.Authenticate read(String name, MappingReader fields) {
-        boolean forward = fields.value("forward-credentials", ValueParsers::bool, ValueParsers.TRUTH)
-                .orElse(false);
+        boolean forward = fields.flag("forward-credentials", false);
         Requirement requirement = branch(fields, 1).orElseGet(Requirement::anyOf);
         if (fields.has("any-of") == fields.has("all-of")) {
             fields.mistakes().add(fields.place(), "needs one of any-of and all-of", "exactly one");

@@ -35,7 +35,7 @@ final class CertificateReader {
     }
 
     private static Certificate.Source uploaded(MappingReader fields) {
-        if (!fields.value("uploaded", ValueParsers::bool, ValueParsers.TRUTH).orElse(true)) {
+        if (!fields.flag("uploaded", true)) {
             fields.mistake("uploaded", "is false", "true, or chain and key instead");
         }
         return new Certificate.Source.Uploaded();
@@ -108,7 +108,7 @@ final class CertificateReader {
         }
 
         private static Optional<String> contact(String text) {
-            return MAIL.matcher(text).matches() ? Optional.of(text) : Optional.empty();
+            return ValueParsers.matching(MAIL, text);
         }
 
         private static Optional<Challenge> challenge(String text) {

@@ -3,7 +3,6 @@ package io.weir.config.parse;
 import io.weir.config.model.CodingPolicy.Compress;
 import io.weir.config.model.CodingPolicy.Decompress;
 import io.weir.config.model.ContentCoding;
-import io.weir.config.parse.MappingReader.NumberFields;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
@@ -36,7 +35,7 @@ final class CodingPolicyReader {
                 name,
                 codings,
                 types,
-                NumberFields.size(fields, "min-size", Compress.MIN_BYTES, 0, MAX_LEAST),
+                fields.size("min-size", Compress.MIN_BYTES, 0, MAX_LEAST),
                 fields.child("level", LEVEL).map(of -> levels(of, codings)).orElse(Map.of()));
         once(fields, "encodings", codings);
         some(fields, "types", types);
@@ -51,7 +50,7 @@ final class CodingPolicyReader {
             if (!fields.has(field)) {
                 continue;
             }
-            levels.put(coding, NumberFields.integer(fields, field, coding.defaultLevel(), 1, coding.maxLevel()));
+            levels.put(coding, fields.integer(field, coding.defaultLevel(), 1, coding.maxLevel()));
             if (!codings.contains(coding)) {
                 fields.mistake(field, "is not listed in encodings", "levels only for the listed encodings");
             }
@@ -67,8 +66,8 @@ final class CodingPolicyReader {
         Decompress decompress = new Decompress(
                 name,
                 codings,
-                (int) NumberFields.size(fields, "max-size", Decompress.MAX_BYTES, MIN_SIZE, MAX_SIZE),
-                NumberFields.integer(fields, "max-ratio", Decompress.MAX_RATIO, 2, MAX_RATIO));
+                (int) fields.size("max-size", Decompress.MAX_BYTES, MIN_SIZE, MAX_SIZE),
+                fields.integer("max-ratio", Decompress.MAX_RATIO, 2, MAX_RATIO));
         once(fields, "encodings", codings);
         fields.end();
         return decompress;

@@ -10,7 +10,6 @@ import io.weir.config.parse.SyntaxNode.SyntaxException;
 import io.weir.config.parse.UpstreamReader.PathHandlingReader;
 import io.weir.config.size.HeapGuard;
 import java.util.Locale;
-import java.util.Optional;
 
 /** Parses and validates a YAML or JSON configuration, reporting all errors at once. Stateless, thread-safe. */
 public final class ConfigReader {
@@ -89,19 +88,11 @@ public final class ConfigReader {
 
         static Defaults read(MappingReader fields) {
             Defaults defaults = new Defaults(
-                    fields.value("authorize", DefaultsReader::denies, "allow or deny")
+                    fields.value("authorize", ValueParsers.either("deny", "allow"), "allow or deny")
                             .orElse(false),
                     PathHandlingReader.read(fields));
             fields.reserved("timeouts", "limits", "policies", "retry").end();
             return defaults;
-        }
-
-        private static Optional<Boolean> denies(String text) {
-            return switch (text) {
-                case "deny" -> Optional.of(true);
-                case "allow" -> Optional.of(false);
-                default -> Optional.empty();
-            };
         }
     }
 }

@@ -29,8 +29,8 @@ final class CorsReader {
                 list(fields, "headers", ValueParsers.FIELD + "; or * alone", ValueParsers::headerName, List.of()),
                 list(fields, "expose", ValueParsers.FIELD + "; or * alone", ValueParsers::headerName, List.of()),
                 maxAge(fields),
-                truth(fields, "credentials"),
-                truth(fields, "private-network"));
+                fields.flag("credentials", false),
+                fields.flag("private-network", false));
         fields.end();
         check(fields, cors);
         return cors;
@@ -70,10 +70,6 @@ final class CorsReader {
                                         && age.equals(age.truncatedTo(ChronoUnit.SECONDS))),
                         expected)
                 .orElse(Cors.MAX_AGE);
-    }
-
-    private static boolean truth(MappingReader fields, String field) {
-        return fields.value(field, ValueParsers::bool, ValueParsers.TRUTH).orElse(false);
     }
 
     /** Rejects settings that would let any site act as its visitor, or that browsers would misinterpret. */

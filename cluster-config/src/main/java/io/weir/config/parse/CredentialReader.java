@@ -173,7 +173,7 @@ final class CredentialReader {
                     fields.value("consumer-header", ForwardAuthReader::field, ValueParsers.FIELD),
                     fields.value("timeout", IntrospectionReader::timeout, IntrospectionReader.TIMEOUTS)
                             .orElse(TIMEOUT),
-                    fields.value("when-down", ForwardAuthReader::admits, "deny or allow")
+                    fields.value("when-down", ValueParsers.either("allow", "deny"), "deny or allow")
                             .orElse(false),
                     fields.value("trust", ValueParsers::secretRef, ValueParsers.SECRET));
             fields.reserved("cache").end();
@@ -182,14 +182,6 @@ final class CredentialReader {
 
         private static Optional<String> field(String text) {
             return ValueParsers.headerName(text).filter(ValueParsers::mayEdit);
-        }
-
-        private static Optional<Boolean> admits(String text) {
-            return switch (text) {
-                case "deny" -> Optional.of(false);
-                case "allow" -> Optional.of(true);
-                default -> Optional.empty();
-            };
         }
     }
 

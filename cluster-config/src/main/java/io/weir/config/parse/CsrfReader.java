@@ -9,9 +9,7 @@ final class CsrfReader {
 
     static Csrf read(String name, MappingReader fields) {
         Csrf csrf = new Csrf(
-                name,
-                fields.oneOrMore("origins", Origins.ORIGIN, Origins::pattern),
-                fields.value("require", ValueParsers::bool, ValueParsers.TRUTH).orElse(false));
+                name, fields.oneOrMore("origins", Origins.ORIGIN, Origins::pattern), fields.flag("require", false));
         fields.end();
         return csrf;
     }

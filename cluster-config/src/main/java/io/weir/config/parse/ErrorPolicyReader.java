@@ -37,7 +37,7 @@ final class ErrorPolicyReader {
                 fields.value("type", ErrorPolicyReader::type, "a media type such as text/html, in UTF-8")
                         .orElse("text/html; charset=utf-8"),
                 fields.required("body", ErrorPolicyReader::body, BODY, ""),
-                fields.value("backend", ValueParsers::bool, ValueParsers.TRUTH).orElse(false));
+                fields.flag("backend", false));
         if (page.backend() && !page.problems().isEmpty()) {
             fields.mistake(
                     "backend", "has no effect with problem, which only the gateway's errors have", "one of the two");
@@ -72,9 +72,9 @@ final class ErrorPolicyReader {
     static Policy.Maintenance maintenance(String name, MappingReader fields) {
         Policy.Maintenance policy = new Policy.Maintenance(
                 name,
-                fields.value("enabled", ValueParsers::bool, ValueParsers.TRUTH).orElse(true),
+                fields.flag("enabled", true),
                 fields.words("allow", AddressPolicyReader.NETWORKS, AddressPolicyReader::networks),
-                MappingReader.NumberFields.duration(fields, "retry-after", Duration.ZERO, Duration.ofSeconds(1)),
+                fields.duration("retry-after", Duration.ZERO, Duration.ofSeconds(1)),
                 fields.value("message", ValueParsers::any, "text").orElse(""));
         fields.end();
         return policy;

@@ -1,7 +1,6 @@
 package io.weir.config.parse;
 
 import io.weir.config.model.Upstream.Health;
-import io.weir.config.parse.MappingReader.NumberFields;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -34,14 +33,13 @@ final class HealthReader {
                 fields.child("passive", "a mapping such as { consecutive-failures: 5 }")
                         .map(HealthReader::passive)
                         .orElse(Health.Passive.DEFAULT),
-                NumberFields.percent(fields.renamed("panic", "panic-threshold"), "panic-threshold", PANIC_PERCENT));
+                fields.renamed("panic", "panic-threshold").percent("panic-threshold", PANIC_PERCENT));
         fields.end();
         return health;
     }
 
     private static Health.Active active(MappingReader fields) {
-        boolean tcp =
-                fields.value("tcp", ValueParsers::bool, ValueParsers.TRUTH).orElse(false);
+        boolean tcp = fields.flag("tcp", false);
         Optional<String> service = GrpcProbeReader.read(fields);
         if ((tcp ? 1 : 0) + (fields.has("path") ? 1 : 0) + (service.isPresent() ? 1 : 0) != 1) {
             fields.mistakes().add(fields.place(), "needs one of path, grpc and tcp: true", "exactly one");
@@ -57,9 +55,9 @@ final class HealthReader {
         if (service.isPresent() && fields.has("status")) {
             fields.mistake("status", "has no effect for a gRPC probe", "");
         }
-        Duration interval = NumberFields.duration(fields, "interval", INTERVAL, Duration.ofMillis(50));
+        Duration interval = fields.duration("interval", INTERVAL, Duration.ofMillis(50));
         Duration normal = TIMEOUT.compareTo(interval) <= 0 ? TIMEOUT : interval;
-        Duration timeout = NumberFields.duration(fields, "timeout", normal, Duration.ofMillis(1));
+        Duration timeout = fields.duration("timeout", normal, Duration.ofMillis(1));
         if (timeout.compareTo(interval) > 0) {
             fields.mistake("timeout", "is longer than the interval", "at most " + Units.duration(interval));
         }
@@ -71,9 +69,9 @@ final class HealthReader {
                 probe,
                 interval,
                 timeout,
-                NumberFields.integer(fields, "rise", RISE, 1, 100),
-                NumberFields.integer(fields, "fall", FALL, 1, 100),
-                NumberFields.integer(fields, "probers", PROBERS, 1, 100));
+                fields.integer("rise", RISE, 1, 100),
+                fields.integer("fall", FALL, 1, 100),
+                fields.integer("probers", PROBERS, 1, 100));
         fields.reserved("type", "port", "body", "headers").end();
         return active;
     }
@@ -99,8 +97,8 @@ final class HealthReader {
     private static Health.Passive passive(MappingReader fields) {
         Health.Passive normal = Health.Passive.DEFAULT;
         Health.Passive passive = new Health.Passive(
-                NumberFields.integer(fields, "consecutive-failures", normal.consecutiveFailures(), 0, 10_000),
-                NumberFields.duration(fields, "ejection", normal.ejection(), Duration.ofMillis(100)));
+                fields.integer("consecutive-failures", normal.consecutiveFailures(), 0, 10_000),
+                fields.duration("ejection", normal.ejection(), Duration.ofMillis(100)));
         fields.reserved("success-rate", "latency", "most-ejected").end();
         return passive;
     }

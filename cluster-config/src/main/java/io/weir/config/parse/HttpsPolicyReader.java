@@ -1,7 +1,6 @@
 package io.weir.config.parse;
 
 import io.weir.config.model.HttpsPolicy;
-import io.weir.config.parse.MappingReader.NumberFields;
 import java.time.Duration;
 import java.util.Set;
 
@@ -17,9 +16,9 @@ final class HttpsPolicyReader {
     static HttpsPolicy.Hsts hsts(String name, MappingReader fields) {
         HttpsPolicy.Hsts hsts = new HttpsPolicy.Hsts(
                 name,
-                NumberFields.duration(fields, "max-age", YEAR, Duration.ZERO),
-                truth(fields, "include-subdomains"),
-                truth(fields, "preload"));
+                fields.duration("max-age", YEAR, Duration.ZERO),
+                fields.flag("include-subdomains", false),
+                fields.flag("preload", false));
         fields.end();
         if (hsts.preload() && (!hsts.includeSubdomains() || hsts.maxAge().compareTo(YEAR) < 0)) {
             String expected = "include-subdomains: true and max-age: 365d as well";
@@ -28,18 +27,13 @@ final class HttpsPolicyReader {
         return hsts;
     }
 
-    private static boolean truth(MappingReader fields, String field) {
-        return fields.value(field, ValueParsers::bool, ValueParsers.TRUTH).orElse(false);
-    }
-
     static HttpsPolicy.Redirect redirect(String name, MappingReader fields) {
         int status = fields.value(
                         "status",
                         text -> ValueParsers.integer(text, 300, 399).filter(STATUSES::contains),
                         "301, 302, 307 or 308")
                 .orElse(STATUS);
-        HttpsPolicy.Redirect redirect =
-                new HttpsPolicy.Redirect(name, status, NumberFields.integer(fields, "port", PORT, 1, 65_535));
+        HttpsPolicy.Redirect redirect = new HttpsPolicy.Redirect(name, status, fields.integer("port", PORT, 1, 65_535));
         fields.end();
         return redirect;
     }

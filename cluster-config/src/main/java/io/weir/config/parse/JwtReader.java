@@ -58,8 +58,7 @@ final class JwtReader {
     }
 
     private static TokenKeys keys(MappingReader fields, List<String> issuers) {
-        boolean plaintext = fields.value("allow-plaintext", ValueParsers::bool, ValueParsers.TRUTH)
-                .orElse(false);
+        boolean plaintext = fields.flag("allow-plaintext", false);
         Optional<URI> document = fields.value("discovery", text -> url(text, plaintext), ServerUrls.SECURE + PLAINTEXT);
         Optional<SecretRef> trust = fields.value("trust", ValueParsers::secretRef, ValueParsers.SECRET);
         Optional<TokenKeys> listed = fields.value("jwks", text -> published(text, trust, plaintext), KEYS + PLAINTEXT);

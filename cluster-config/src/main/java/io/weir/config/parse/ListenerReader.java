@@ -11,7 +11,6 @@ import io.weir.config.model.Listener.ListenerTls.Client;
 import io.weir.config.model.Listener.ListenerTls.Mode;
 import io.weir.config.model.SecretRef;
 import io.weir.config.model.TlsProfile;
-import io.weir.config.parse.MappingReader.NumberFields;
 import io.weir.config.parse.ReadContext.NameRegistry;
 import io.weir.config.parse.UpstreamReader.ProxyProtocolReader;
 import io.weir.config.parse.UpstreamReader.UpstreamTlsReader;
@@ -58,11 +57,11 @@ final class ListenerReader {
     private static ListenerLimits limits(MappingReader fields) {
         ListenerLimits normal = ListenerLimits.DEFAULT;
         ListenerLimits limits = new ListenerLimits(
-                Math.toIntExact(NumberFields.size(fields, "head", normal.headBytes(), 1024, 1024 * 1024)),
-                NumberFields.integer(fields, "fields", normal.fields(), 1, 10_000),
-                NumberFields.size(fields, "body", normal.bodyBytes(), 0, 1L << 50),
-                NumberFields.integer(fields, "connections", normal.connections(), 0, 10_000_000),
-                NumberFields.integer(fields, "streams", normal.streams(), 1, 100_000),
+                Math.toIntExact(fields.size("head", normal.headBytes(), 1024, 1024 * 1024)),
+                fields.integer("fields", normal.fields(), 1, 10_000),
+                fields.size("body", normal.bodyBytes(), 0, 1L << 50),
+                fields.integer("connections", normal.connections(), 0, 10_000_000),
+                fields.integer("streams", normal.streams(), 1, 100_000),
                 AddressLimitsReader.read(fields));
         fields.end();
         return limits;
@@ -72,9 +71,9 @@ final class ListenerReader {
         ListenerTimeouts normal = ListenerTimeouts.DEFAULT;
         Duration min = Duration.ofMillis(1);
         ListenerTimeouts timeouts = new ListenerTimeouts(
-                NumberFields.duration(fields, "head", normal.head(), min),
-                NumberFields.duration(fields, "idle", normal.idle(), min),
-                NumberFields.duration(fields, "body", normal.body(), min));
+                fields.duration("head", normal.head(), min),
+                fields.duration("idle", normal.idle(), min),
+                fields.duration("body", normal.body(), min));
         fields.end();
         return timeouts;
     }
@@ -89,10 +88,10 @@ final class ListenerReader {
 
         /** @param fields of the listener's {@code limits} */
         static PerAddress read(MappingReader fields) {
-            int connections = NumberFields.integer(fields, "connections-per-address", 0, 0, 10_000_000);
+            int connections = fields.integer("connections-per-address", 0, 0, 10_000_000);
             double rate = fields.value("new-connections-per-address", AddressLimitsReader::rate, RATE)
                     .orElse(0.0);
-            int burst = NumberFields.integer(fields, "new-connections-burst", defaultBurst(rate), 1, MAX_BURST);
+            int burst = fields.integer("new-connections-burst", defaultBurst(rate), 1, MAX_BURST);
             if (fields.has("new-connections-burst") && !fields.has("new-connections-per-address")) {
                 String message = "has no effect without new-connections-per-address";
                 fields.mistake("new-connections-burst", message, "both, or none");
@@ -201,8 +200,7 @@ final class ListenerReader {
             ListenerTls tls = new ListenerTls(
                     certificates,
                     standard(fields, certificates),
-                    fields.value("strict-sni", ValueParsers::bool, ValueParsers.TRUTH)
-                            .orElse(false),
+                    fields.flag("strict-sni", false),
                     fields.value("profile", UpstreamTlsReader::profile, "intermediate or modern")
                             .orElse(TlsProfile.INTERMEDIATE),
                     ProtocolsReader.tls(fields),
@@ -239,8 +237,7 @@ final class ListenerReader {
                     fields.required("trust", ValueParsers::secretRef, ValueParsers.SECRET, NOWHERE),
                     fields.required("mode", ListenerTlsReader::mode, "optional or required", Mode.REQUIRED),
                     fields.value("crl", ValueParsers::secretRef, ValueParsers.SECRET),
-                    fields.value("forward", ValueParsers::bool, ValueParsers.TRUTH)
-                            .orElse(false));
+                    fields.flag("forward", false));
             fields.end();
             return client;
         }

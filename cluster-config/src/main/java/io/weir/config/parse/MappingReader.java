@@ -150,6 +150,47 @@ public final class MappingReader {
         return Optional.empty();
     }
 
+    public boolean flag(String field, boolean normal) {
+        return value(field, ValueParsers::bool, ValueParsers.TRUTH).orElse(normal);
+    }
+
+    public int integer(String field, int normal, int from, int to) {
+        String expected = "a whole number from " + from + " to " + to;
+        return value(field, text -> ValueParsers.integer(text, from, to), expected)
+                .orElse(normal);
+    }
+
+    public long size(String field, long normal, long from, long to) {
+        String expected = "a size with its unit, e.g. 32KiB, from " + Units.size(from) + " to " + Units.size(to);
+        return this.<Long>value(
+                        field,
+                        text -> {
+                            OptionalLong size = Units.size(text);
+                            boolean good = size.isPresent() && size.getAsLong() >= from && size.getAsLong() <= to;
+                            return good ? Optional.of(size.getAsLong()) : Optional.empty();
+                        },
+                        expected)
+                .orElse(normal);
+    }
+
+    public Duration duration(String field, Duration normal, Duration min) {
+        String bound = min.isZero() ? "0 for none" : "at least " + Units.duration(min);
+        String expected = "a duration with its unit, e.g. 300ms, 5s or 1m; " + bound;
+        return value(field, text -> Units.duration(text).filter(value -> value.compareTo(min) >= 0), expected)
+                .orElse(normal);
+    }
+
+    public int percent(String field, int normal) {
+        return this.<Integer>value(
+                        field,
+                        text -> {
+                            OptionalInt percent = Units.percent(text);
+                            return percent.isPresent() ? Optional.of(percent.getAsInt()) : Optional.empty();
+                        },
+                        "a percentage from 0% to 100%, e.g. 20%")
+                .orElse(normal);
+    }
+
     /** A secret may be written by accident in place of its hash or reference. Errors are logged, so they must not echo it. */
     private static boolean mayBeSecret(String field, String expected) {
         return SECRETS.contains(field) || field.equals("key") && expected.equals(ValueParsers.SECRET);
@@ -284,48 +325,5 @@ public final class MappingReader {
     /** The mapping at an item of a list. */
     public MappingReader item(SyntaxNode tree, ConfigPath at, String expected) {
         return of(reading, tree, at, expected);
-    }
-
-    /** Reads numeric fields with range checks. */
-    public static final class NumberFields {
-        private NumberFields() {}
-
-        public static int integer(MappingReader fields, String field, int normal, int from, int to) {
-            String expected = "a whole number from " + from + " to " + to;
-            return fields.value(field, text -> ValueParsers.integer(text, from, to), expected)
-                    .orElse(normal);
-        }
-
-        public static long size(MappingReader fields, String field, long normal, long from, long to) {
-            String expected = "a size with its unit, e.g. 32KiB, from " + Units.size(from) + " to " + Units.size(to);
-            return fields.<Long>value(
-                            field,
-                            text -> {
-                                OptionalLong size = Units.size(text);
-                                boolean good = size.isPresent() && size.getAsLong() >= from && size.getAsLong() <= to;
-                                return good ? Optional.of(size.getAsLong()) : Optional.empty();
-                            },
-                            expected)
-                    .orElse(normal);
-        }
-
-        public static Duration duration(MappingReader fields, String field, Duration normal, Duration min) {
-            String bound = min.isZero() ? "0 for none" : "at least " + Units.duration(min);
-            String expected = "a duration with its unit, e.g. 300ms, 5s or 1m; " + bound;
-            return fields.value(
-                            field, text -> Units.duration(text).filter(value -> value.compareTo(min) >= 0), expected)
-                    .orElse(normal);
-        }
-
-        public static int percent(MappingReader fields, String field, int normal) {
-            return fields.<Integer>value(
-                            field,
-                            text -> {
-                                OptionalInt percent = Units.percent(text);
-                                return percent.isPresent() ? Optional.of(percent.getAsInt()) : Optional.empty();
-                            },
-                            "a percentage from 0% to 100%, e.g. 20%")
-                    .orElse(normal);
-        }
     }
 }

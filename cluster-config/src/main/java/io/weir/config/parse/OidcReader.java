@@ -111,10 +111,8 @@ final class OidcReader {
     }
 
     private static List<String> scopes(MappingReader fields) {
-        List<String> scopes = new ArrayList<>(fields.words(
-                "scopes",
-                "a scope, e.g. email",
-                text -> SCOPES.matcher(text).matches() ? Optional.of(text) : Optional.empty()));
+        List<String> scopes = new ArrayList<>(
+                fields.words("scopes", "a scope, e.g. email", text -> ValueParsers.matching(SCOPES, text)));
         if (!scopes.contains(OPENID)) {
             // Required by OpenID Connect Core §3.1.2.1.
             scopes.add(0, OPENID);

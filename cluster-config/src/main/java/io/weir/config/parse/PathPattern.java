@@ -26,7 +26,7 @@ record PathPattern(String text, String literal, Set<String> parameters) {
     private static final String HEX = "0123456789ABCDEF";
 
     static Optional<String> parameterName(String text) {
-        return PARAMETER.matcher(text).matches() ? Optional.of(text) : Optional.empty();
+        return ValueParsers.matching(PARAMETER, text);
     }
 
     /** Empty if invalid; see {@link #reason}. */

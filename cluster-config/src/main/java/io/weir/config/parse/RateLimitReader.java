@@ -32,7 +32,7 @@ final class RateLimitReader {
                 .value("on-owner-unavailable", RateLimitReader::whenLost, "share, deny or allow")
                 .orElse(Policy.WhenOwnerLost.SHARE);
         Map<String, Policy.Allowance> plans = plans(fields, allowance, cost);
-        boolean shadow = fields.value("mode", RateLimitReader::isShadow, "enforce or shadow")
+        boolean shadow = fields.value("mode", ValueParsers.either("shadow", "enforce"), "enforce or shadow")
                 .orElse(false);
         fields.reserved("window", "calendar", "algorithm").end();
         return new Policy.RateLimit(name, keys, allowance, lost, plans, cost, shadow);
@@ -117,14 +117,6 @@ final class RateLimitReader {
         } catch (DateTimeException e) {
             return Optional.empty();
         }
-    }
-
-    private static Optional<Boolean> isShadow(String text) {
-        return switch (text) {
-            case "shadow" -> Optional.of(true);
-            case "enforce" -> Optional.of(false);
-            default -> Optional.empty();
-        };
     }
 
     private static Map<String, Policy.Allowance> plans(

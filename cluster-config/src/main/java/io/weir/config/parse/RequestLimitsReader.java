@@ -1,7 +1,6 @@
 package io.weir.config.parse;
 
 import io.weir.config.model.ProtectionPolicy.RequestLimits;
-import io.weir.config.parse.MappingReader.NumberFields;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -23,11 +22,10 @@ final class RequestLimitsReader {
         List<String> types = fields.oneOrMore("content-types", TYPE, RequestLimitsReader::type);
         RequestLimits limits = new RequestLimits(
                 name,
-                NumberFields.size(fields, "body", 0, 1, MAX_BODY),
-                Math.toIntExact(NumberFields.size(fields, "uri", 0, 1, MAX_URI)),
+                fields.size("body", 0, 1, MAX_BODY),
+                Math.toIntExact(fields.size("uri", 0, 1, MAX_URI)),
                 types,
-                fields.value("require-content-type", ValueParsers::bool, ValueParsers.TRUTH)
-                        .orElse(!types.isEmpty()));
+                fields.flag("require-content-type", !types.isEmpty()));
         fields.end();
         if (fields.isEmptyList("content-types")) {
             fields.mistake("content-types", "is empty", "at least one media type, or omit the field");
@@ -40,6 +38,6 @@ final class RequestLimitsReader {
 
     private static Optional<String> type(String text) {
         String type = text.toLowerCase(Locale.ROOT);
-        return TYPES.matcher(type).matches() ? Optional.of(type) : Optional.empty();
+        return ValueParsers.matching(TYPES, type);
     }
 }

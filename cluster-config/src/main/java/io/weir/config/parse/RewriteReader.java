@@ -138,7 +138,7 @@ public final class RewriteReader {
     }
 
     /** Excludes 206 and 304, which only the backend can produce. */
-    private static Optional<Integer> status(String text) {
+    static Optional<Integer> status(String text) {
         return ValueParsers.integer(text, 200, 599).filter(status -> status != 206 && status != 304);
     }
 

@@ -8,7 +8,6 @@ import io.weir.config.model.Route.Match;
 import io.weir.config.model.Route.Rewrite;
 import io.weir.config.model.Upstream;
 import io.weir.config.parse.ConfigLocation.ConfigPath;
-import io.weir.config.parse.MappingReader.NumberFields;
 import io.weir.config.parse.ReadContext.NameRegistry;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -31,7 +30,7 @@ final class RouteReader {
     static Route read(MappingReader fields) {
         String name = fields.reading().names().declare(NameRegistry.Kind.ROUTE, fields);
         Optional<MappingReader> matching = fields.child("match", "a mapping such as { path: /search }");
-        int priority = NumberFields.integer(fields, "priority", 0, -MAX_PRIORITY, MAX_PRIORITY);
+        int priority = fields.integer("priority", 0, -MAX_PRIORITY, MAX_PRIORITY);
         Match match = matching.map(conditions -> match(conditions, priority))
                 .orElseGet(() -> new Match(
                         List.of(),
@@ -327,7 +326,7 @@ final class RouteReader {
             MappingReader fields =
                     MappingReader.of(reading, item, path, "a mapping such as { upstream: orders, weight: 95 }");
             String upstream = fields.required("upstream", ValueParsers::name, "an upstream's name", "");
-            int weight = NumberFields.integer(fields, "weight", 1, 0, MAX_WEIGHT);
+            int weight = fields.integer("weight", 1, 0, MAX_WEIGHT);
             fields.end();
             if (!upstream.isEmpty()) {
                 reading.names().use(NameRegistry.Kind.UPSTREAM, upstream, fields.place("upstream"));
@@ -367,7 +366,7 @@ final class RouteReader {
         }
 
         private static Action respond(MappingReader fields) {
-            int status = NumberFields.integer(fields, "status", 200, 200, 599);
+            int status = fields.integer("status", 200, 200, 599);
             String body = fields.value("body", ValueParsers::any, "text").orElse("");
             String type = fields.value("content-type", ValueParsers::headerValue, "a media type, e.g. text/plain")
                     .orElse(TEXT);

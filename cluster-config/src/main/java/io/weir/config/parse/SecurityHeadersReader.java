@@ -52,7 +52,7 @@ final class SecurityHeadersReader {
                 name,
                 values,
                 frames(fields, values),
-                fields.value("override", ValueParsers::bool, ValueParsers.TRUTH).orElse(true),
+                fields.flag("override", true),
                 fields.tree("remove") != null
                         ? fields.words(
                                 "remove", ValueParsers.FIELD + " that may be edited", SecurityHeadersReader::editable)

@@ -33,7 +33,7 @@ final class SignatureReader {
     private SignatureReader() {}
 
     static Optional<Credential> read(MappingReader fields) {
-        boolean needsNonce = fields.value("nonce", SignatureReader::nonce, "required or optional")
+        boolean needsNonce = fields.value("nonce", ValueParsers.either("required", "optional"), "required or optional")
                 .orElse(false);
         Signature signature = new Signature(
                 listed(fields, "components", COMPONENT, SignatureReader::component, Signature.COMPONENTS),
@@ -43,7 +43,7 @@ final class SignatureReader {
                 fields.value("leeway", SignatureReader::leeway, "a duration of at most 5m")
                         .orElse(Signature.LEEWAY),
                 fields.value("tag", SignatureReader::quotable, "printable ASCII text"),
-                fields.value("label", text -> matching(KEYS, text), "a label such as sig1"),
+                fields.value("label", text -> ValueParsers.matching(KEYS, text), "a label such as sig1"),
                 needsNonce,
                 fields.value("replay", text -> replay(text, List.of(Replay.values())), "allow, nonce or refuse")
                         .orElse(Replay.NONCE),
@@ -68,19 +68,11 @@ final class SignatureReader {
 
     /** Lower case, as in the signature base. */
     static Optional<String> fieldName(String text) {
-        return matching(FIELDS, text);
+        return ValueParsers.matching(FIELDS, text);
     }
 
     private static Optional<SignatureAlgorithm> algorithm(String text) {
         return SignatureAlgorithm.of(text).filter(Signature.ALGORITHMS::contains);
-    }
-
-    private static Optional<Boolean> nonce(String text) {
-        return switch (text) {
-            case "required" -> Optional.of(true);
-            case "optional" -> Optional.of(false);
-            default -> Optional.empty();
-        };
     }
 
     static Optional<Duration> age(String text) {
@@ -104,10 +96,6 @@ final class SignatureReader {
 
     /** Text that can be quoted without escapes. */
     static Optional<String> quotable(String text) {
-        return matching(QUOTABLE, text);
-    }
-
-    private static Optional<String> matching(Pattern pattern, String text) {
-        return pattern.matcher(text).matches() ? Optional.of(text) : Optional.empty();
+        return ValueParsers.matching(QUOTABLE, text);
     }
 }

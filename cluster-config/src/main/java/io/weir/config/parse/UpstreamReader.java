@@ -18,7 +18,6 @@ import io.weir.config.model.Upstream.UpstreamProtocol;
 import io.weir.config.model.Upstream.UpstreamTimeouts;
 import io.weir.config.model.Upstream.UpstreamTls;
 import io.weir.config.parse.ConfigLocation.ConfigPath;
-import io.weir.config.parse.MappingReader.NumberFields;
 import io.weir.config.parse.ReadContext.NameRegistry;
 import io.weir.protocol.grpc.GrpcCode;
 import java.time.Duration;
@@ -122,10 +121,9 @@ final class UpstreamReader {
         }
         MappingReader fields = MappingReader.of(reading, item, path, ENDPOINT);
         Endpoint address = fields.required("address", UpstreamReader::address, ENDPOINT, none);
-        int weight = NumberFields.integer(fields, "weight", 1, 0, 1000);
-        boolean backup =
-                fields.value("backup", ValueParsers::bool, ValueParsers.TRUTH).orElse(false);
-        int priority = NumberFields.integer(fields, "priority", backup ? Endpoint.BACKUP : 0, 0, 1000);
+        int weight = fields.integer("weight", 1, 0, 1000);
+        boolean backup = fields.flag("backup", false);
+        int priority = fields.integer("priority", backup ? Endpoint.BACKUP : 0, 0, 1000);
         String zone =
                 fields.value("zone", ValueParsers::name, ValueParsers.NAME).orElse("");
         fields.reserved("metadata", "sni").end();
@@ -186,7 +184,7 @@ final class UpstreamReader {
                 ? fields.child("cookie", COOKIE).map(UpstreamReader::cookie)
                 : fields.value("cookie", ValueParsers::headerName, COOKIE).map(Sticky.Cookie::new);
         Optional<RequestKey> learned = upstreamKey(fields.renamed("learned", "key"), "key");
-        Duration idle = NumberFields.duration(fields, "idle", Duration.ofMinutes(30), Duration.ofSeconds(1));
+        Duration idle = fields.duration("idle", Duration.ofMinutes(30), Duration.ofSeconds(1));
         fields.end();
         if (fields.has("cookie") == fields.has("key")) {
             fields.mistakes().add(fields.place(), "needs one of cookie and key", "exactly one");
@@ -215,7 +213,7 @@ final class UpstreamReader {
                                 .findFirst(),
                         "lax, strict or none")
                 .orElse("Lax");
-        Duration maxAge = NumberFields.duration(fields, "max-age", Duration.ZERO, Duration.ofSeconds(1));
+        Duration maxAge = fields.duration("max-age", Duration.ZERO, Duration.ofSeconds(1));
         fields.end();
         if (name.startsWith("__Host-") && (domain.isPresent() || !path.equals("/"))) {
             fields.mistake(
@@ -247,16 +245,16 @@ final class UpstreamReader {
     }
 
     private static Optional<Duration> timeout(MappingReader fields, String field, Duration min) {
-        return Optional.of(NumberFields.duration(fields, field, min, min)).filter(value -> fields.has(field));
+        return Optional.of(fields.duration(field, min, min)).filter(value -> fields.has(field));
     }
 
     private static UpstreamTimeouts timeouts(MappingReader fields) {
         UpstreamTimeouts normal = UpstreamTimeouts.DEFAULT;
         UpstreamTimeouts timeouts = new UpstreamTimeouts(
-                NumberFields.duration(fields, "connect", normal.connect(), MIN),
-                NumberFields.duration(fields, "response", normal.response(), Duration.ZERO),
-                NumberFields.duration(fields, "idle", normal.idle(), MIN),
-                NumberFields.duration(fields, "total", normal.total(), Duration.ZERO));
+                fields.duration("connect", normal.connect(), MIN),
+                fields.duration("response", normal.response(), Duration.ZERO),
+                fields.duration("idle", normal.idle(), MIN),
+                fields.duration("total", normal.total(), Duration.ZERO));
         fields.end();
         return timeouts;
     }
@@ -264,8 +262,8 @@ final class UpstreamReader {
     private static UpstreamLimits limits(MappingReader fields) {
         UpstreamLimits normal = UpstreamLimits.DEFAULT;
         UpstreamLimits limits = new UpstreamLimits(
-                NumberFields.integer(fields, "connections", normal.connections(), 0, 1_000_000),
-                NumberFields.integer(fields, "pending", normal.pending(), 0, 1_000_000));
+                fields.integer("connections", normal.connections(), 0, 1_000_000),
+                fields.integer("pending", normal.pending(), 0, 1_000_000));
         fields.reserved("concurrency").end();
         return limits;
     }
@@ -285,18 +283,18 @@ final class UpstreamReader {
             boolean known = status.isPresent() || condition.isPresent() || code.isPresent();
             return known ? Optional.of(text) : Optional.empty();
         });
-        Duration perTry = NumberFields.duration(fields, "per-try", Duration.ZERO, Duration.ZERO);
-        Duration backoff = NumberFields.duration(fields, "backoff", normal.backoff(), MIN);
+        Duration perTry = fields.duration("per-try", Duration.ZERO, Duration.ZERO);
+        Duration backoff = fields.duration("backoff", normal.backoff(), MIN);
         Set<Retry.Condition> usual = perTry.isZero() ? normal.on() : Set.of(Retry.Condition.values());
         Retry retry = new Retry(
-                NumberFields.integer(fields, "attempts", normal.attempts(), 0, 10),
+                fields.integer("attempts", normal.attempts(), 0, 10),
                 fields.has("on") ? conditions : usual,
                 statuses,
                 codes,
-                NumberFields.percent(fields, "budget", normal.budgetPercent()),
+                fields.percent("budget", normal.budgetPercent()),
                 perTry,
                 backoff,
-                NumberFields.duration(fields, "max-backoff", backoff.multipliedBy(10), backoff));
+                fields.duration("max-backoff", backoff.multipliedBy(10), backoff));
         fields.reserved("hedge").end();
         return retry;
     }
@@ -358,8 +356,7 @@ final class UpstreamReader {
             UpstreamTls tls = new UpstreamTls(
                     fields.value("trust", ValueParsers::secretRef, ValueParsers.SECRET),
                     fields.value("server-name", UpstreamTlsReader::host, HOST),
-                    fields.value("verify", ValueParsers::bool, ValueParsers.TRUTH)
-                            .orElse(normal.verify()),
+                    fields.flag("verify", normal.verify()),
                     certificate(fields),
                     fields.value("profile", UpstreamTlsReader::profile, "intermediate or modern")
                             .orElse(normal.profile()));

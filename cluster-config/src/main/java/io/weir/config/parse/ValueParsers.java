@@ -69,7 +69,7 @@ public final class ValueParsers {
 
     private ValueParsers() {}
 
-    private static Optional<String> matching(Pattern pattern, String text) {
+    static Optional<String> matching(Pattern pattern, String text) {
         return pattern.matcher(text).matches() ? Optional.of(text) : Optional.empty();
     }
 
@@ -153,6 +153,12 @@ public final class ValueParsers {
             case "false" -> Optional.of(false);
             default -> Optional.empty();
         };
+    }
+
+    /** A parser for a choice of two words. */
+    public static Function<String, Optional<Boolean>> either(String whenTrue, String whenFalse) {
+        return text ->
+                text.equals(whenTrue) || text.equals(whenFalse) ? Optional.of(text.equals(whenTrue)) : Optional.empty();
     }
 
     public static Optional<Integer> integer(String text, int from, int to) {

@@ -1,7 +1,6 @@
 package io.weir.config.parse;
 
 import io.weir.config.model.WebSocketPolicy;
-import io.weir.config.parse.MappingReader.NumberFields;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -27,8 +26,8 @@ final class WebSocketPolicyReader {
         WebSocketPolicy policy = new WebSocketPolicy(
                 name,
                 true,
-                NumberFields.duration(fields, "idle", WebSocketPolicy.IDLE, MIN_IDLE),
-                NumberFields.duration(fields, "lifetime", Duration.ZERO, Duration.ZERO));
+                fields.duration("idle", WebSocketPolicy.IDLE, MIN_IDLE),
+                fields.duration("lifetime", Duration.ZERO, Duration.ZERO));
         fields.end();
         return policy;
     }

@@ -2,7 +2,6 @@ package io.weir.policy.cache;
 
 import io.weir.config.model.Template.Variable;
 import io.weir.config.parse.MappingReader;
-import io.weir.config.parse.MappingReader.NumberFields;
 import io.weir.config.parse.PolicyKind;
 import io.weir.config.parse.Units;
 import io.weir.config.parse.ValueParsers;
@@ -31,9 +30,9 @@ final class CachePolicyReader {
     private CachePolicyReader() {}
 
     static CachePolicy read(String name, MappingReader fields) {
-        long memory = NumberFields.size(fields, "memory", CachePolicy.MEMORY, MIN_MEMORY, MAX_MEMORY);
+        long memory = fields.size("memory", CachePolicy.MEMORY, MIN_MEMORY, MAX_MEMORY);
         long normal = Math.min(CachePolicy.MAX_ENTRY, memory);
-        long entry = NumberFields.size(fields, "max-entry", normal, MIN_ENTRY, MAX_ENTRY);
+        long entry = fields.size("max-entry", normal, MIN_ENTRY, MAX_ENTRY);
         Optional<MappingReader> key = fields.child("key", KEY);
         CachePolicy policy = new CachePolicy(
                 name,
@@ -48,14 +47,13 @@ final class CachePolicyReader {
                         .orElse(false),
                 key.flatMap(of -> of.value("authenticated", ValueParsers::bool, ValueParsers.TRUTH))
                         .orElse(true),
-                NumberFields.duration(fields, "heuristic", CachePolicy.HEURISTIC, Duration.ZERO),
-                NumberFields.duration(fields, "negative", Duration.ZERO, Duration.ZERO),
-                fields.value("strip-tags", ValueParsers::bool, ValueParsers.TRUTH)
-                        .orElse(false),
-                fields.value("cluster", ValueParsers::bool, ValueParsers.TRUTH).orElse(true),
+                fields.duration("heuristic", CachePolicy.HEURISTIC, Duration.ZERO),
+                fields.duration("negative", Duration.ZERO, Duration.ZERO),
+                fields.flag("strip-tags", false),
+                fields.flag("cluster", true),
                 fields.child("disk", DISK).map(disk -> disk(disk, entry)),
                 key.map(CachePolicyReader::queryRules).orElse(CachePolicy.QueryRules.NONE),
-                fields.value("client-no-cache", CachePolicyReader::ignores, "honor or ignore")
+                fields.value("client-no-cache", ValueParsers.either("ignore", "honor"), "honor or ignore")
                         .orElse(false));
         key.ifPresent(MappingReader::end);
         fields.end();
@@ -70,21 +68,12 @@ final class CachePolicyReader {
             key.mistake("ignore-query", "cannot be combined with query", "one of the two");
         }
         return new CachePolicy.QueryRules(
-                key.value("sort-query", ValueParsers::bool, ValueParsers.TRUTH).orElse(false),
-                key.words("ignore-query", PARAMETER, CachePolicyReader::parameter));
-    }
-
-    private static Optional<Boolean> ignores(String text) {
-        return switch (text) {
-            case "ignore" -> Optional.of(true);
-            case "honor" -> Optional.of(false);
-            default -> Optional.empty();
-        };
+                key.flag("sort-query", false), key.words("ignore-query", PARAMETER, CachePolicyReader::parameter));
     }
 
     private static CachePolicy.Disk disk(MappingReader fields, long entry) {
         String path = fields.required("path", CachePolicyReader::path, PATH, "cache");
-        long size = NumberFields.size(fields, "size", CachePolicy.DISK, MIN_DISK, MAX_DISK);
+        long size = fields.size("size", CachePolicy.DISK, MIN_DISK, MAX_DISK);
         fields.end();
         if (size < DISK_ENTRIES * entry) {
             String min = Units.size(DISK_ENTRIES * entry);

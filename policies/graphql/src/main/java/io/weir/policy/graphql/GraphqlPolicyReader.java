@@ -2,7 +2,6 @@ package io.weir.policy.graphql;
 
 import io.weir.config.model.JsonSource;
 import io.weir.config.parse.MappingReader;
-import io.weir.config.parse.MappingReader.NumberFields;
 import io.weir.config.parse.Mistakes;
 import io.weir.config.parse.SyntaxNode;
 import io.weir.config.parse.ValueParsers;
@@ -25,15 +24,14 @@ final class GraphqlPolicyReader {
     static GraphqlPolicy read(String name, MappingReader fields) {
         GraphqlPolicy policy = new GraphqlPolicy(
                 name,
-                (int) NumberFields.size(fields, "max-body", GraphqlPolicy.BODY_BYTES, 1024, 16 << 20),
-                NumberFields.integer(fields, "max-depth", GraphqlPolicy.DEPTH, 1, 200),
-                NumberFields.integer(fields, "max-tokens", GraphqlPolicy.TOKENS, 10, 100_000),
-                NumberFields.integer(fields, "max-cost", GraphqlPolicy.COST, 1, Integer.MAX_VALUE),
+                (int) fields.size("max-body", GraphqlPolicy.BODY_BYTES, 1024, 16 << 20),
+                fields.integer("max-depth", GraphqlPolicy.DEPTH, 1, 200),
+                fields.integer("max-tokens", GraphqlPolicy.TOKENS, 10, 100_000),
+                fields.integer("max-cost", GraphqlPolicy.COST, 1, Integer.MAX_VALUE),
                 costs(fields),
                 fields.has("lists") ? fields.words("lists", WORD, GraphqlPolicyReader::word) : GraphqlPolicy.LISTS,
-                fields.value("introspection", ValueParsers::bool, ValueParsers.TRUTH)
-                        .orElse(false),
-                NumberFields.integer(fields, "batch", 1, 1, 100),
+                fields.flag("introspection", false),
+                fields.integer("batch", 1, 1, 100),
                 fields.child("persisted", "a mapping such as { queries: \"file:queries.json\" }")
                         .map(GraphqlPolicyReader::persisted));
         fields.end();
@@ -63,9 +61,8 @@ final class GraphqlPolicyReader {
         }
         GraphqlPolicy.Persisted persisted = new GraphqlPolicy.Persisted(
                 queries == null ? NOTHING : fields.jsonSource("queries", queries),
-                fields.value("only", ValueParsers::bool, ValueParsers.TRUTH).orElse(false),
-                fields.value("automatic", ValueParsers::bool, ValueParsers.TRUTH)
-                        .orElse(false));
+                fields.flag("only", false),
+                fields.flag("automatic", false));
         if (persisted.only() && persisted.automatic()) {
             fields.mistake("automatic", "cannot be combined with \"only\"", "one of them");
         }

@@ -1,7 +1,6 @@
 package io.weir.policy.grpc;
 
 import io.weir.config.parse.MappingReader;
-import io.weir.config.parse.MappingReader.NumberFields;
 import io.weir.config.parse.ValueParsers;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -26,9 +25,9 @@ final class GrpcPolicyReader {
                 descriptors,
                 fields.words("services", SERVICE, text -> Optional.of(text)
                         .filter(word -> NAME.matcher(word).matches())),
-                fields.value("unknown-fields", GrpcPolicyReader::ignores, "refuse or ignore")
+                fields.value("unknown-fields", ValueParsers.either("ignore", "refuse"), "refuse or ignore")
                         .orElse(false),
-                fields.value("defaults", ValueParsers::bool, ValueParsers.TRUTH).orElse(false),
+                fields.flag("defaults", false),
                 messageBytes(fields));
         fields.end();
         if (transcode.services().stream().distinct().count()
@@ -45,14 +44,6 @@ final class GrpcPolicyReader {
     }
 
     private static int messageBytes(MappingReader fields) {
-        return (int) NumberFields.size(fields, "max-message", GrpcPolicy.MESSAGE_BYTES, MIN, MAX);
-    }
-
-    private static Optional<Boolean> ignores(String text) {
-        return switch (text) {
-            case "ignore" -> Optional.of(true);
-            case "refuse" -> Optional.of(false);
-            default -> Optional.empty();
-        };
+        return (int) fields.size("max-message", GrpcPolicy.MESSAGE_BYTES, MIN, MAX);
     }
 }

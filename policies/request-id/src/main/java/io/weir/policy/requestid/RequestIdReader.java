@@ -7,7 +7,6 @@ import io.weir.config.model.RewritePolicy;
 import io.weir.config.parse.HeaderEditTarget;
 import io.weir.config.parse.MappingReader;
 import io.weir.config.parse.PolicyKind;
-import io.weir.config.parse.ValueParsers;
 import java.util.Collection;
 import java.util.Locale;
 import java.util.Optional;
@@ -25,7 +24,7 @@ final class RequestIdReader {
         RequestIdPolicy policy = new RequestIdPolicy(
                 name,
                 fields.value("header", RequestIdReader::header, EXPECTED).orElse(RequestIdPolicy.HEADER),
-                fields.value("trust", ValueParsers::bool, ValueParsers.TRUTH).orElse(true));
+                fields.flag("trust", true));
         fields.end();
         return policy;
     }

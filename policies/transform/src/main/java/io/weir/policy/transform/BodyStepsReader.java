@@ -140,7 +140,7 @@ final class BodyStepsReader {
 
         /** Empty if the step is not a patch. */
         static Optional<Edit> read(MappingReader fields) {
-            boolean skipped = fields.value("on-failure", PatchReader::skips, "refuse or skip")
+            boolean skipped = fields.value("on-failure", ValueParsers.either("skip", "refuse"), "refuse or skip")
                     .orElse(false);
             if (!fields.has("patch")) {
                 if (fields.has("on-failure")) {
@@ -156,14 +156,6 @@ final class BodyStepsReader {
                 fields.mistake("patch", "is empty", "at least one operation");
             }
             return Optional.of(new BodySteps.Patch(operations, skipped));
-        }
-
-        private static Optional<Boolean> skips(String text) {
-            return switch (text) {
-                case "refuse" -> Optional.of(false);
-                case "skip" -> Optional.of(true);
-                default -> Optional.empty();
-            };
         }
 
         private static Operation operation(MappingReader fields) {

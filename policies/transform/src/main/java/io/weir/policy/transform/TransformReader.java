@@ -3,7 +3,6 @@ package io.weir.policy.transform;
 import io.weir.config.model.BodyFormat;
 import io.weir.config.model.EnumNames;
 import io.weir.config.parse.MappingReader;
-import io.weir.config.parse.MappingReader.NumberFields;
 import io.weir.config.parse.ValueParsers;
 import io.weir.policy.transform.Transform.Soap;
 import io.weir.policy.transform.Transform.SoapSide;
@@ -47,8 +46,8 @@ final class TransformReader {
                 fields.child("csv", "a mapping such as { delimiter: \";\" }")
                         .map(TransformReader::csv)
                         .orElse(Transform.Csv.DEFAULT),
-                (int) NumberFields.size(fields, "max-body", Transform.BODY_BYTES, MIN_BODY, MAX_BODY),
-                NumberFields.integer(fields, "max-depth", Transform.DEPTH, 1, 200));
+                (int) fields.size("max-body", Transform.BODY_BYTES, MIN_BODY, MAX_BODY),
+                fields.integer("max-depth", Transform.DEPTH, 1, 200));
         fields.end();
         check(fields, transform);
         return transform;
@@ -116,7 +115,7 @@ final class TransformReader {
                 types(fields, Types.INFERRED),
                 fields.words("arrays", ELEMENT, TransformReader::element),
                 fields.words("texts", ELEMENT, TransformReader::element),
-                fields.value("hints", ValueParsers::bool, ValueParsers.TRUTH).orElse(true));
+                fields.flag("hints", true));
         fields.end();
         return xml;
     }
@@ -139,8 +138,7 @@ final class TransformReader {
                                 "one character that is not a letter, digit or quote, e.g. \";\", or tab")
                         .orElse(Transform.Csv.DEFAULT.delimiter()),
                 types(fields, Types.TEXT),
-                !fields.value("escape-formulas", ValueParsers::bool, ValueParsers.TRUTH)
-                        .orElse(true));
+                !fields.flag("escape-formulas", true));
         fields.end();
         return csv;
     }
@@ -194,8 +192,7 @@ final class TransformReader {
                     operation,
                     fields.value("answer", TransformReader::element, ELEMENT).orElse(defaultResponseElement(operation)),
                     fields.value("action", SoapReader::action, ACTION).orElse(""),
-                    fields.value("qualified", ValueParsers::bool, ValueParsers.TRUTH)
-                            .orElse(true),
+                    fields.flag("qualified", true),
                     header(fields));
             fields.end();
             if (soap.side() == SoapSide.CLIENT && !soap.header().isEmpty()) {

@@ -2,7 +2,6 @@ package io.weir.policy.validate;
 
 import io.weir.config.json.JsonLimits;
 import io.weir.config.parse.MappingReader;
-import io.weir.config.parse.MappingReader.NumberFields;
 import io.weir.config.parse.Mistakes;
 import io.weir.config.parse.SyntaxNode;
 import io.weir.config.parse.ValueParsers;
@@ -21,7 +20,7 @@ final class ValidateReader {
     private ValidateReader() {}
 
     static Validation read(String name, MappingReader fields) {
-        int max = (int) NumberFields.size(fields, "max-body", Validation.BODY_BYTES, MIN_BODY, MAX_BODY);
+        int max = (int) fields.size("max-body", Validation.BODY_BYTES, MIN_BODY, MAX_BODY);
         JsonLimits json = fields.child("json", "a mapping such as { max-depth: 20 }, or {}")
                 .map(ValidateReader::limits)
                 .orElse(JsonLimits.DEFAULT);
@@ -61,31 +60,23 @@ final class ValidateReader {
     private static JsonLimits limits(MappingReader fields) {
         JsonLimits usual = JsonLimits.DEFAULT;
         JsonLimits limits = new JsonLimits(
-                NumberFields.integer(fields, "max-depth", usual.depth(), 1, 200),
-                NumberFields.integer(fields, "max-members", usual.members(), 1, 1_000_000),
-                NumberFields.integer(fields, "max-items", usual.items(), 1, 10_000_000),
-                NumberFields.integer(fields, "max-string", usual.string(), 1, MAX_BODY),
-                NumberFields.integer(fields, "max-name", usual.name(), 1, 10_000),
-                fields.value("duplicate-keys", ValidateReader::allowed, "allow or refuse")
+                fields.integer("max-depth", usual.depth(), 1, 200),
+                fields.integer("max-members", usual.members(), 1, 1_000_000),
+                fields.integer("max-items", usual.items(), 1, 10_000_000),
+                fields.integer("max-string", usual.string(), 1, MAX_BODY),
+                fields.integer("max-name", usual.name(), 1, 10_000),
+                fields.value("duplicate-keys", ValueParsers.either("allow", "refuse"), "allow or refuse")
                         .orElse(false));
         fields.end();
         return limits;
     }
 
-    private static Optional<Boolean> allowed(String text) {
-        return switch (text) {
-            case "allow" -> Optional.of(true);
-            case "refuse" -> Optional.of(false);
-            default -> Optional.empty();
-        };
-    }
-
     private static boolean required(MappingReader fields) {
-        return fields.value("required", ValueParsers::bool, ValueParsers.TRUTH).orElse(true);
+        return fields.flag("required", true);
     }
 
     private static boolean formats(MappingReader fields) {
-        return fields.value("formats", ValueParsers::bool, ValueParsers.TRUTH).orElse(false);
+        return fields.flag("formats", false);
     }
 
     private static Validation.OpenApi openApi(MappingReader fields, SyntaxNode tree) {
