@@ -7,7 +7,6 @@ import io.weir.config.formation.NodeSettings.Profile;
 import io.weir.config.formation.NodeSettings.Transport;
 import io.weir.config.model.EnumNames;
 import io.weir.config.model.HostPort;
-import io.weir.config.parse.Quantities;
 import io.weir.config.parse.ServerUrls;
 import io.weir.config.parse.ValueParsers;
 import io.weir.protocol.http.value.IpAddress;
@@ -46,7 +45,7 @@ public final class NodeSettingsReader {
         SettingReader reader = new SettingReader(SettingLayers.complete(said, profile), problems);
 
         int offset = reader.integer("weir.node.port-offset", 0, 60_000);
-        String name = reader.value("weir.node.name", Quantities::name, "a name of letters, digits, '.', '_' or '-'")
+        String name = reader.value("weir.node.name", ValueParsers::name, "a name of letters, digits, '.', '_' or '-'")
                 .orElseGet(() -> defaultName(sources.hostName(), offset));
         Path dataDir = reader.value("weir.node.data-dir", NodeSettingsReader::path, "a directory")
                 .orElseGet(() -> Path.of("weir-data", name));
@@ -62,10 +61,10 @@ public final class NodeSettingsReader {
                 accessLog(reader),
                 reader.duration("weir.shutdown.grace"),
                 said.hasPath("pekko") ? said.withOnlyPath("pekko") : ConfigFactory.empty(),
-                reader.value("weir.health.address", Quantities::hostPort, "host:port, e.g. 0.0.0.0:8181"),
+                reader.value("weir.health.address", ValueParsers::hostPort, "host:port, e.g. 0.0.0.0:8181"),
                 reader.duration("weir.shutdown.delay"),
                 reader.required("weir.isolated", IsolationMode::of, IsolationMode.WORDS, IsolationMode.SERVE),
-                reader.value("weir.node.zone", Quantities::name, ValueParsers.NAME)
+                reader.value("weir.node.zone", ValueParsers::name, ValueParsers.NAME)
                         .orElse(""),
                 dns(reader),
                 reader.constant("weir.node.document-mode", NodeSettings.DocumentMode.values()));
@@ -106,8 +105,8 @@ public final class NodeSettingsReader {
         String host = reader.required("weir.cluster.address", NodeSettingsReader::reachable, HOST, "");
         int port = reader.integer("weir.cluster.port", profile == Profile.LOCAL ? 0 : 1, 65_535);
         List<HostPort> seeds = reader.list("weir.cluster.seeds", NodeSettingsReader::seed, "host:port of a member");
-        Optional<String> service =
-                reader.value("weir.cluster.discovery.service", Quantities::host, "a DNS name such as weir.default.svc");
+        Optional<String> service = reader.value(
+                "weir.cluster.discovery.service", ValueParsers::host, "a DNS name such as weir.default.svc");
         Duration formAfter = reader.duration("weir.cluster.discovery.form-after");
         if (profile == Profile.STATIC && seeds.isEmpty()) {
             problems.add("weir.cluster.seeds: is missing (the profile static expects host:port of some members)");
@@ -127,11 +126,11 @@ public final class NodeSettingsReader {
     }
 
     private static Optional<String> reachable(String text) {
-        return Quantities.host(text).filter(host -> !host.equals("0.0.0.0") && !host.equals("::"));
+        return ValueParsers.host(text).filter(host -> !host.equals("0.0.0.0") && !host.equals("::"));
     }
 
     private static Optional<HostPort> seed(String text) {
-        return Quantities.hostPort(text).filter(address -> address.port() > 0);
+        return ValueParsers.hostPort(text).filter(address -> address.port() > 0);
     }
 
     private static NodeSettings.AccessLog accessLog(SettingReader reader) {
@@ -288,11 +287,11 @@ public final class NodeSettingsReader {
         private AdminSettings() {}
 
         static NodeSettings.Admin read(SettingReader reader, Path dataDir, List<String> problems) {
-            String host = reader.required("weir.admin.address", Quantities::host, "a host or an IP address", "");
+            String host = reader.required("weir.admin.address", ValueParsers::host, "a host or an IP address", "");
             HostPort address = new HostPort(host, reader.integer("weir.admin.port", 0, 65_535));
             Path token = reader.value("weir.admin.token-file", NodeSettingsReader::path, "a file")
                     .orElseGet(() -> dataDir.resolve("admin-token"));
-            List<String> hosts = reader.list("weir.admin.hosts", Quantities::host, "a host name that clients use");
+            List<String> hosts = reader.list("weir.admin.hosts", ValueParsers::host, "a host name that clients use");
             boolean allowPlaintext = reader.flag("weir.admin.allow-plaintext");
             Optional<NodeSettings.AdminTls> tls = tls(reader, problems);
             if (tls.isEmpty() && !isLoopback(host) && !allowPlaintext) {

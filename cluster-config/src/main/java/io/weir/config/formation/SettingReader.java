@@ -3,8 +3,8 @@ package io.weir.config.formation;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigValue;
 import com.typesafe.config.ConfigValueType;
-import io.weir.config.parse.Quantities;
 import io.weir.config.parse.ServerUrls;
+import io.weir.config.parse.Units;
 import io.weir.config.parse.ValueParsers;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -116,14 +116,14 @@ final class SettingReader {
     }
 
     Duration duration(String key) {
-        return required(key, Quantities::duration, "a duration with its unit, e.g. 10s", Duration.ZERO);
+        return required(key, Units::duration, "a duration with its unit, e.g. 10s", Duration.ZERO);
     }
 
     long bytes(String key) {
         return required(
                 key,
                 text -> {
-                    OptionalLong size = Quantities.size(text);
+                    OptionalLong size = Units.size(text);
                     boolean good = size.isPresent() && size.getAsLong() >= 1024;
                     return good ? Optional.of(size.getAsLong()) : Optional.<Long>empty();
                 },

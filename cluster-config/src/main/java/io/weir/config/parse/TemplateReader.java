@@ -2,6 +2,8 @@ package io.weir.config.parse;
 
 import io.weir.config.model.Template;
 import io.weir.config.model.Template.Variable;
+import io.weir.config.parse.ConfigLocation.ConfigPath;
+import io.weir.config.parse.ConfigLocation.Position;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -156,5 +158,15 @@ public final class TemplateReader {
     private void mistake(String message, String expected) {
         mistakes.add(place, message, expected);
         bad = true;
+    }
+
+    /** Parses a template known to be valid. */
+    public static Template of(String text) {
+        return read(text).orElseThrow(() -> new IllegalArgumentException("not a template: " + text));
+    }
+
+    /** Parses a template inside a JSON value, which the configuration stores as text. Empty if invalid. */
+    public static Optional<Template> read(String text) {
+        return read(new Mistakes(""), new ConfigLocation(new Position(1, 1), ConfigPath.ROOT), text, true);
     }
 }

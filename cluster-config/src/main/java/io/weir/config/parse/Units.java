@@ -19,7 +19,7 @@ public final class Units {
     private Units() {}
 
     /** {@code 300ms}, {@code 1.5s}, {@code 5m}, {@code 2h}, {@code 1d}; {@code 0} needs no unit. At most a year. */
-    static Optional<Duration> duration(String text) {
+    public static Optional<Duration> duration(String text) {
         Matcher matcher = AMOUNT.matcher(text.strip());
         if (!matcher.matches()) {
             return Optional.empty();

@@ -3,6 +3,7 @@ package io.weir.config.parse;
 import io.weir.config.model.HostPort;
 import io.weir.config.model.RequestKey;
 import io.weir.config.model.SecretRef;
+import io.weir.protocol.http.value.IpAddress;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.DateTimeException;
@@ -21,8 +22,6 @@ import java.util.regex.Pattern;
  * values for error messages.
  */
 public final class ValueParsers {
-    private static final Pattern V4 =
-            Pattern.compile("((25[0-5]|2[0-4]\\d|1\\d\\d|[1-9]?\\d)\\.){3}(25[0-5]|2[0-4]\\d|1\\d\\d|[1-9]?\\d)");
     /** Excludes groups of more than four digits, which only the JDK accepts. */
     private static final Pattern V6_CHARACTERS = Pattern.compile("(?!.*[0-9a-fA-F]{5})[0-9a-fA-F:.]{2,45}");
 
@@ -229,6 +228,17 @@ public final class ValueParsers {
         return good ? port.map(number -> new HostPort(bare, number)) : Optional.empty();
     }
 
+    /** {@code host:port} or {@code [IPv6]:port}; port 0 is allowed. */
+    public static Optional<HostPort> hostPort(String text) {
+        return hostPort(text, 0);
+    }
+
+    /** A host or an address. Brackets around IPv6 are optional and removed. */
+    public static Optional<String> host(String text) {
+        String bracketed = text.indexOf(':') >= 0 && !text.startsWith("[") ? "[" + text + "]" : text;
+        return hostPort(bracketed + ":0", 0).map(HostPort::host);
+    }
+
     /** An address or CIDR network, as written. */
     public static Optional<String> network(String text) {
         return isNetwork(text) ? Optional.of(text.toLowerCase(Locale.ROOT)) : Optional.empty();
@@ -262,7 +272,7 @@ public final class ValueParsers {
     }
 
     static boolean isV4(String text) {
-        return V4.matcher(text).matches();
+        return IpAddress.v4(text) != null;
     }
 
     /** Without brackets and without a zone. */

@@ -1,7 +1,7 @@
 package io.weir.node.admin;
 
 import io.weir.config.model.Listener;
-import io.weir.config.parse.Quantities;
+import io.weir.config.parse.ValueParsers;
 import io.weir.node.decide.certificate.CertificateHosts;
 import io.weir.node.decide.certificate.CertificateRules.KeyKind;
 import io.weir.node.decide.certificate.ExpiryLevel;
@@ -171,7 +171,7 @@ final class CertificateResource {
 
         /** The certificate name in the path. Rejects invalid names. */
         static String name(AdminRequest call) {
-            return Quantities.name(call.segment("name"))
+            return ValueParsers.name(call.segment("name"))
                     .orElseThrow(() -> AdminException.badRequest(
                             "name", "The name is invalid.", "a name of letters, digits, '.', '_' or '-', at most 100"));
         }

@@ -1,6 +1,6 @@
 package io.weir.node.admin;
 
-import io.weir.config.parse.Quantities;
+import io.weir.config.parse.ValueParsers;
 import io.weir.node.state.AdminRole;
 import io.weir.node.state.AdminTokens;
 import io.weir.node.state.AdminTokens.Token;
@@ -43,7 +43,7 @@ final class TokenResource {
     CompletionStage<HttpResponse> create(AdminRequest call) {
         call.allowQuery();
         return JsonBody.read(call, system, "name", "role", "expires").thenCompose(body -> {
-            String name = Quantities.name(body.text("name", MAX_NAME_LENGTH, NAMES))
+            String name = ValueParsers.name(body.text("name", MAX_NAME_LENGTH, NAMES))
                     .orElseThrow(() -> AdminException.badRequest("name", "The name is invalid.", NAMES));
             AdminRole role = AdminRole.of(body.text("role", MAX_NAME_LENGTH, ROLES))
                     .orElseThrow(() -> AdminException.badRequest("role", "There is no such role.", ROLES));

@@ -12,7 +12,6 @@ import io.weir.config.parse.Mistakes;
 import io.weir.config.parse.RewriteReader;
 import io.weir.config.parse.SyntaxNode;
 import io.weir.config.parse.TemplateReader;
-import io.weir.config.parse.TemplateText;
 import io.weir.config.parse.ValueParsers;
 import io.weir.policy.transform.Transform.BodySteps;
 import io.weir.policy.transform.Transform.BodySteps.Edit;
@@ -113,7 +112,7 @@ final class BodyStepsReader {
                 .flatMap(body -> body.steps().stream())
                 .flatMap(step -> texts(step.edit()))
                 .flatMap(json -> JsonValues.texts(json).stream())
-                .flatMap(text -> TemplateText.read(text).stream())
+                .flatMap(text -> TemplateReader.read(text).stream())
                 .flatMap(Template::variables)
                 .distinct()
                 .toList();

@@ -9,7 +9,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.weir.config.adapt.JsonBody;
 import io.weir.config.model.Template;
-import io.weir.config.parse.TemplateText;
+import io.weir.config.parse.TemplateReader;
 import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.support.CompiledTemplate;
 import io.weir.policy.api.support.CompiledTemplate.EncodingContext;
@@ -63,7 +63,7 @@ abstract class JsonTemplate {
     }
 
     private static JsonTemplate text(String text) {
-        Template template = TemplateText.of(text);
+        Template template = TemplateReader.of(text);
         boolean plain = template.variables().findAny().isEmpty();
         CompiledTemplate filling = CompiledTemplate.of(template, EncodingContext.TEXT);
         return plain ? new Constant(TextNode.valueOf(plain(template))) : new Filled(filling);
