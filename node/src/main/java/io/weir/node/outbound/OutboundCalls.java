@@ -3,6 +3,7 @@ package io.weir.node.outbound;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.weir.node.state.HttpCalls;
+import io.weir.node.state.TlsContexts;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.http.HttpClient;
@@ -11,7 +12,6 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.HashMap;
@@ -108,17 +108,7 @@ public final class OutboundCalls implements HttpCalls {
 
         static SSLContext context(List<X509Certificate> trust) {
             try {
-                KeyStore anchors = KeyStore.getInstance("PKCS12");
-                anchors.load(null, null);
-                for (int i = 0; i < trust.size(); i++) {
-                    anchors.setCertificateEntry("trusted-" + i, trust.get(i));
-                }
-                TrustManagerFactory managers =
-                        TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-                managers.init(anchors);
-                SSLContext context = SSLContext.getInstance("TLS");
-                context.init(null, managers.getTrustManagers(), null);
-                return context;
+                return TlsContexts.of(null, TlsContexts.trusting(trust, TrustManagerFactory.getDefaultAlgorithm()));
             } catch (GeneralSecurityException | IOException e) {
                 throw new IllegalStateException("the trusted certificates cannot be used", e);
             }

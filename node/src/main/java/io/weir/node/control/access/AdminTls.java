@@ -7,22 +7,20 @@ import io.weir.node.control.certificates.ExpiryLog;
 import io.weir.node.control.certificates.PemText;
 import io.weir.node.control.certificates.UnusableCertificateException;
 import io.weir.node.decide.certificate.KeyMatch;
+import io.weir.node.state.TlsContexts;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
-import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
-import javax.net.ssl.TrustManagerFactory;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -55,11 +53,7 @@ public final class AdminTls implements Supplier<SSLEngine> {
      * @throws IOException naming the unusable file and the cause
      */
     public static AdminTls of(NodeSettings.AdminTls settings, Duration lookAgain) throws IOException {
-        return new AdminTls(settings, lookAgain, load(Texts.read(settings)));
-    }
-
-    private static AdminTlsContext load(Texts texts) throws IOException {
-        return AdminTlsContext.of(texts);
+        return new AdminTls(settings, lookAgain, AdminTlsContext.of(Texts.read(settings)));
     }
 
     /** Creates an engine for a new connection. */
@@ -82,8 +76,8 @@ public final class AdminTls implements Supplier<SSLEngine> {
     private Held reload(Held before) {
         try {
             Texts texts = Texts.read(settings);
-            if (!before.credential.isOf(texts)) {
-                Held after = new Held(load(texts), System.nanoTime());
+            if (!before.credential.texts().equals(texts)) {
+                Held after = new Held(AdminTlsContext.of(texts), System.nanoTime());
                 LOG.info("the certificate of the admin API was reloaded for new connections");
                 return after;
             }
@@ -96,21 +90,8 @@ public final class AdminTls implements Supplier<SSLEngine> {
     }
 
     /** A snapshot of the admin API's certificate, key and trusted CAs. Immutable. */
-    static final class AdminTlsContext {
+    record AdminTlsContext(Texts texts, SSLContext context, X509Certificate leaf) {
         private static final String[] PROTOCOLS = {"TLSv1.3", "TLSv1.2"};
-        private static final char[] NO_PASSWORD = new char[0];
-
-        private final Texts texts;
-        private final SSLContext context;
-        private final List<X509Certificate> chain;
-        private final boolean requestsClientCertificate;
-
-        private AdminTlsContext(Texts texts, SSLContext context, List<X509Certificate> chain, boolean asksClients) {
-            this.texts = texts;
-            this.context = context;
-            this.chain = List.copyOf(chain);
-            this.requestsClientCertificate = asksClients;
-        }
 
         /** The file contents. */
         record Texts(String certificate, String key, Optional<String> trust) {
@@ -144,37 +125,16 @@ public final class AdminTls implements Supplier<SSLEngine> {
                 if (!KeyMatch.isPair(own.key(), chain.get(0).getPublicKey())) {
                     throw new IOException("weir.admin.tls.key is not the key of weir.admin.tls.certificate");
                 }
-                KeyStore keys = empty();
-                keys.setKeyEntry("admin", own.key(), NO_PASSWORD, chain.toArray(new X509Certificate[0]));
-                KeyManagerFactory shown = KeyManagerFactory.getInstance("PKIX");
-                shown.init(keys, NO_PASSWORD);
-                TrustManagerFactory believed = TrustManagerFactory.getInstance("PKIX");
-                believed.init(authorities(texts.trust()));
-                SSLContext context = SSLContext.getInstance("TLS");
-                context.init(shown.getKeyManagers(), believed.getTrustManagers(), null);
-                return new AdminTlsContext(texts, context, chain, texts.trust().isPresent());
+                KeyManager[] keys = TlsContexts.presenting(own.key(), chain);
+                List<X509Certificate> authorities =
+                        texts.trust().isPresent() ? certificates(texts.trust().get(), "trust") : List.of();
+                return new AdminTlsContext(
+                        texts, TlsContexts.of(keys, TlsContexts.trusting(authorities)), chain.get(0));
             } catch (UnusableCertificateException e) {
                 throw new IOException(e.reason());
             } catch (GeneralSecurityException e) {
                 throw new IOException("weir.admin.tls cannot be used: " + e.getMessage(), e);
             }
-        }
-
-        private static KeyStore authorities(Optional<String> trust)
-                throws IOException, GeneralSecurityException, UnusableCertificateException {
-            KeyStore authorities = empty();
-            if (trust.isPresent()) {
-                for (X509Certificate authority : certificates(trust.get(), "trust")) {
-                    authorities.setCertificateEntry("authority-" + authorities.size(), authority);
-                }
-            }
-            return authorities;
-        }
-
-        private static KeyStore empty() throws IOException, GeneralSecurityException {
-            KeyStore store = KeyStore.getInstance("PKCS12");
-            store.load(null, null);
-            return store;
         }
 
         private static List<X509Certificate> certificates(String pem, String setting)
@@ -187,19 +147,11 @@ public final class AdminTls implements Supplier<SSLEngine> {
             return certificates;
         }
 
-        boolean isOf(Texts others) {
-            return texts.equals(others);
-        }
-
-        X509Certificate leaf() {
-            return chain.get(0);
-        }
-
         /** Creates an engine for one connection. Client certificates are optional, because probes have none. */
         SSLEngine engine() {
             SSLEngine engine = context.createSSLEngine();
             engine.setUseClientMode(false);
-            engine.setWantClientAuth(requestsClientCertificate);
+            engine.setWantClientAuth(texts.trust().isPresent());
             engine.setEnabledProtocols(PROTOCOLS);
             engine.setEnabledCipherSuites(modern(engine.getSupportedCipherSuites()));
             return engine;
@@ -207,14 +159,12 @@ public final class AdminTls implements Supplier<SSLEngine> {
 
         /** Keeps TLS 1.3 suites, and TLS 1.2 suites with forward secrecy and authenticated encryption. */
         private static String[] modern(String[] suites) {
-            List<String> modern = new ArrayList<>();
-            Arrays.stream(suites)
+            return Arrays.stream(suites)
                     .filter(suite -> suite.startsWith("TLS_AES_")
                             || suite.startsWith("TLS_CHACHA20_")
                             || suite.startsWith("TLS_ECDHE_")
                                     && (suite.contains("_GCM_") || suite.contains("_CHACHA20_")))
-                    .forEach(modern::add);
-            return modern.toArray(new String[0]);
+                    .toArray(String[]::new);
         }
     }
 }

@@ -5,6 +5,7 @@ import io.weir.config.parse.NamedFiles;
 import io.weir.node.control.certificates.PemText;
 import io.weir.node.control.certificates.UnusableCertificateException;
 import io.weir.node.state.Secrets;
+import io.weir.node.state.TlsContexts;
 import java.io.IOException;
 import java.net.Authenticator;
 import java.net.CookieHandler;
@@ -14,14 +15,13 @@ import java.net.URI;
 import java.net.URL;
 import java.net.http.HttpClient;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
-import javax.net.ssl.TrustManagerFactory;
 import org.shredzone.acme4j.connector.HttpConnector;
 import org.shredzone.acme4j.connector.NetworkSettings;
 import org.shredzone.acme4j.provider.AbstractAcmeProvider;
@@ -51,19 +51,11 @@ final class AcmeServerProvider extends AbstractAcmeProvider {
     private static SSLContext context(SecretRef trust, Secrets secrets) throws OrderFailure {
         try {
             String text = NamedFiles.decodeAny(secrets.read(trust));
-            KeyStore store = KeyStore.getInstance("PKCS12");
-            store.load(null, null);
-            for (X509Certificate one : PemText.read(text, trust.toString()).certificates()) {
-                store.setCertificateEntry("anchor-" + store.size(), one);
-            }
-            if (store.size() == 0) {
+            List<X509Certificate> anchors = PemText.read(text, trust.toString()).certificates();
+            if (anchors.isEmpty()) {
                 throw new OrderFailure(trust + " has no certificate in PEM");
             }
-            TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX");
-            factory.init(store);
-            SSLContext context = SSLContext.getInstance("TLS");
-            context.init(null, factory.getTrustManagers(), null);
-            return context;
+            return TlsContexts.of(null, TlsContexts.trusting(anchors));
         } catch (UnusableCertificateException e) {
             throw new OrderFailure(e.reason());
         } catch (IOException e) {

@@ -1,6 +1,7 @@
 package io.weir.node.control.membership;
 
 import io.weir.config.parse.NamedFiles;
+import io.weir.node.state.TlsContexts;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.charset.StandardCharsets;
@@ -8,7 +9,6 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.InvalidKeyException;
 import java.security.KeyPair;
-import java.security.KeyStore;
 import java.security.PrivateKey;
 import java.security.Signature;
 import java.security.cert.CertificateParsingException;
@@ -19,9 +19,9 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
-import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
-import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.TrustManager;
 import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
 import org.bouncycastle.cert.X509CertificateHolder;
 import org.bouncycastle.cert.jcajce.JcaX509CertificateConverter;
@@ -60,31 +60,17 @@ record ClusterCredential(SSLContext context, List<X509Certificate> chain, Set<St
         }
     }
 
-    private static final char[] NO_PASSWORD = new char[0];
-
     /** @throws IOException naming the unusable part, never quoting its content */
     static ClusterCredential of(Texts texts) throws IOException {
         List<X509Certificate> chain = certificates(texts.certificate(), "certificate");
         List<X509Certificate> authorities = certificates(texts.trust(), "trust");
         PrivateKey key = key(texts.key());
         try {
-            KeyStore own = KeyStore.getInstance("PKCS12");
-            own.load(null, null);
-            own.setKeyEntry("node", key, NO_PASSWORD, chain.toArray(new X509Certificate[0]));
-            KeyManagerFactory keys = KeyManagerFactory.getInstance("PKIX");
-            keys.init(own, NO_PASSWORD);
-            KeyStore believed = KeyStore.getInstance("PKCS12");
-            believed.load(null, null);
-            for (X509Certificate authority : authorities) {
-                believed.setCertificateEntry("authority-" + believed.size(), authority);
-            }
-            TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
-            trust.init(believed);
+            KeyManager[] keys = TlsContexts.presenting(key, chain);
+            TrustManager[] trust = TlsContexts.trusting(authorities);
             Matching.check(key, chain.get(0));
             Set<String> names = names(chain.get(0));
-            SSLContext context = SSLContext.getInstance("TLS");
-            context.init(keys.getKeyManagers(), NamesakesTrust.of(trust.getTrustManagers(), names), null);
-            return new ClusterCredential(context, chain, names);
+            return new ClusterCredential(TlsContexts.of(keys, NamesakesTrust.of(trust, names)), chain, names);
         } catch (GeneralSecurityException e) {
             throw new IOException(
                     "the node's certificate, key and trust cannot be used together: " + e.getMessage(), e);

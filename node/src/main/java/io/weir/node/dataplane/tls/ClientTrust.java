@@ -3,12 +3,12 @@ package io.weir.node.dataplane.tls;
 import io.weir.config.model.Listener.ListenerTls;
 import io.weir.config.parse.NamedFiles;
 import io.weir.node.state.Secrets;
+import io.weir.node.state.TlsContexts;
 import io.weir.protocol.hash.Sha256;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.Socket;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
 import java.security.MessageDigest;
 import java.security.cert.CRL;
 import java.security.cert.CRLException;
@@ -24,7 +24,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import javax.net.ssl.SSLEngine;
-import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
 import javax.security.auth.x500.X500Principal;
 
@@ -72,14 +71,7 @@ final class ClientTrust extends RejectAllTrustManager {
 
     private static X509ExtendedTrustManager chains(List<X509Certificate> anchors) {
         try {
-            KeyStore store = KeyStore.getInstance("PKCS12");
-            store.load(null, null);
-            for (X509Certificate anchor : anchors) {
-                store.setCertificateEntry("anchor-" + store.size(), anchor);
-            }
-            TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX");
-            factory.init(store);
-            return (X509ExtendedTrustManager) factory.getTrustManagers()[0];
+            return (X509ExtendedTrustManager) TlsContexts.trusting(anchors)[0];
         } catch (GeneralSecurityException | IOException e) {
             throw new IllegalStateException("this Java cannot verify certificates", e);
         }

@@ -1,0 +1,60 @@
+package io.weir.node.state;
+
+import java.io.IOException;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.PrivateKey;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManager;
+import javax.net.ssl.TrustManagerFactory;
+import org.jspecify.annotations.Nullable;
+
+/** Builds the JDK's TLS objects from keys and certificates in memory. */
+public final class TlsContexts {
+    private static final char[] NO_PASSWORD = new char[0];
+
+    private TlsContexts() {}
+
+    /** @param keys null to present no certificate */
+    public static SSLContext of(KeyManager @Nullable [] keys, TrustManager[] trust) throws GeneralSecurityException {
+        SSLContext context = SSLContext.getInstance("TLS");
+        context.init(keys, trust, null);
+        return context;
+    }
+
+    /** @param chain leaf first */
+    public static KeyManager[] presenting(PrivateKey key, List<X509Certificate> chain)
+            throws GeneralSecurityException, IOException {
+        KeyStore store = emptyStore();
+        store.setKeyEntry("own", key, NO_PASSWORD, chain.toArray(new X509Certificate[0]));
+        KeyManagerFactory factory = KeyManagerFactory.getInstance("PKIX");
+        factory.init(store, NO_PASSWORD);
+        return factory.getKeyManagers();
+    }
+
+    /** Trusts only these certificates; an empty list trusts none. */
+    public static TrustManager[] trusting(List<X509Certificate> anchors) throws GeneralSecurityException, IOException {
+        return trusting(anchors, "PKIX");
+    }
+
+    public static TrustManager[] trusting(List<X509Certificate> anchors, String algorithm)
+            throws GeneralSecurityException, IOException {
+        KeyStore store = emptyStore();
+        for (X509Certificate anchor : anchors) {
+            store.setCertificateEntry("anchor-" + store.size(), anchor);
+        }
+        TrustManagerFactory factory = TrustManagerFactory.getInstance(algorithm);
+        factory.init(store);
+        return factory.getTrustManagers();
+    }
+
+    private static KeyStore emptyStore() throws GeneralSecurityException, IOException {
+        KeyStore store = KeyStore.getInstance("PKCS12");
+        store.load(null, null);
+        return store;
+    }
+}
