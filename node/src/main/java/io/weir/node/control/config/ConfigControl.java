@@ -7,6 +7,7 @@ import io.weir.config.parse.ConfigText;
 import io.weir.config.parse.Configuration;
 import io.weir.config.parse.ParseResult;
 import io.weir.node.control.config.ConfigWriter.WriterView;
+import io.weir.node.control.shared.SystemActors;
 import io.weir.node.state.ConfigService;
 import io.weir.node.state.Stager;
 import io.weir.protocol.cluster.ConfigAgentMessage;
@@ -116,7 +117,8 @@ public final class ConfigControl implements ConfigService {
         ConfigAgentTasks work = new ConfigAgentTasks(system, store, stager, board);
         ActorRef<AgentCommand> agent =
                 system.systemActorOf(ConfigAgent.create(around, work, store, onDisk), "weir-config", Props.empty());
-        ActorRef<ConfigAgentMessage> source = system.systemActorOf(forward(agent), "weir-config-source", Props.empty());
+        ActorRef<ConfigAgentMessage> source = system.systemActorOf(
+                SystemActors.forwarding(agent, AgentCommand.Wire::new), "weir-config-source", Props.empty());
         ConfigControl control = new ConfigControl(system, new Parts(board, writer, agent, source, work));
         proposer.desk.complete(control);
         return control;
@@ -144,17 +146,7 @@ public final class ConfigControl implements ConfigService {
             }));
             ActorRef<WriterCommand> child =
                     context.spawn(Behaviors.supervise(inner).onFailure(SupervisorStrategy.restart()), "writer");
-            return Behaviors.receiveMessage(message -> {
-                child.tell(new WriterCommand.Wire(message));
-                return Behaviors.same();
-            });
-        });
-    }
-
-    private static Behavior<ConfigAgentMessage> forward(ActorRef<AgentCommand> agent) {
-        return Behaviors.receiveMessage(message -> {
-            agent.tell(new AgentCommand.Wire(message));
-            return Behaviors.same();
+            return SystemActors.forwarding(child, WriterCommand.Wire::new);
         });
     }
 

@@ -3,6 +3,7 @@ package io.weir.node.control.config;
 import io.weir.node.control.config.ConfigRound.Action;
 import io.weir.node.control.config.ConfigRound.Step;
 import io.weir.node.control.config.ProposalQueue.Waiting;
+import io.weir.node.control.membership.ClusterMembers;
 import io.weir.protocol.cluster.ConfigAgentMessage;
 import io.weir.protocol.cluster.ConfigMark;
 import io.weir.protocol.cluster.ConfigWriterMessage;
@@ -249,7 +250,6 @@ final class ConfigWriter extends AbstractBehavior<WriterCommand> {
 
     /** The writer's view of the cluster: which members must have each revision, and which are reachable. */
     static final class WriterView {
-        private static final String NAME_ROLE = "name:";
 
         private final Cluster cluster;
         private final long restarts;
@@ -307,10 +307,7 @@ final class ConfigWriter extends AbstractBehavior<WriterCommand> {
         }
 
         private static String name(Member member) {
-            return member.getRoles().stream()
-                    .filter(role -> role.startsWith(NAME_ROLE))
-                    .map(role -> role.substring(NAME_ROLE.length()))
-                    .findFirst()
+            return ClusterMembers.configuredName(member)
                     .orElseGet(() -> member.address().toString());
         }
     }

@@ -1,6 +1,7 @@
 package io.weir.node.control.health;
 
 import io.weir.node.control.shared.ReplicatedValue;
+import io.weir.node.control.shared.SystemActors;
 import io.weir.node.decide.health.DrainMode;
 import io.weir.node.decide.health.HealthView;
 import io.weir.node.state.EndpointObservations;
@@ -74,7 +75,8 @@ public final class ClusterHealth implements HealthService {
     private static Behavior<HealthCommand> monitor(HealthPorts ports, HealthResults board) {
         return Behaviors.setup(context -> Behaviors.withTimers(timers -> {
             // An actor of its own: the receptionist cannot watch one actor both as a service and as a subscriber.
-            ActorRef<HealthMessage> wire = context.spawn(forward(context.getSelf()), "wire");
+            ActorRef<HealthMessage> wire =
+                    context.spawn(SystemActors.forwarding(context.getSelf(), HealthCommand.Wire::new), "wire");
             Receptionist receptionist = Receptionist.get(context.getSystem());
             ActorRef<Receptionist.Listing> peers =
                     context.messageAdapter(Receptionist.Listing.class, HealthCommand.Peers::new);
@@ -91,13 +93,6 @@ public final class ClusterHealth implements HealthService {
             timers.startTimerAtFixedRate(HealthCommand.Tick.TICK, HealthMonitor.TICK);
             return new HealthMonitor(context, ports, board, wire);
         }));
-    }
-
-    private static Behavior<HealthMessage> forward(ActorRef<HealthCommand> monitor) {
-        return Behaviors.receiveMessage(message -> {
-            monitor.tell(new HealthCommand.Wire(message));
-            return Behaviors.same();
-        });
     }
 
     @Override

@@ -6,6 +6,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
@@ -19,7 +20,7 @@ import org.apache.pekko.cluster.MemberStatus;
 import org.apache.pekko.cluster.typed.Cluster;
 
 /** Reads the cluster's state as it is gossiped. A member's name travels as one of its roles. */
-final class ClusterMembers implements ClusterView {
+public final class ClusterMembers implements ClusterView {
     static final String NAME_ROLE = "name:";
 
     private final Cluster cluster;
@@ -69,12 +70,22 @@ final class ClusterMembers implements ClusterView {
                 leader);
     }
 
-    private static String name(Member member) {
+    /** The member's {@code weir.node.name}, which it announces as a role. */
+    public static Optional<String> configuredName(Member member) {
         return member.getRoles().stream()
                 .filter(role -> role.startsWith(NAME_ROLE))
                 .map(role -> role.substring(NAME_ROLE.length()))
-                .findFirst()
-                .orElse("");
+                .findFirst();
+    }
+
+    /** The configured name, or else {@code host:port}. */
+    public static String nameOrAddress(Member member) {
+        return configuredName(member)
+                .orElseGet(() -> member.address().hostPort().replaceFirst("^[^@]*@", ""));
+    }
+
+    private static String name(Member member) {
+        return configuredName(member).orElse("");
     }
 
     @Override

@@ -116,10 +116,7 @@ final class SeedBootstrap extends AbstractBehavior<SeedBootstrap.Command> {
                         Behaviors.withTimers(timers -> new SeedBootstrap(context, timers, self, seeds, formAfter))),
                 "weir-forming",
                 Props.empty());
-        Behavior<SeedMessage> wire = Behaviors.receiveMessage(message -> {
-            forming.tell(new Command.Wire(message));
-            return Behaviors.same();
-        });
+        Behavior<SeedMessage> wire = SystemActors.forwarding(forming, Command.Wire::new);
         system.systemActorOf(wire, NAME, Props.empty());
         return forming;
     }

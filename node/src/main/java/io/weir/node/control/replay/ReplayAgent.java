@@ -1,5 +1,6 @@
 package io.weir.node.control.replay;
 
+import io.weir.node.control.shared.SystemActors;
 import io.weir.node.decide.signature.ReplayCache;
 import io.weir.node.decide.signature.ReplayCache.ReplayVote;
 import io.weir.node.state.ReplayDetector;
@@ -66,12 +67,8 @@ final class ReplayAgent {
             ReplayAgent desk = new ReplayAgent(context, longestWait, remembered);
             context.getSystem().receptionist().tell(Receptionist.register(KEY, desk.self));
             // A separate actor, because the receptionist cannot watch one as both service and subscriber.
-            ActorRef<Receptionist.Listing> listings = context.spawn(
-                    Behaviors.receiveMessage(listing -> {
-                        context.getSelf().tell(new ReplayCommand.Agents(listing));
-                        return Behaviors.same();
-                    }),
-                    "listings");
+            ActorRef<Receptionist.Listing> listings =
+                    context.spawn(SystemActors.forwarding(context.getSelf(), ReplayCommand.Agents::new), "listings");
             context.getSystem().receptionist().tell(Receptionist.subscribe(KEY, listings));
             timers.startTimerWithFixedDelay(ReplayCommand.Own.LOOK_AT_TIME, LOOK_AT_TIME);
             timers.startTimerWithFixedDelay(ReplayCommand.Own.FORGET, FORGET);

@@ -1,6 +1,7 @@
 package io.weir.node.control.shared;
 
 import io.weir.config.model.HostPort;
+import io.weir.node.control.membership.ClusterMembers;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
@@ -96,7 +97,7 @@ public final class CutOffNodes implements Extension {
         Member member = removed.member();
         if (removed.previousStatus().equals(MemberStatus.down())
                 && !member.uniqueAddress().equals(cluster.selfMember().uniqueAddress())) {
-            CutOff cutOff = new CutOff(SharedEntries.nameOf(member), addressOf(member));
+            CutOff cutOff = new CutOff(ClusterMembers.nameOrAddress(member), addressOf(member));
             known.put(member.uniqueAddress().toString(), cutOff); // changes may come before the entry does
             entries.putLocal(member.uniqueAddress().toString(), cutOff.text());
         }
@@ -115,7 +116,7 @@ public final class CutOffNodes implements Extension {
         Set<Object> present = new HashSet<>();
         cluster.state().getMembers().forEach(member -> {
             if (member.status() != MemberStatus.down() && member.status() != MemberStatus.exiting()) {
-                present.add(SharedEntries.nameOf(member));
+                present.add(ClusterMembers.nameOrAddress(member));
                 present.add(addressOf(member));
             }
         });

@@ -1,5 +1,6 @@
 package io.weir.node.control.shared;
 
+import io.weir.node.control.membership.ClusterMembers;
 import io.weir.node.control.shared.SharedEntries.EntryShards;
 import io.weir.node.control.shared.SharedEntries.SyncState;
 import io.weir.protocol.cluster.EntryMessage;
@@ -105,13 +106,6 @@ final class EntriesSubscriber extends AbstractBehavior<EntriesCommand> {
                         new EntriesSubscriber(context, timers, replicator, shards, catchUp, listener))));
     }
 
-    static Behavior<EntryMessage> forward(ActorRef<EntriesCommand> keeper) {
-        return Behaviors.receiveMessage(message -> {
-            keeper.tell(new EntriesCommand.Wire(message));
-            return Behaviors.same();
-        });
-    }
-
     @Override
     public Receive<EntriesCommand> createReceive() {
         return newReceiveBuilder()
@@ -147,7 +141,7 @@ final class EntriesSubscriber extends AbstractBehavior<EntriesCommand> {
         if (!content.get(shards.of(await.id())).text(await.id()).equals(await.text())) {
             return false;
         }
-        await.replyTo().tell(new Held(SharedEntries.nameOf(cluster.selfMember())));
+        await.replyTo().tell(new Held(ClusterMembers.nameOrAddress(cluster.selfMember())));
         return true;
     }
 

@@ -1,6 +1,7 @@
 package io.weir.node.control.shared;
 
 import io.weir.config.formation.ControlPlaneConfig;
+import io.weir.node.control.membership.ClusterMembers;
 import io.weir.node.state.ReplicationResult;
 import io.weir.protocol.cluster.EntryMessage;
 import io.weir.protocol.cluster.EntryMessage.Held;
@@ -40,8 +41,6 @@ public final class SharedEntries {
     /** Generous: the replicator always replies, and timing out first would leave the outcome unknown. */
     private static final Duration ASK_TIMEOUT = Duration.ofSeconds(10);
 
-    private static final String NAME_ROLE = "name:";
-
     private final ActorSystem<?> system;
     private final EntryShards shards;
     private final SyncState catchUp;
@@ -78,7 +77,7 @@ public final class SharedEntries {
         SyncState catchUp = new SyncState();
         ActorRef<EntriesCommand> keeper =
                 system.systemActorOf(EntriesSubscriber.create(keys, catchUp, listener), "weir-" + name, Props.empty());
-        system.systemActorOf(EntriesSubscriber.forward(keeper), keys.wire(), Props.empty());
+        system.systemActorOf(SystemActors.forwarding(keeper, EntriesCommand.Wire::new), keys.wire(), Props.empty());
         return new SharedEntries(system, keys, catchUp, keeper);
     }
 
@@ -190,7 +189,7 @@ public final class SharedEntries {
     private static List<String> names(Map<Member, Boolean> replies, boolean held) {
         return replies.entrySet().stream()
                 .filter(reply -> reply.getValue() == held)
-                .map(reply -> nameOf(reply.getKey()))
+                .map(reply -> ClusterMembers.nameOrAddress(reply.getKey()))
                 .sorted()
                 .toList();
     }
@@ -204,14 +203,6 @@ public final class SharedEntries {
             }
         });
         return members;
-    }
-
-    static String nameOf(Member member) {
-        return member.getRoles().stream()
-                .filter(role -> role.startsWith(NAME_ROLE))
-                .map(role -> role.substring(NAME_ROLE.length()))
-                .findFirst()
-                .orElseGet(() -> member.address().hostPort().replaceFirst("^[^@]*@", ""));
     }
 
     /**

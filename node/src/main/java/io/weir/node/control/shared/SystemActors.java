@@ -1,9 +1,12 @@
 package io.weir.node.control.shared;
 
+import java.util.function.Function;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorRefResolver;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
 /** Addresses of system actors, which each node starts under the same name. */
 public final class SystemActors {
@@ -16,5 +19,13 @@ public final class SystemActors {
 
     public static String path(Address node, String name) {
         return node + "/system/" + name;
+    }
+
+    /** An actor that wraps each message and passes it to {@code target}. Unlike a message adapter, it can have a name. */
+    public static <M, C> Behavior<M> forwarding(ActorRef<C> target, Function<M, C> wrap) {
+        return Behaviors.receiveMessage(message -> {
+            target.tell(wrap.apply(message));
+            return Behaviors.same();
+        });
     }
 }

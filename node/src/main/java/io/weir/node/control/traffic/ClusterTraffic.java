@@ -1,6 +1,7 @@
 package io.weir.node.control.traffic;
 
 import io.weir.config.model.EnumNames;
+import io.weir.node.control.membership.ClusterMembers;
 import io.weir.node.control.shared.MessageParts;
 import io.weir.node.control.shared.SystemActors;
 import io.weir.node.state.TrafficService;
@@ -37,7 +38,6 @@ public final class ClusterTraffic implements TrafficService {
     private static final Duration BOUND = Duration.ofSeconds(1);
     private static final Duration EVERY = Duration.ofMinutes(1);
     private static final int MAX_NODES = 64;
-    private static final String NAME_ROLE = "name:";
 
     private final ActorSystem<?> system;
     private final Map<String, Told> last = new ConcurrentHashMap<>();
@@ -86,7 +86,7 @@ public final class ClusterTraffic implements TrafficService {
         Map<String, CompletableFuture<Boolean>> asked = new TreeMap<>();
         Cluster.get(system).state().getMembers().forEach(member -> {
             if (member.status() != MemberStatus.down() && member.status() != MemberStatus.exiting()) {
-                asked.put(nameOf(member), ask(member));
+                asked.put(ClusterMembers.nameOrAddress(member), ask(member));
             }
         });
         return CompletableFuture.allOf(asked.values().toArray(CompletableFuture<?>[]::new))
@@ -97,7 +97,7 @@ public final class ClusterTraffic implements TrafficService {
         ActorRef<TrafficMessage> there = SystemActors.on(system, member.address(), WIRE);
         CompletionStage<Told> told = AskPattern.ask(
                 there, (ActorRef<Told> replyTo) -> new TrafficMessage.Ask(replyTo), BOUND, system.scheduler());
-        return told.handle((reply, failure) -> reply != null && keep(nameOf(member), reply))
+        return told.handle((reply, failure) -> reply != null && keep(ClusterMembers.nameOrAddress(member), reply))
                 .toCompletableFuture();
     }
 
@@ -141,13 +141,5 @@ public final class ClusterTraffic implements TrafficService {
                 caller.day(),
                 caller.total(),
                 Instant.ofEpochMilli(caller.seenMillis()));
-    }
-
-    private static String nameOf(Member member) {
-        return member.getRoles().stream()
-                .filter(role -> role.startsWith(NAME_ROLE))
-                .map(role -> role.substring(NAME_ROLE.length()))
-                .findFirst()
-                .orElseGet(() -> member.address().hostPort().replaceFirst("^[^@]*@", ""));
     }
 }
