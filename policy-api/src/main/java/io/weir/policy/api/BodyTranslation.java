@@ -32,6 +32,11 @@ public interface BodyTranslation<T extends BodyTranslation.Body> {
     /** Releases resources. Called once, with any outcome. */
     default void onClose() {}
 
+    /** Prepared output, computed on the loop or a worker and sent on the loop. */
+    interface Deferred<B> {
+        void send(B to);
+    }
+
     /** The output: data, then the end. Output may be deferred. */
     interface Body {
         /** Emits data; the callee owns the array. */

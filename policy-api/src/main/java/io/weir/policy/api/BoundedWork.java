@@ -5,6 +5,8 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -44,6 +46,14 @@ public final class BoundedWork {
         }
         waiting.decrementAndGet();
         return false;
+    }
+
+    /** Computes a result on a worker and passes it to {@code then} on {@code loop}. Returns false on overload. */
+    public <T> boolean trySubmit(Supplier<T> work, Executor loop, Consumer<T> then) {
+        return trySubmit(() -> {
+            T result = work.get();
+            loop.execute(() -> then.accept(result));
+        });
     }
 
     /** Returns false if no worker is running or could be started. */

@@ -123,10 +123,8 @@ final class AdaptFilter implements Filter {
         if (body.length <= version.smallBytes()) {
             return conclude(exchange, read(asked, body));
         }
-        boolean taken = workers.trySubmit(() -> {
-            Adapted adapted = read(asked, body);
-            exchange.loop().execute(() -> exchange.resume(conclude(exchange, adapted)));
-        });
+        boolean taken = workers.trySubmit(
+                () -> read(asked, body), exchange.loop(), adapted -> exchange.resume(conclude(exchange, adapted)));
         return taken ? Outcome.WAIT : exchange.deny(OVERLOADED);
     }
 

@@ -189,22 +189,13 @@ final class AdaptedResponse implements ResponseTranslation {
             adapted(bytes).send(to);
         } else {
             Executor later = to.suspend();
-            boolean taken = workers.trySubmit(() -> {
-                DeferredResponse adapted = adapted(bytes);
-                later.execute(() -> adapted.send(to));
-            });
-            if (!taken) {
+            if (!workers.trySubmit(() -> adapted(bytes), later, adapted -> adapted.send(to))) {
                 later.execute(() -> problem(AdaptFilter.OVERLOADED, to));
             }
         }
     }
 
-    /** A prepared response, computed on the loop or a worker. */
-    private interface DeferredResponse {
-        void send(Response to);
-    }
-
-    private DeferredResponse adapted(byte[] bytes) {
+    private Deferred<Response> adapted(byte[] bytes) {
         byte[] text = JsonEncoding.utf8(bytes, charset);
         if (text == null) {
             return to -> bad("The body is not in its declared encoding", to);

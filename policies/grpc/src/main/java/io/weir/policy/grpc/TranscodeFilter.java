@@ -133,10 +133,10 @@ public final class TranscodeFilter implements Filter {
         }
         String query = query(exchange);
         String type = type(exchange);
-        boolean taken = workers.trySubmit(() -> {
-            Transcoder.Result result = transcoder.call(found, query, body, type);
-            exchange.loop().execute(() -> exchange.resume(conclude(exchange, found.value(), result)));
-        });
+        boolean taken = workers.trySubmit(
+                () -> transcoder.call(found, query, body, type),
+                exchange.loop(),
+                result -> exchange.resume(conclude(exchange, found.value(), result)));
         return taken ? Outcome.WAIT : exchange.deny(GrpcProblems.OVERLOADED);
     }
 

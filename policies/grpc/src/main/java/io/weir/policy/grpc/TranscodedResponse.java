@@ -188,21 +188,12 @@ final class TranscodedResponse implements ResponseTranslation {
             return;
         }
         Executor later = to.suspend();
-        boolean taken = workers.trySubmit(() -> {
-            DeferredJson written = written(bytes);
-            later.execute(() -> written.send(to));
-        });
-        if (!taken) {
+        if (!workers.trySubmit(() -> written(bytes), later, written -> written.send(to))) {
             problem(GrpcProblems.OVERLOADED, to);
         }
     }
 
-    /** A prepared response, computed on the loop or a worker. */
-    private interface DeferredJson {
-        void send(Response to);
-    }
-
-    private DeferredJson written(byte[] bytes) {
+    private Deferred<Response> written(byte[] bytes) {
         try {
             Message message = parsed(bytes);
             if (binding.returnsRaw()) {
@@ -221,7 +212,7 @@ final class TranscodedResponse implements ResponseTranslation {
     }
 
     /** {@code google.api.HttpBody}: {@code content_type} is 1, {@code data} 2. */
-    private DeferredJson raw(Message message) {
+    private Deferred<Response> raw(Message message) {
         Message body = binding.response().isPresent()
                 ? (Message) message.getField(binding.response().get())
                 : message;

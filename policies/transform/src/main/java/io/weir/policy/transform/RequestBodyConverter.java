@@ -61,10 +61,10 @@ final class RequestBodyConverter {
         if (body.length <= conversion.maxOnLoop()) {
             return converted(exchange, conversion, body, refusal).conclude();
         }
-        boolean taken = workers.trySubmit(() -> {
-            Conclusion conclusion = converted(exchange, conversion, body, refusal);
-            exchange.loop().execute(() -> exchange.resume(conclusion.conclude()));
-        });
+        boolean taken = workers.trySubmit(
+                () -> converted(exchange, conversion, body, refusal),
+                exchange.loop(),
+                conclusion -> exchange.resume(conclusion.conclude()));
         return taken ? Outcome.WAIT : refusal.refuse(exchange, TransformProblems.OVERLOADED);
     }
 

@@ -115,21 +115,12 @@ final class ResponseConversion implements ResponseTranslation {
             return;
         }
         Executor later = to.suspend();
-        boolean taken = workers.trySubmit(() -> {
-            DeferredConversion result = converted(known, bytes, status);
-            later.execute(() -> result.send(to));
-        });
-        if (!taken) {
+        if (!workers.trySubmit(() -> converted(known, bytes, status), later, result -> result.send(to))) {
             later.execute(() -> problem(TransformProblems.OVERLOADED, to));
         }
     }
 
-    /** A prepared response, computed on the loop or a worker. */
-    private interface DeferredConversion {
-        void send(Response to);
-    }
-
-    private DeferredConversion converted(Conversion known, byte[] bytes, int status) {
+    private Deferred<Response> converted(Conversion known, byte[] bytes, int status) {
         try {
             Conversion.Converted result = known.convert(bytes, status);
             return to -> send(result, to);

@@ -2,6 +2,7 @@ package io.weir.policy.transform;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.weir.policy.api.BodyTranslation;
+import io.weir.policy.api.BodyTranslation.Deferred;
 import io.weir.policy.api.BoundedWork;
 import io.weir.policy.transform.format.BodyFault;
 import io.weir.policy.transform.format.JsonCodec;
@@ -140,21 +141,12 @@ final class StreamedBody<T extends BodyTranslation.Body> {
 
     private void large(byte[] text, T to, boolean last) {
         Executor later = to.suspend();
-        boolean taken = workers.trySubmit(() -> {
-            DeferredOutput<T> told = converted(text, last);
-            later.execute(() -> told.send(to));
-        });
-        if (!taken) {
+        if (!workers.trySubmit(() -> converted(text, last), later, told -> told.send(to))) {
             later.execute(() -> refuse(TransformProblems.OVERLOADED, to));
         }
     }
 
-    /** Prepared output, computed on the loop or a worker. */
-    private interface DeferredOutput<T> {
-        void send(T to);
-    }
-
-    private DeferredOutput<T> converted(byte[] text, boolean last) {
+    private Deferred<T> converted(byte[] text, boolean last) {
         try {
             List<byte[]> items = new ArrayList<>(1);
             for (JsonNode item : reader.read(text)) {
