@@ -35,7 +35,7 @@ public final class BoundedJsonParser {
     public static final Problem LIMITS = Problem.of(400, "json-limits", "The JSON body exceeds the limits");
 
     /** Jackson's name table is shared, and clients could flood it. */
-    private static final JsonFactory FACTORY = JsonFactory.builder()
+    public static final JsonFactory FACTORY = JsonFactory.builder()
             .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
             .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
             .streamReadConstraints(StreamReadConstraints.builder()
@@ -78,7 +78,7 @@ public final class BoundedJsonParser {
     }
 
     /** Prevents encoding detection: other encodings show in the first bytes. The parser skips a UTF-8 BOM (RFC 8259 §8.1). */
-    private static boolean isPlainUtf8(byte[] text) {
+    public static boolean isPlainUtf8(byte[] text) {
         for (int i = 0; i < Math.min(4, text.length); i++) {
             if (text[i] == 0) {
                 return false;
@@ -297,6 +297,41 @@ public final class BoundedJsonParser {
             return whole && length <= MAX_INT_LENGTH
                     ? IntNode.valueOf(Integer.parseInt(text))
                     : DecimalNode.valueOf(new BigDecimal(text));
+        }
+
+        /** Whether the text is a number by RFC 8259 §6 whose exponent has at most so many digits. */
+        public static boolean isValid(String text, int maxExponentDigits) {
+            int at = text.startsWith("-") ? 1 : 0;
+            int whole = digits(text, at);
+            if (whole == at || whole > at + 1 && text.charAt(at) == '0') {
+                return false;
+            }
+            at = whole;
+            if (at < text.length() && text.charAt(at) == '.') {
+                int fraction = digits(text, at + 1);
+                if (fraction == at + 1) {
+                    return false;
+                }
+                at = fraction;
+            }
+            if (at < text.length() && (text.charAt(at) | 0x20) == 'e') {
+                at++;
+                at += at < text.length() && (text.charAt(at) == '+' || text.charAt(at) == '-') ? 1 : 0;
+                int exponent = digits(text, at);
+                if (exponent == at || exponent - at > maxExponentDigits) {
+                    return false;
+                }
+                at = exponent;
+            }
+            return at == text.length();
+        }
+
+        private static int digits(String text, int from) {
+            int at = from;
+            while (at < text.length() && text.charAt(at) >= '0' && text.charAt(at) <= '9') {
+                at++;
+            }
+            return at;
         }
 
         private static @Nullable JsonNode scaled(String text, int exponentAt) {

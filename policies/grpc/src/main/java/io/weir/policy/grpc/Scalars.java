@@ -7,6 +7,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.EnumDescriptor;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
+import io.weir.config.json.BoundedJsonParser.JsonNumber;
 import io.weir.policy.grpc.InvalidFieldException.InputLocation;
 import java.math.BigDecimal;
 import java.math.BigInteger;
@@ -190,7 +191,7 @@ final class Scalars {
     /** Parses numbers in JSON and parameters. Bounded, because expanding {@code 1e999999999} would take minutes. */
     private static final class NumberText {
         private static final int MAX_LENGTH = 100;
-        private static final int MAX_EXPONENT_LENGTH = 4;
+        private static final int MAX_EXPONENT_DIGITS = 3;
 
         private NumberText() {}
 
@@ -204,41 +205,9 @@ final class Scalars {
 
         /** By the grammar of JSON (RFC 8259 §6). */
         static @Nullable BigDecimal of(String text) {
-            return text.length() <= MAX_LENGTH && isNumber(text) ? new BigDecimal(text) : null;
-        }
-
-        private static boolean isNumber(String text) {
-            int at = text.startsWith("-") ? 1 : 0;
-            int whole = digits(text, at);
-            if (whole == at || whole > at + 1 && text.charAt(at) == '0') {
-                return false;
-            }
-            at = whole;
-            if (at < text.length() && text.charAt(at) == '.') {
-                int fraction = digits(text, at + 1);
-                if (fraction == at + 1) {
-                    return false;
-                }
-                at = fraction;
-            }
-            if (at < text.length() && (text.charAt(at) | 0x20) == 'e') {
-                at++;
-                at += at < text.length() && (text.charAt(at) == '+' || text.charAt(at) == '-') ? 1 : 0;
-                int exponent = digits(text, at);
-                if (exponent == at || exponent - at >= MAX_EXPONENT_LENGTH) {
-                    return false;
-                }
-                at = exponent;
-            }
-            return at == text.length();
-        }
-
-        private static int digits(String text, int from) {
-            int at = from;
-            while (at < text.length() && text.charAt(at) >= '0' && text.charAt(at) <= '9') {
-                at++;
-            }
-            return at;
+            return text.length() <= MAX_LENGTH && JsonNumber.isValid(text, MAX_EXPONENT_DIGITS)
+                    ? new BigDecimal(text)
+                    : null;
         }
 
         /** Null when it has a fraction or is out of the bounds. */

@@ -194,36 +194,7 @@ record OpenApiParameter(
 
         /** A bounded number (RFC 8259 §6), or null. */
         private static @Nullable JsonNode number(String text) {
-            int at = text.startsWith("-") ? 1 : 0;
-            int whole = digits(text, at);
-            if (whole == at || whole > at + 1 && text.charAt(at) == '0') {
-                return null;
-            }
-            at = whole;
-            if (at < text.length() && text.charAt(at) == '.') {
-                int end = digits(text, at + 1);
-                if (end == at + 1) {
-                    return null;
-                }
-                at = end;
-            }
-            if (at < text.length() && (text.charAt(at) == 'e' || text.charAt(at) == 'E')) {
-                int sign = at + 1 < text.length() && (text.charAt(at + 1) == '+' || text.charAt(at + 1) == '-') ? 1 : 0;
-                int end = digits(text, at + 1 + sign);
-                if (end == at + 1 + sign) {
-                    return null;
-                }
-                at = end;
-            }
-            return at == text.length() ? JsonNumber.of(text) : null;
-        }
-
-        private static int digits(String text, int from) {
-            int at = from;
-            while (at < text.length() && text.charAt(at) >= '0' && text.charAt(at) <= '9') {
-                at++;
-            }
-            return at;
+            return JsonNumber.isValid(text, Integer.MAX_VALUE) ? JsonNumber.of(text) : null;
         }
     }
 }

@@ -305,17 +305,10 @@ public final class CborCodec implements Codec {
                 case 20, 21 -> tree.put(BooleanNode.valueOf(more == 21));
                 case 22, 23 -> tree.nullValue();
                 case 25 -> half(in.getShort());
-                case 26 -> real(in.getFloat(), true);
-                case 27 -> real(in.getDouble(), false);
+                case 26 -> tree.real(in.getFloat(), true);
+                case 27 -> tree.real(in.getDouble(), false);
                 default -> throw BodyFault.malformed("The body has an unsupported simple value");
             }
-        }
-
-        private void real(double value, boolean single) throws BodyFault {
-            if (!Double.isFinite(value)) {
-                throw BodyFault.malformed("A number is infinite or NaN");
-            }
-            tree.number(single ? Float.toString((float) value) : Double.toString(value));
         }
 
         /** A half-precision float (appendix D). */
@@ -324,7 +317,7 @@ public final class CborCodec implements Codec {
             int mantissa = bits & 0x3ff;
             double value =
                     exponent == 0 ? Math.scalb((double) mantissa, -24) : Math.scalb(1024.0 + mantissa, exponent - 25);
-            real(exponent == 31 ? Double.NaN : bits < 0 ? -value : value, false);
+            tree.real(exponent == 31 ? Double.NaN : bits < 0 ? -value : value, false);
         }
     }
 }

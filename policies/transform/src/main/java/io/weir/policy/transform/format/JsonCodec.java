@@ -1,34 +1,21 @@
 package io.weir.policy.transform.format;
 
-import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonLocation;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.BooleanNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.weir.protocol.http.value.Utf8;
+import io.weir.config.json.BoundedJsonParser;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.Map;
 
 /** Strict JSON (RFC 8259): UTF-8, a single value, no duplicate names. */
 public final class JsonCodec implements Codec {
-    /** Jackson's name table is shared, and clients could flood it. */
-    static final JsonFactory FACTORY = JsonFactory.builder()
-            .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
-            .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
-            .streamReadConstraints(StreamReadConstraints.builder()
-                    .maxNestingDepth(1_000)
-                    .maxStringLength(Integer.MAX_VALUE)
-                    .maxNameLength(Integer.MAX_VALUE)
-                    .maxNumberLength(1_000)
-                    .build())
-            .build();
 
     private final int depth;
 
@@ -44,11 +31,11 @@ public final class JsonCodec implements Codec {
     }
 
     static JsonNode read(byte[] body, int depth) throws BodyFault {
-        if (!isPlainUtf8(body)) {
+        if (!BoundedJsonParser.isPlainUtf8(body)) {
             throw BodyFault.malformed("The body is not UTF-8");
         }
         TreeBuilder tree = new TreeBuilder(depth);
-        try (JsonParser parser = FACTORY.createParser(body)) {
+        try (JsonParser parser = BoundedJsonParser.FACTORY.createParser(body)) {
             for (JsonToken token = parser.nextToken(); token != null; token = parser.nextToken()) {
                 take(tree, parser, token);
             }
@@ -81,16 +68,6 @@ public final class JsonCodec implements Codec {
                         : "The body is not valid JSON: line " + at.getLineNr() + ", column " + at.getColumnNr());
     }
 
-    /** Prevents encoding detection: other encodings show in the first bytes. The parser skips a UTF-8 BOM (RFC 8259 §8.1). */
-    private static boolean isPlainUtf8(byte[] text) {
-        for (int i = 0; i < Math.min(4, text.length); i++) {
-            if (text[i] == 0) {
-                return false;
-            }
-        }
-        return Utf8.isValid(text);
-    }
-
     @Override
     public byte[] write(JsonNode tree) throws BodyFault {
         return text(tree);
@@ -99,7 +76,7 @@ public final class JsonCodec implements Codec {
     /** Serializes the tree as JSON. */
     public static byte[] text(JsonNode tree) throws BodyFault {
         ByteArrayOutputStream out = new ByteArrayOutputStream(512);
-        try (JsonGenerator json = FACTORY.createGenerator(out)) {
+        try (JsonGenerator json = BoundedJsonParser.FACTORY.createGenerator(out)) {
             write(json, tree);
         } catch (IOException e) {
             throw BodyFault.unconvertible("The body cannot be represented in JSON");

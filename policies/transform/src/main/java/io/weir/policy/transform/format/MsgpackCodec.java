@@ -171,8 +171,8 @@ public final class MsgpackCodec implements Codec {
                 case 0xc0 -> tree.nullValue();
                 case 0xc2, 0xc3 -> tree.put(BooleanNode.valueOf(type == 0xc3));
                 case 0xc4, 0xc5, 0xc6 -> tree.text(base64(length(type - 0xc4)));
-                case 0xca -> real(in.getFloat(), true);
-                case 0xcb -> real(in.getDouble(), false);
+                case 0xca -> tree.real(in.getFloat(), true);
+                case 0xcb -> tree.real(in.getDouble(), false);
                 case 0xcc, 0xcd, 0xce, 0xcf, 0xd0, 0xd1, 0xd2, 0xd3 -> tree.number(integer(type));
                 case 0xd9, 0xda, 0xdb -> tree.text(text(length(type - 0xd9)));
                 case 0xdc, 0xdd -> array(length(type - 0xdc + 1));
@@ -192,13 +192,6 @@ public final class MsgpackCodec implements Codec {
                 case 0xd2 -> String.valueOf(in.getInt());
                 default -> String.valueOf(in.getLong());
             };
-        }
-
-        private void real(double value, boolean single) throws BodyFault {
-            if (!Double.isFinite(value)) {
-                throw BodyFault.malformed("A number is infinite or NaN");
-            }
-            tree.number(single ? Float.toString((float) value) : Double.toString(value));
         }
 
         /** Reads a length of one, two or four bytes. */

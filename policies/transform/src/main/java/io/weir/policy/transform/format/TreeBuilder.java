@@ -74,6 +74,14 @@ final class TreeBuilder {
         put(numberOf(text));
     }
 
+    /** @param single whether the value was a 32-bit float */
+    void real(double value, boolean single) throws BodyFault {
+        if (!Double.isFinite(value)) {
+            throw BodyFault.malformed("A number is infinite or NaN");
+        }
+        number(single ? Float.toString((float) value) : Double.toString(value));
+    }
+
     static JsonNode numberOf(String text) throws BodyFault {
         JsonNode number = JsonNumber.of(text);
         if (number == null) {
