@@ -19,6 +19,16 @@ public enum Method {
         this.idempotent = idempotent;
     }
 
+    /** The method with exactly this name, or {@link #OTHER}. */
+    public static Method of(String token) {
+        for (Method method : values()) {
+            if (method.name().equals(token)) {
+                return method;
+            }
+        }
+        return OTHER;
+    }
+
     /** Whether sending it twice has the effect of sending it once (RFC 9110 §9.2.2). */
     public boolean isIdempotent() {
         return idempotent;

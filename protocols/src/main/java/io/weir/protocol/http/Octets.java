@@ -87,4 +87,34 @@ public final class Octets {
     public static byte[] ascii(String text) {
         return text.getBytes(StandardCharsets.US_ASCII);
     }
+
+    /** Index of {@code wanted} in {@code [start, end)}, or {@code end}. */
+    public static int indexOf(byte[] buffer, char wanted, int start, int end) {
+        int i = start;
+        while (i < end && buffer[i] != wanted) {
+            i++;
+        }
+        return i;
+    }
+
+    public static int skipSpaces(byte[] buffer, int start, int end) {
+        int i = start;
+        while (i < end && (buffer[i] == ' ' || buffer[i] == '\t')) {
+            i++;
+        }
+        return i;
+    }
+
+    public static int trimEnd(byte[] buffer, int start, int end) {
+        int i = end;
+        while (i > start && (buffer[i - 1] == ' ' || buffer[i - 1] == '\t')) {
+            i--;
+        }
+        return i;
+    }
+
+    /** {@code buffer[start, end)}, one character for each byte. */
+    public static String latin1(byte[] buffer, int start, int end) {
+        return new String(buffer, start, end - start, StandardCharsets.ISO_8859_1);
+    }
 }

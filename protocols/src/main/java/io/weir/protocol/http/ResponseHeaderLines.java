@@ -24,14 +24,11 @@ public final class ResponseHeaderLines {
         List<Line> lines = new ArrayList<>(fields.count() + 2);
         for (int field = 0; field < fields.count(); field++) {
             lines.add(new Line(
-                    text(buffer, fields.nameStart(field), fields.nameEnd(field)).toLowerCase(Locale.ROOT),
-                    text(buffer, fields.nameStart(field), fields.valueEnd(field))));
+                    Octets.latin1(buffer, fields.nameStart(field), fields.nameEnd(field))
+                            .toLowerCase(Locale.ROOT),
+                    Octets.latin1(buffer, fields.nameStart(field), fields.valueEnd(field))));
         }
         return new ResponseHeaderLines(lines);
-    }
-
-    private static String text(byte[] buffer, int start, int end) {
-        return new String(buffer, start, end - start, StandardCharsets.ISO_8859_1);
     }
 
     /** The header's first value, or null. Lookups in this class take lower-case names. */

@@ -123,15 +123,6 @@ final class RequestChanges implements UpstreamRequest {
         return found;
     }
 
-    private static Method parseMethod(String text) {
-        for (Method method : Method.values()) {
-            if (method != Method.OTHER && method.name().equals(text)) {
-                return method;
-            }
-        }
-        return Method.OTHER;
-    }
-
     @Override
     public String method() {
         return ownTarget == null ? exchange.request.methodText() : ownMethod;
@@ -217,7 +208,7 @@ final class RequestChanges implements UpstreamRequest {
 
     /** By which it is decided whether the endpoint may be asked once more: of a transcoded call the client's. */
     Method retriedMethod() {
-        return ownTarget == null || exchange.call.needsTrailers() ? exchange.request.method() : parseMethod(ownMethod);
+        return ownTarget == null || exchange.call.needsTrailers() ? exchange.request.method() : Method.of(ownMethod);
     }
 
     @Override

@@ -82,8 +82,8 @@ public final class CorsRules {
             while (comma < end && buffer[comma] != ',') {
                 comma++;
             }
-            int first = skip(buffer, from, comma);
-            int last = trim(buffer, first, comma);
+            int first = Octets.skipSpaces(buffer, from, comma);
+            int last = Octets.trimEnd(buffer, first, comma);
             if (last > first) {
                 count++;
                 if (!isAllowed(buffer, first, last)) {
@@ -93,22 +93,6 @@ public final class CorsRules {
             from = comma + 1;
         }
         return count;
-    }
-
-    private static int skip(byte[] buffer, int start, int end) {
-        int i = start;
-        while (i < end && (buffer[i] == ' ' || buffer[i] == '\t')) {
-            i++;
-        }
-        return i;
-    }
-
-    private static int trim(byte[] buffer, int start, int end) {
-        int i = end;
-        while (i > start && (buffer[i - 1] == ' ' || buffer[i - 1] == '\t')) {
-            i--;
-        }
-        return i;
     }
 
     private boolean isAllowed(byte[] buffer, int start, int end) {

@@ -1,5 +1,6 @@
 package io.weir.node.decide.protect;
 
+import io.weir.protocol.http.Octets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -51,16 +52,13 @@ public final class OriginSet {
         for (String origin : origins) {
             int open = origin.indexOf(OPEN);
             if (open < 0) {
-                exact.add(ascii(origin));
+                exact.add(Octets.ascii(origin));
             } else {
-                patterns.add(new Pattern(ascii(origin.substring(0, open)), ascii(origin.substring(open + 1))));
+                patterns.add(
+                        new Pattern(Octets.ascii(origin.substring(0, open)), Octets.ascii(origin.substring(open + 1))));
             }
         }
         return new OriginSet(exact, patterns);
-    }
-
-    private static byte[] ascii(String text) {
-        return text.getBytes(java.nio.charset.StandardCharsets.US_ASCII);
     }
 
     private void put(byte[] origin) {

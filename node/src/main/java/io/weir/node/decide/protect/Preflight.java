@@ -20,7 +20,7 @@ public final class Preflight implements RequestHead {
     private Preflight(RequestHead head, String methodText) {
         this.head = head;
         this.methodText = methodText;
-        this.method = known(methodText);
+        this.method = Method.of(methodText);
     }
 
     /** Null if {@code head} is not a preflight. */
@@ -29,15 +29,6 @@ public final class Preflight implements RequestHead {
         return field < 0 || head.indexOf(ORIGIN, 0) < 0
                 ? null
                 : new Preflight(head, head.text(head.valueStart(field), head.valueEnd(field)));
-    }
-
-    private static Method known(String token) {
-        for (Method known : Method.values()) {
-            if (known != Method.OTHER && known.name().equals(token)) {
-                return known;
-            }
-        }
-        return Method.OTHER;
     }
 
     @Override

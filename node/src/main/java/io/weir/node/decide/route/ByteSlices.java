@@ -14,31 +14,6 @@ final class ByteSlices {
         return b >= 'A' && b <= 'Z' ? b + 32 : b;
     }
 
-    /** Index of {@code wanted} in {@code [start, end)}, or {@code end}. */
-    static int indexOf(byte[] buffer, char wanted, int start, int end) {
-        int i = start;
-        while (i < end && buffer[i] != wanted) {
-            i++;
-        }
-        return i;
-    }
-
-    static int skipSpaces(byte[] buffer, int start, int end) {
-        int i = start;
-        while (i < end && (buffer[i] == ' ' || buffer[i] == '\t')) {
-            i++;
-        }
-        return i;
-    }
-
-    static int trimEnd(byte[] buffer, int start, int end) {
-        int i = end;
-        while (i > start && (buffer[i - 1] == ' ' || buffer[i - 1] == '\t')) {
-            i--;
-        }
-        return i;
-    }
-
     /** Sequentially numbered names have adjacent hashes, which would cause long probe runs (Knuth, TAOCP 6.4). */
     static int spread(int hash) {
         int spread = hash * 0x9e3779b9;

@@ -128,7 +128,7 @@ final class PathInterpretation {
         for (int in = start; in < end; in++) {
             byte b = path[in];
             if (b == ';' && (reading & PARAMETERS) != 0) {
-                in = ByteSlices.indexOf(path, '/', in, end) - 1;
+                in = Octets.indexOf(path, '/', in, end) - 1;
             } else if (b != '%') {
                 form[out++] = distinct(b);
             } else {
@@ -167,7 +167,7 @@ final class PathInterpretation {
         int out = start;
         for (int in = start; in < end; in++) {
             if (form[in] == ';') {
-                in = ByteSlices.indexOf(form, '/', in, end) - 1;
+                in = Octets.indexOf(form, '/', in, end) - 1;
             } else {
                 form[out++] = form[in];
             }
@@ -211,7 +211,7 @@ final class PathInterpretation {
         int out = start;
         int slash = start;
         while (slash < end) {
-            int next = ByteSlices.indexOf(form, '/', slash + 1, end);
+            int next = Octets.indexOf(form, '/', slash + 1, end);
             boolean empty = next - slash == 1 || next - slash == 2 && form[slash + 1] == '.';
             if (!empty) {
                 System.arraycopy(form, slash, form, out, next - slash);

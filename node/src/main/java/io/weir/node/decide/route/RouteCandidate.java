@@ -66,7 +66,7 @@ final class RouteCandidate implements RouteSelector, Comparable<RouteCandidate> 
         versions = spec.versions();
         methodBits = bits(match.methods());
         otherMethods = texts(match.methods().stream()
-                .filter(method -> known(method) == Method.OTHER)
+                .filter(method -> Method.of(method) == Method.OTHER)
                 .toList());
         listeners = texts(match.listeners());
         headers = FieldTest.of(match.headers());
@@ -83,19 +83,10 @@ final class RouteCandidate implements RouteSelector, Comparable<RouteCandidate> 
     private static int bits(List<String> methods) {
         int bits = 0;
         for (String method : methods) {
-            bits |= known(method).bit();
+            bits |= Method.of(method).bit();
         }
         boolean get = (bits & Method.GET.bit()) != 0;
         return get ? bits | Method.HEAD.bit() : bits;
-    }
-
-    private static Method known(String method) {
-        for (Method known : Method.values()) {
-            if (known.name().equals(method)) {
-                return known;
-            }
-        }
-        return Method.OTHER;
     }
 
     @Override

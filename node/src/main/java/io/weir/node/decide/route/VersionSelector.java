@@ -107,7 +107,7 @@ public final class VersionSelector {
         for (int i = head.indexOf(in, 0); i >= 0; i = head.indexOf(in, i + 1)) {
             int end = head.valueEnd(i);
             for (int start = head.valueStart(i); start < end; ) {
-                int next = ByteSlices.indexOf(buffer, ',', start, end);
+                int next = Octets.indexOf(buffer, ',', start, end);
                 int version = MediaRange.version(buffer, start, next, names);
                 if (version >= 0) {
                     return version;
@@ -135,17 +135,17 @@ public final class VersionSelector {
 
         /** Index of the version in {@code names}, or one of the constants. */
         static int version(byte[] buffer, int start, int end, byte[][] names) {
-            int typeEnd = ByteSlices.indexOf(buffer, ';', start, end);
+            int typeEnd = Octets.indexOf(buffer, ';', start, end);
             for (int at = typeEnd + 1; at < end; ) {
-                int next = ByteSlices.indexOf(buffer, ';', at, end);
-                int equals = ByteSlices.indexOf(buffer, '=', at, next);
-                int from = ByteSlices.skipSpaces(buffer, at, equals);
+                int next = Octets.indexOf(buffer, ';', at, end);
+                int equals = Octets.indexOf(buffer, '=', at, next);
+                int from = Octets.skipSpaces(buffer, at, equals);
                 if (equals < next && Octets.equalsIgnoreCase(buffer, from, equals, VERSION)) {
-                    return ofParameter(buffer, equals + 1, ByteSlices.trimEnd(buffer, equals + 1, next), names);
+                    return ofParameter(buffer, equals + 1, Octets.trimEnd(buffer, equals + 1, next), names);
                 }
                 at = next + 1;
             }
-            return ofSubtype(buffer, start, ByteSlices.trimEnd(buffer, start, typeEnd), names);
+            return ofSubtype(buffer, start, Octets.trimEnd(buffer, start, typeEnd), names);
         }
 
         private static int ofParameter(byte[] buffer, int start, int end, byte[][] names) {
@@ -155,12 +155,12 @@ public final class VersionSelector {
 
         /** The part after the last dot of {@code vnd.acme.v1+json} is a version if it is known or looks like one. */
         private static int ofSubtype(byte[] buffer, int start, int end, byte[][] names) {
-            int subtype = ByteSlices.indexOf(buffer, '/', start, end) + 1;
+            int subtype = Octets.indexOf(buffer, '/', start, end) + 1;
             if (subtype + VENDOR.length > end
                     || !Octets.equalsIgnoreCase(buffer, subtype, subtype + VENDOR.length, VENDOR)) {
                 return NO_VERSION;
             }
-            int plus = ByteSlices.indexOf(buffer, '+', subtype, end);
+            int plus = Octets.indexOf(buffer, '+', subtype, end);
             int dot = plus;
             while (dot > subtype && buffer[dot - 1] != '.') {
                 dot--;

@@ -2,6 +2,7 @@ package io.weir.node.filter.rewrite;
 
 import io.weir.protocol.http.HeaderTable;
 import io.weir.protocol.http.KnownHeader;
+import io.weir.protocol.http.Octets;
 import io.weir.protocol.http.ParsedResponse;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -31,15 +32,11 @@ public final class ResponseHeaders {
         for (int field = 0; field < fields.count(); field++) {
             if (!KnownHeader.isHopByHop(fields.known(field)) && !fields.isNamedByConnection(field)) {
                 all.lines.add(new Line(
-                        text(head, fields.nameStart(field), fields.nameEnd(field)),
-                        text(head, fields.valueStart(field), fields.valueEnd(field))));
+                        Octets.latin1(head.buffer(), fields.nameStart(field), fields.nameEnd(field)),
+                        Octets.latin1(head.buffer(), fields.valueStart(field), fields.valueEnd(field))));
             }
         }
         return all;
-    }
-
-    private static String text(ParsedResponse head, int start, int end) {
-        return new String(head.buffer(), start, end - start, StandardCharsets.ISO_8859_1);
     }
 
     /** The comma-joined values, or null. */

@@ -65,18 +65,15 @@ record StoredHead(
             if (KnownHeader.isHopByHop(fields.known(field))) {
                 continue;
             }
-            String name = text(head, fields.nameStart(field), fields.nameEnd(field));
+            String name = Octets.latin1(head.buffer(), fields.nameStart(field), fields.nameEnd(field));
             if (!fields.isNamedByConnection(field)) {
-                lines.add(new Line(name, text(head, fields.valueStart(field), fields.valueEnd(field))));
+                lines.add(
+                        new Line(name, Octets.latin1(head.buffer(), fields.valueStart(field), fields.valueEnd(field))));
             } else if (END_TO_END.contains(name.toLowerCase(Locale.ROOT))) {
                 lines.add(new Line("Vary", ANYTHING)); // uncacheable: a dropped caching header cannot be honored later
             }
         }
-        return of(head.status(), text(head, head.reasonStart(), head.reasonEnd()), lines, nowSeconds);
-    }
-
-    private static String text(ParsedResponse head, int start, int end) {
-        return new String(head.buffer(), start, end - start, StandardCharsets.ISO_8859_1);
+        return of(head.status(), Octets.latin1(head.buffer(), head.reasonStart(), head.reasonEnd()), lines, nowSeconds);
     }
 
     private static StoredHead of(int status, String reason, List<Line> lines, long nowSeconds) {

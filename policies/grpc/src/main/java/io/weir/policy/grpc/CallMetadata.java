@@ -4,6 +4,7 @@ import io.weir.protocol.grpc.GrpcCode;
 import io.weir.protocol.grpc.GrpcMessage;
 import io.weir.protocol.http.HeaderTable;
 import io.weir.protocol.http.KnownHeader;
+import io.weir.protocol.http.Octets;
 import io.weir.protocol.http.ParsedResponse;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
@@ -39,8 +40,8 @@ record CallMetadata(
                     && known != KnownHeader.CONTENT_LENGTH
                     && !fields.isNamedByConnection(field)) {
                 reading.field(
-                        text(head.buffer(), fields.nameStart(field), fields.nameEnd(field)),
-                        text(head.buffer(), fields.valueStart(field), fields.valueEnd(field)));
+                        Octets.latin1(head.buffer(), fields.nameStart(field), fields.nameEnd(field)),
+                        Octets.latin1(head.buffer(), fields.valueStart(field), fields.valueEnd(field)));
             }
         }
         return reading.fields();
@@ -52,7 +53,7 @@ record CallMetadata(
         int start = 0;
         for (int i = 0; i < trailers.length; i++) {
             if (trailers[i] == '\n') {
-                String line = text(trailers, start, i);
+                String line = Octets.latin1(trailers, start, i);
                 int colon = line.indexOf(':');
                 if (colon > 0) {
                     reading.field(
@@ -62,10 +63,6 @@ record CallMetadata(
             }
         }
         return reading.fields();
-    }
-
-    private static String text(byte[] buffer, int start, int end) {
-        return new String(buffer, start, end - start, StandardCharsets.ISO_8859_1);
     }
 
     private static final class Reading {

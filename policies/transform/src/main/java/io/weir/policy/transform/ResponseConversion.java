@@ -6,6 +6,7 @@ import io.weir.policy.api.support.ProblemText;
 import io.weir.policy.transform.format.BodyFault;
 import io.weir.protocol.http.HeaderTable;
 import io.weir.protocol.http.KnownHeader;
+import io.weir.protocol.http.Octets;
 import io.weir.protocol.http.ParsedResponse;
 import io.weir.protocol.http.Problem;
 import java.io.ByteArrayOutputStream;
@@ -208,8 +209,8 @@ final class ResponseConversion implements ResponseTranslation {
             for (int field = 0; field < fields.count(); field++) {
                 if (!KnownHeader.isHopByHop(fields.known(field)) && !fields.isNamedByConnection(field)) {
                     reading.field(
-                            text(head.buffer(), fields.nameStart(field), fields.nameEnd(field)),
-                            text(head.buffer(), fields.valueStart(field), fields.valueEnd(field)));
+                            Octets.latin1(head.buffer(), fields.nameStart(field), fields.nameEnd(field)),
+                            Octets.latin1(head.buffer(), fields.valueStart(field), fields.valueEnd(field)));
                 }
             }
             String type = reading.types == 1 ? reading.type : "";
@@ -220,10 +221,6 @@ final class ResponseConversion implements ResponseTranslation {
                     fields.contentLength(),
                     reading.same.toString(),
                     reading.others.toString());
-        }
-
-        private static String text(byte[] buffer, int start, int end) {
-            return new String(buffer, start, end - start, StandardCharsets.ISO_8859_1);
         }
 
         private static final class Reading {

@@ -1,6 +1,7 @@
 package io.weir.protocol.http.value;
 
 import io.weir.protocol.http.HeaderName;
+import io.weir.protocol.http.Octets;
 import io.weir.protocol.http.RequestHead;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,12 +30,12 @@ public final class Cookies {
         for (int field = head.indexOf(COOKIE, 0); field >= 0; field = head.indexOf(COOKIE, field + 1)) {
             int end = head.valueEnd(field);
             for (int start = head.valueStart(field); start < end; ) {
-                int next = indexOf(head.buffer(), ';', start, end);
-                int from = skipSpaces(head.buffer(), start, next);
+                int next = Octets.indexOf(head.buffer(), ';', start, end);
+                int from = Octets.skipSpaces(head.buffer(), start, next);
                 if (begins(head.buffer(), from, next, prefix)) {
                     names = with(
                             names,
-                            head.text(from, indexOf(head.buffer(), '=', from, next))
+                            head.text(from, Octets.indexOf(head.buffer(), '=', from, next))
                                     .strip());
                 }
                 start = next + 1;
@@ -62,8 +63,8 @@ public final class Cookies {
         for (int field = head.indexOf(COOKIE, 0); field >= 0; field = head.indexOf(COOKIE, field + 1)) {
             int end = head.valueEnd(field);
             for (int start = head.valueStart(field); start < end; ) {
-                int next = indexOf(head.buffer(), ';', start, end);
-                int from = skipSpaces(head.buffer(), start, next);
+                int next = Octets.indexOf(head.buffer(), ';', start, end);
+                int from = Octets.skipSpaces(head.buffer(), start, next);
                 if (named(head.buffer(), from, next, name) && left-- == 0) {
                     return trimmed(head.buffer(), from + name.length() + 1, next);
                 }
@@ -74,12 +75,8 @@ public final class Cookies {
     }
 
     private static long trimmed(byte[] buffer, int start, int end) {
-        int from = skipSpaces(buffer, start, end);
-        int to = end;
-        while (to > from && (buffer[to - 1] == ' ' || buffer[to - 1] == '\t')) {
-            to--;
-        }
-        return QueryBytes.range(from, to);
+        int from = Octets.skipSpaces(buffer, start, end);
+        return QueryBytes.range(from, Octets.trimEnd(buffer, from, end));
     }
 
     private static boolean named(byte[] buffer, int start, int end, String name) {
@@ -97,21 +94,5 @@ public final class Cookies {
             }
         }
         return true;
-    }
-
-    private static int skipSpaces(byte[] buffer, int start, int end) {
-        int i = start;
-        while (i < end && (buffer[i] == ' ' || buffer[i] == '\t')) {
-            i++;
-        }
-        return i;
-    }
-
-    private static int indexOf(byte[] buffer, char wanted, int start, int end) {
-        int i = start;
-        while (i < end && buffer[i] != wanted) {
-            i++;
-        }
-        return i;
     }
 }

@@ -21,12 +21,8 @@ public final class MediaTypeSet {
         static Entry of(String type) {
             int star = type.indexOf('*');
             return star < 0
-                    ? new Entry(ascii(type), NOTHING, false)
-                    : new Entry(ascii(type.substring(0, star)), ascii(type.substring(star + 1)), true);
-        }
-
-        private static byte[] ascii(String text) {
-            return text.getBytes(StandardCharsets.US_ASCII);
+                    ? new Entry(Octets.ascii(type), NOTHING, false)
+                    : new Entry(Octets.ascii(type.substring(0, star)), Octets.ascii(type.substring(star + 1)), true);
         }
 
         boolean matches(byte[] buffer, int from, int to) {
