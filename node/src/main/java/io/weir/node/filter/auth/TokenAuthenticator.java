@@ -1,10 +1,7 @@
 package io.weir.node.filter.auth;
 
 import io.weir.config.model.Credential;
-import io.weir.config.model.Credential.Place;
-import io.weir.config.model.Credential.TokenPlace;
 import io.weir.node.filter.auth.Authenticator.AuthenticatorContext;
-import io.weir.node.filter.auth.Authenticator.CredentialStripper;
 import io.weir.node.filter.auth.token.TokenValidator;
 import io.weir.node.filter.auth.token.VerifiedToken;
 import io.weir.node.state.Revocations;
@@ -14,14 +11,8 @@ import io.weir.policy.api.Identity;
 import io.weir.policy.api.Identity.CredentialLifetime;
 import io.weir.policy.api.support.Claims;
 import io.weir.protocol.hash.Sha256;
-import io.weir.protocol.http.HeaderName;
-import io.weir.protocol.http.Octets;
 import io.weir.protocol.http.RequestHead;
-import io.weir.protocol.http.value.Cookies;
-import io.weir.protocol.http.value.QueryBytes;
-import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
-import java.util.Optional;
 
 /**
  * Authenticates bearer tokens (RFC 6750). A cached token costs one hash and two lookups, without allocation; a new one
@@ -32,13 +23,13 @@ final class TokenAuthenticator implements Authenticator {
     private static final String INTROSPECTION = "introspection";
     private static final Object NOTHING = new Object();
 
-    private final TokenLocation location;
+    private final CredentialLocation location;
     private final TokenValidator judge;
     private final TokenIdentities identities;
     private final Revocations revocations;
 
     private TokenAuthenticator(
-            TokenLocation location, TokenValidator judge, TokenIdentities identities, Revocations revocations) {
+            CredentialLocation location, TokenValidator judge, TokenIdentities identities, Revocations revocations) {
         this.location = location;
         this.judge = judge;
         this.identities = identities;
@@ -49,7 +40,7 @@ final class TokenAuthenticator implements Authenticator {
     static TokenAuthenticator of(Credential.Jwt jwt, AuthenticatorContext parts) {
         Revocations revocations = parts.ports().revocations();
         return new TokenAuthenticator(
-                new TokenLocation(jwt.from(), parts.stripping()),
+                CredentialLocation.ofToken(jwt.from(), parts.stripping()),
                 parts.ports().providers().validator(jwt),
                 new TokenIdentities(
                         parts.consumers(), revocations, claims -> Claims.text(claims, "iss"), jwt.mapping(), JWT),
@@ -61,7 +52,7 @@ final class TokenAuthenticator implements Authenticator {
         Revocations revocations = parts.ports().revocations();
         String issuer = policy.issuer().orElse("");
         return new TokenAuthenticator(
-                new TokenLocation(policy.from(), parts.stripping()),
+                CredentialLocation.ofToken(policy.from(), parts.stripping()),
                 parts.ports().providers().validator(policy),
                 new TokenIdentities(parts.consumers(), revocations, claims -> issuer, policy.mapping(), INTROSPECTION),
                 revocations);
@@ -70,7 +61,7 @@ final class TokenAuthenticator implements Authenticator {
     @Override
     public Result authenticate(FilterContext exchange, AuthCallback later) {
         long range = location.take(exchange);
-        if (range == TokenLocation.NONE) {
+        if (range == CredentialLocation.NONE) {
             return Result.ABSENT;
         }
         int start = (int) (range >>> 32);
@@ -102,7 +93,7 @@ final class TokenAuthenticator implements Authenticator {
     public void withhold(FilterContext exchange) {
         long range = location.find(exchange.head());
         byte[] buffer = exchange.head().buffer();
-        if (range != TokenLocation.NONE
+        if (range != CredentialLocation.NONE
                 && judge.isIntendedRecipient(Arrays.copyOfRange(buffer, (int) (range >>> 32), (int) range))) {
             location.take(exchange);
         }
@@ -146,70 +137,5 @@ final class TokenAuthenticator implements Authenticator {
                 : new Result.ValidCredential(identity.limitedTo(CredentialLifetime.ENDLESS.until(token.endMillis())));
         token.cacheResult(this, version, result);
         return result;
-    }
-
-    /** The location of a token in a request, by default {@code Authorization: Bearer} (RFC 6750 §2.1). Immutable. */
-    private static final class TokenLocation {
-        static final long NONE = -1;
-
-        private static final HeaderName AUTHORIZATION = HeaderName.of("authorization");
-        private static final byte[] BEARER = Octets.ascii("bearer");
-        private static final byte[] NO_SCHEME = new byte[0];
-
-        private final Place place;
-        private final String name;
-        private final HeaderName field;
-        /** Also matches the spellings that CGI treats as the same header. */
-        private final HeaderName spellings;
-
-        private final byte[] parameter;
-        private final byte[] scheme;
-        private final CredentialStripper stripping;
-
-        TokenLocation(Optional<TokenPlace> from, CredentialStripper stripping) {
-            place = from.map(TokenPlace::place).orElse(Place.HEADER);
-            name = from.map(TokenPlace::name).orElse("");
-            field = from.isEmpty() ? AUTHORIZATION : HeaderName.of(name);
-            spellings = HeaderName.loose(field.toString());
-            scheme = field.equals(AUTHORIZATION) ? BEARER : NO_SCHEME;
-            parameter = name.getBytes(StandardCharsets.UTF_8);
-            this.stripping = stripping;
-        }
-
-        /** Strips the token and returns its range in the head's buffer, or {@link #NONE}. */
-        long take(FilterContext exchange) {
-            long range = find(exchange.head());
-            if (range != NONE) {
-                switch (place) {
-                    case HEADER -> stripping.header(exchange, field);
-                    case QUERY -> stripping.parameter(exchange, name);
-                    case COOKIE -> stripping.cookie(exchange, name);
-                }
-            }
-            if (place == Place.HEADER
-                    && scheme.length == 0
-                    && AuthSchemes.hasCgiAlias(exchange.head(), field, spellings)) {
-                // Never verified, so dropped even if the policy forwards credentials.
-                exchange.request().removeClientHeader(spellings);
-            }
-            return range;
-        }
-
-        boolean isRepeated(RequestHead head) {
-            return switch (place) {
-                case HEADER -> AuthSchemes.isRepeated(head, field) || AuthSchemes.hasCgiAlias(head, field, spellings);
-                case QUERY -> QueryBytes.isRepeated(head.buffer(), head.queryStart(), head.queryEnd(), parameter);
-                case COOKIE -> Cookies.isRepeated(head, name);
-            };
-        }
-
-        /** Like {@link #take}, without stripping. */
-        long find(RequestHead head) {
-            return switch (place) {
-                case HEADER -> AuthSchemes.find(head, field, scheme);
-                case QUERY -> QueryBytes.find(head.buffer(), head.queryStart(), head.queryEnd(), parameter);
-                case COOKIE -> Cookies.range(head, name);
-            };
-        }
     }
 }
