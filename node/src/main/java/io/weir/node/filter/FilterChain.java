@@ -13,7 +13,7 @@ import io.weir.config.model.RequestKey;
 import io.weir.config.model.RewritePolicy;
 import io.weir.config.model.Route.Action;
 import io.weir.config.model.WebSocketPolicy;
-import io.weir.node.decide.auth.AccessDecision;
+import io.weir.node.decide.auth.AccessCondition;
 import io.weir.node.decide.route.GuardedRoute.Guards;
 import io.weir.node.filter.RateLimitFilter.CompiledRateLimit;
 import io.weir.node.filter.adapt.AdaptedVersion;
@@ -72,7 +72,7 @@ final class FilterChain implements PolicyModule.Gateway {
     private final Map<String, AuthenticateFilter> authenticate = new HashMap<>();
 
     /** Shared, because an expression takes milliseconds to compile. */
-    private final Map<String, AccessDecision> decisions = new HashMap<>();
+    private final Map<String, AccessCondition> decisions = new HashMap<>();
 
     /** By the names of a route's policies: most routes of a large configuration have the same few combinations. */
     private final Map<List<String>, PolicySet> sets = new HashMap<>();
@@ -242,7 +242,7 @@ final class FilterChain implements PolicyModule.Gateway {
     }
 
     Filter authorize(Policy.Authorize policy, RouteFilters route) {
-        AccessDecision decision = decisions.computeIfAbsent(policy.name(), name -> new AccessDecision(policy.rule()));
+        AccessCondition decision = decisions.computeIfAbsent(policy.name(), name -> AccessCondition.of(policy.rule()));
         Optional<Policy.Authenticate> who =
                 of(route.policies(), Policy.Authenticate.class).stream().findFirst();
         return authorize.computeIfAbsent(

@@ -18,8 +18,14 @@ import javax.security.auth.x500.X500Principal;
 import org.jspecify.annotations.Nullable;
 
 /** A compiled condition of an {@link AccessRule}. Immutable. */
-interface AccessCondition {
+public interface AccessCondition {
+    /** Only {@link Ternary#YES} allows the request. {@link Ternary#UNKNOWN}: more information about the caller might. */
     Ternary evaluate(AccessSubject subject);
+
+    /** The scopes that would admit a denied caller; empty if none would help. */
+    default Set<String> neededScopes(AccessSubject subject) {
+        return scopes(subject).orElse(Set.of());
+    }
 
     /**
      * For a denied caller, the scopes that would satisfy the condition, all else unchanged (RFC 6750 §3.1). An empty

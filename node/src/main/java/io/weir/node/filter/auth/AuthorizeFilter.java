@@ -2,7 +2,7 @@ package io.weir.node.filter.auth;
 
 import io.weir.config.expression.Expression;
 import io.weir.config.expression.Variables;
-import io.weir.node.decide.auth.AccessDecision;
+import io.weir.node.decide.auth.AccessCondition;
 import io.weir.node.decide.auth.AccessSubject;
 import io.weir.node.decide.auth.ClientCertificateNames;
 import io.weir.node.decide.auth.Glob;
@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 public final class AuthorizeFilter implements Filter {
     private static final Problem FORBIDDEN = Problem.of(403, "forbidden", "Access denied");
 
-    private final AccessDecision decision;
+    private final AccessCondition decision;
     private final @Nullable AuthenticateFilter authenticate;
     private final Set<String> challenges;
     private final HeaderName[] hidden;
@@ -44,7 +44,7 @@ public final class AuthorizeFilter implements Filter {
      * @param authenticate the route's authentication filter
      * @param hidden identity headers, which rules must not see
      */
-    public AuthorizeFilter(AccessDecision decision, Optional<AuthenticateFilter> authenticate, HeaderName[] hidden) {
+    public AuthorizeFilter(AccessCondition decision, Optional<AuthenticateFilter> authenticate, HeaderName[] hidden) {
         this.decision = decision;
         this.hidden = hidden;
         this.authenticate = authenticate.orElse(null);
@@ -54,7 +54,7 @@ public final class AuthorizeFilter implements Filter {
     @Override
     public Outcome onRequest(FilterContext exchange) {
         RequestSubject subject = new RequestSubject(exchange, exchange.identity(), hidden);
-        Ternary truth = decision.decide(subject);
+        Ternary truth = decision.evaluate(subject);
         if (truth == Ternary.YES) {
             return Outcome.CONTINUE;
         }
@@ -81,7 +81,7 @@ public final class AuthorizeFilter implements Filter {
     private boolean couldAuthenticate(RequestSubject subject) {
         return !subject.isAuthenticated()
                 && !challenges.isEmpty()
-                && decision.decide(subject.withoutCaller()) == Ternary.UNKNOWN;
+                && decision.evaluate(subject.withoutCaller()) == Ternary.UNKNOWN;
     }
 
     /** If the token lacks only scopes, lists them so that the client can get another (RFC 6750 §3.1). */

@@ -88,9 +88,9 @@ final class AccessDecisionTest {
     @ParameterizedTest(name = "{0}: {3}")
     @MethodSource("rules")
     void aRuleIsAskedOfSomebodyAndOfNobody(AccessRule rule, Ternary acme, Ternary nobody, String reason) {
-        AccessDecision decision = new AccessDecision(rule);
-        assertThat(decision.decide(TestSubject.acme())).as(reason).isEqualTo(acme);
-        assertThat(decision.decide(TestSubject.NOBODY)).as(reason).isEqualTo(nobody);
+        AccessCondition decision = AccessCondition.of(rule);
+        assertThat(decision.evaluate(TestSubject.acme())).as(reason).isEqualTo(acme);
+        assertThat(decision.evaluate(TestSubject.NOBODY)).as(reason).isEqualTo(nobody);
     }
 
     static Stream<Arguments> combinations() {
@@ -107,20 +107,20 @@ final class AccessDecisionTest {
     @MethodSource("combinations")
     void whatIsNotKnownStaysSoUnlessTheRestDecides(AccessRule one, AccessRule other, Ternary all, Ternary any) {
         for (List<AccessRule> items : List.of(List.of(one, other), List.of(other, one))) {
-            assertThat(new AccessDecision(new AllOf(items)).decide(TestSubject.acme()))
+            assertThat(AccessCondition.of(new AllOf(items)).evaluate(TestSubject.acme()))
                     .isEqualTo(all);
-            assertThat(new AccessDecision(new AnyOf(items)).decide(TestSubject.acme()))
+            assertThat(AccessCondition.of(new AnyOf(items)).evaluate(TestSubject.acme()))
                     .isEqualTo(any);
         }
     }
 
     @Test
     void whoeverMayGetMayHead() {
-        AccessDecision reading = new AccessDecision(new Method(List.of("GET")));
-        assertThat(reading.decide(TestSubject.acme().with("HEAD"))).isEqualTo(Ternary.YES);
-        assertThat(reading.decide(TestSubject.acme().with("get"))).isEqualTo(Ternary.NO);
-        AccessDecision asking = new AccessDecision(new Method(List.of("HEAD")));
-        assertThat(asking.decide(TestSubject.acme().with("GET"))).isEqualTo(Ternary.NO);
+        AccessCondition reading = AccessCondition.of(new Method(List.of("GET")));
+        assertThat(reading.evaluate(TestSubject.acme().with("HEAD"))).isEqualTo(Ternary.YES);
+        assertThat(reading.evaluate(TestSubject.acme().with("get"))).isEqualTo(Ternary.NO);
+        AccessCondition asking = AccessCondition.of(new Method(List.of("HEAD")));
+        assertThat(asking.evaluate(TestSubject.acme().with("GET"))).isEqualTo(Ternary.NO);
     }
 
     /** Whatever the rule: dropping one's credentials gains nothing that any caller would be refused. */
@@ -130,14 +130,14 @@ final class AccessDecisionTest {
         Random random = new Random(seed);
         for (int i = 0; i < 20_000; i++) {
             AccessRule rule = rule(random, 4);
-            AccessDecision decision = new AccessDecision(rule);
-            Ternary nobody = decision.decide(TestSubject.NOBODY);
+            AccessCondition decision = AccessCondition.of(rule);
+            Ternary nobody = decision.evaluate(TestSubject.NOBODY);
             if (nobody != Ternary.UNKNOWN) {
-                assertThat(decision.decide(TestSubject.acme()))
+                assertThat(decision.evaluate(TestSubject.acme()))
                         .as("%s, seed %s", rule, seed)
                         .isEqualTo(nobody);
             }
-            assertThat(new AccessDecision(new Not(rule)).decide(TestSubject.NOBODY))
+            assertThat(AccessCondition.of(new Not(rule)).evaluate(TestSubject.NOBODY))
                     .as("%s, seed %s", rule, seed)
                     .isEqualTo(nobody.negated());
         }
@@ -186,12 +186,12 @@ final class AccessDecisionTest {
     @ParameterizedTest(name = "{0}: {2}")
     @MethodSource("scopes")
     void theScopesThatWouldHelpAreNamedAndHelp(AccessRule rule, Set<String> needed, String reason) {
-        AccessDecision decision = new AccessDecision(rule);
+        AccessCondition decision = AccessCondition.of(rule);
         TestSubject acme = TestSubject.acme();
-        assertThat(decision.decide(acme)).isNotEqualTo(Ternary.YES);
+        assertThat(decision.evaluate(acme)).isNotEqualTo(Ternary.YES);
         assertThat(decision.neededScopes(acme)).as(reason).isEqualTo(needed);
         if (!needed.isEmpty()) {
-            assertThat(decision.decide(acme.with(needed))).isEqualTo(Ternary.YES);
+            assertThat(decision.evaluate(acme.with(needed))).isEqualTo(Ternary.YES);
         }
     }
 }

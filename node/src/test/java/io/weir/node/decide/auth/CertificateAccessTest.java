@@ -43,28 +43,28 @@ final class CertificateAccessTest {
     void namesAreComparedWithPatterns(String san, String subject, String issuer, Ternary expected, String reason) {
         AccessRule.Certificate rule = new AccessRule.Certificate(
                 Optional.ofNullable(san), Optional.ofNullable(subject), Optional.ofNullable(issuer));
-        AccessDecision decision = new AccessDecision(rule);
+        AccessCondition decision = AccessCondition.of(rule);
         for (int i = 0; i < 2; i++) {
-            assertThat(decision.decide(TestSubject.NOBODY.showing(ROBOT)))
+            assertThat(decision.evaluate(TestSubject.NOBODY.showing(ROBOT)))
                     .as(reason)
                     .isEqualTo(expected);
         }
     }
 
-    private static AccessDecision not(String san) {
-        return new AccessDecision(
+    private static AccessCondition not(String san) {
+        return AccessCondition.of(
                 new AccessRule.Not(new AccessRule.Certificate(Optional.of(san), Optional.empty(), Optional.empty())));
     }
 
     @Test
     void noCertificateAndNamesThatCannotBeReadAreNoReasonToLetAnybodyIn() {
         TestLeaf odd = CLIENTS.leaf("odd").nameless().extension(Extension.subjectAlternativeName, new byte[] {1, 2, 3});
-        assertThat(not("bad.example.com").decide(TestSubject.NOBODY)).isEqualTo(Ternary.UNKNOWN);
+        assertThat(not("bad.example.com").evaluate(TestSubject.NOBODY)).isEqualTo(Ternary.UNKNOWN);
         assertThat(not("bad.example.com")
-                        .decide(TestSubject.NOBODY.showing(odd.issue().leaf())))
+                        .evaluate(TestSubject.NOBODY.showing(odd.issue().leaf())))
                 .isEqualTo(Ternary.UNKNOWN);
         X509Certificate plain = CLIENTS.leaf("plain").nameless().issue().leaf();
-        assertThat(not("bad.example.com").decide(TestSubject.NOBODY.showing(plain)))
+        assertThat(not("bad.example.com").evaluate(TestSubject.NOBODY.showing(plain)))
                 .isEqualTo(Ternary.YES);
     }
 }

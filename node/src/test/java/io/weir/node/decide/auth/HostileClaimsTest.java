@@ -22,7 +22,7 @@ final class HostileClaimsTest {
     private static final List<String> NAMES =
             List.of("dept", "roles", "a.b", "a", "", "\u0000", "consumer", "__proto__");
 
-    private static final List<AccessDecision[]> RULES = Stream.of(
+    private static final List<AccessCondition[]> RULES = Stream.of(
                     claim("dept", "sales"),
                     claim("a.b", "7"),
                     claim("a.b.a.b", "true"),
@@ -35,7 +35,7 @@ final class HostileClaimsTest {
                     cel("consumer.claims == consumer.claims.a"),
                     cel("int(consumer.claims.dept) > int(consumer.claims.a)"),
                     cel("timestamp(consumer.claims.dept) < timestamp(consumer.claims.a)"))
-            .map(rule -> new AccessDecision[] {new AccessDecision(rule), new AccessDecision(new AccessRule.Not(rule))})
+            .map(rule -> new AccessCondition[] {AccessCondition.of(rule), AccessCondition.of(new AccessRule.Not(rule))})
             .toList();
 
     private static AccessRule claim(String name, String value) {
@@ -55,9 +55,9 @@ final class HostileClaimsTest {
         for (int i = 0; i < 5_000; i++) {
             Map<String, Object> claims = map(random, 3);
             TestSubject subject = new TestSubject(true, Set.of(), Set.of(), claims, "acme", "", "GET", null);
-            for (AccessDecision[] rule : RULES) {
-                Ternary truth = rule[0].decide(subject);
-                assertThat(rule[1].decide(subject))
+            for (AccessCondition[] rule : RULES) {
+                Ternary truth = rule[0].evaluate(subject);
+                assertThat(rule[1].evaluate(subject))
                         .as("%s, seed %s", claims, seed)
                         .isEqualTo(truth.negated());
                 responses.add(truth);

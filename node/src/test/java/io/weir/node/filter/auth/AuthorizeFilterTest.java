@@ -6,7 +6,7 @@ import io.weir.config.model.AccessRule;
 import io.weir.config.model.Credential;
 import io.weir.config.model.Policy;
 import io.weir.config.model.Policy.Requirement;
-import io.weir.node.decide.auth.AccessDecision;
+import io.weir.node.decide.auth.AccessCondition;
 import io.weir.node.filter.CompilerPorts;
 import io.weir.node.filter.auth.Authenticators.AnonymousAuthenticator;
 import io.weir.node.state.EndpointStatus.EndpointStatuses;
@@ -43,7 +43,7 @@ final class AuthorizeFilterTest {
                 new ConsumerIndex(List.of(), Revocations.NONE),
                 ports,
                 new AuthenticationState(ports));
-        return new AuthorizeFilter(new AccessDecision(rule), Optional.of(authenticate), new HeaderName[0]);
+        return new AuthorizeFilter(AccessCondition.of(rule), Optional.of(authenticate), new HeaderName[0]);
     }
 
     private static TestExchange exchange(String method, String group, Set<String> scopes) {
@@ -114,7 +114,7 @@ final class AuthorizeFilterTest {
         assertThat(refusal(filter(posting), nobody)).isEqualTo("forbidden");
         assertThat(nobody.responseFields).isEmpty();
         AuthorizeFilter unasked = new AuthorizeFilter(
-                new AccessDecision(new AccessRule.Group("gold")), Optional.empty(), new HeaderName[0]);
+                AccessCondition.of(new AccessRule.Group("gold")), Optional.empty(), new HeaderName[0]);
         assertThat(refusal(unasked, TestExchange.of("GET /"))).isEqualTo("forbidden");
     }
 }
