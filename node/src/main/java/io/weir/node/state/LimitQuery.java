@@ -1,6 +1,7 @@
 package io.weir.node.state;
 
 import io.weir.config.model.Policy;
+import io.weir.node.decide.limit.NodeCounts;
 import io.weir.protocol.admin.LimitView;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
@@ -17,29 +18,12 @@ public interface LimitQuery {
 
     /** This node's rate limit counters since startup. Thread-safe and cheap to read. */
     interface LimitCounters {
-        /** Lease requests sent to owners. */
-        long asks();
 
-        /** Leases received. */
-        long grants();
-
-        /** Tokens of those leases. */
-        long tokensGranted();
-
-        /** Replies reporting that no tokens are available for a while. */
-        long refusals();
-
-        /** Replies that were late, duplicated or from an outdated owner. */
-        long grantsIgnored();
-
-        /** Requests that this node denied. */
-        long denials();
+        /** Counts of leases and admissions; the values are live. */
+        NodeCounts counts();
 
         /** Requests that policies in shadow mode would have denied, by policy. */
         Map<String, Long> shadowDenials();
-
-        /** Requests admitted from standing shares. */
-        long admittedByShare();
 
         /** Gauge: partitions whose owner is missing, so that shares are active. */
         long sharesAwake();

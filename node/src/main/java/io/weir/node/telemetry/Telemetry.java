@@ -3,6 +3,7 @@ package io.weir.node.telemetry;
 import com.sun.management.OperatingSystemMXBean;
 import com.sun.management.UnixOperatingSystemMXBean;
 import io.weir.config.formation.NodeSettings;
+import io.weir.node.decide.limit.NodeCounts;
 import io.weir.node.state.CertificateService.OrderCounters;
 import io.weir.node.state.ClusterView;
 import io.weir.node.state.ConfigService;
@@ -101,22 +102,20 @@ public final class Telemetry implements TrafficRecorder.Factory, AutoCloseable {
 
     /** Registers the lease and learned session metrics. Call once. */
     public void watch(LimitCounters limits, LongSupplier sessionsOwned, LongSupplier sessionsCached) {
-        counter("weir.limit.asks", "Lease requests sent to owners", limits::asks);
-        counter("weir.limit.grants", "Leases received", limits::grants);
-        counter("weir.limit.tokens.granted", "Requests allowed by the leases received", limits::tokensGranted);
-        counter("weir.limit.refusals", "Replies from owners that a limit is exhausted", limits::refusals);
-        counter(
-                "weir.limit.grants.ignored",
-                "Leases that came too late or from an outdated owner",
-                limits::grantsIgnored);
-        counter("weir.limit.denials", "Requests denied", limits::denials);
+        NodeCounts counts = limits.counts();
+        counter("weir.limit.asks", "Lease requests sent to owners", counts::asks);
+        counter("weir.limit.grants", "Leases received", counts::grants);
+        counter("weir.limit.tokens.granted", "Requests allowed by the leases received", counts::tokens);
+        counter("weir.limit.refusals", "Replies from owners that a limit is exhausted", counts::refusals);
+        counter("weir.limit.grants.ignored", "Leases that came too late or from an outdated owner", counts::ignored);
+        counter("weir.limit.denials", "Requests denied", counts::denied);
         Map<String, Long> reported = new HashMap<>();
         sources.add(to -> limits.shadowDenials().forEach((policy, total) -> {
             to.counter(Metric.LIMIT_SHADOW_DENIALS, TagSet.of("policy", policy))
                     .increment(total - reported.getOrDefault(policy, 0L));
             reported.put(policy, total);
         }));
-        counter("weir.limit.share.admissions", "Requests admitted from fallback shares", limits::admittedByShare);
+        counter("weir.limit.share.admissions", "Requests admitted from fallback shares", counts::byShare);
         gauge(
                 "weir.limit.shares.awake",
                 "Partitions without an owner, in which fallback shares apply",

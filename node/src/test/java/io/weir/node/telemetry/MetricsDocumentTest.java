@@ -2,6 +2,7 @@ package io.weir.node.telemetry;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weir.node.decide.limit.NodeCounts;
 import io.weir.node.state.CertificateService.OrderCounters;
 import io.weir.node.state.EndpointStatus.EndpointStatuses;
 import io.weir.node.state.LimitQuery.LimitCounters;
@@ -109,38 +110,8 @@ class MetricsDocumentTest {
         }
 
         @Override
-        public long asks() {
-            return 0;
-        }
-
-        @Override
-        public long grants() {
-            return 0;
-        }
-
-        @Override
-        public long tokensGranted() {
-            return 0;
-        }
-
-        @Override
-        public long refusals() {
-            return 0;
-        }
-
-        @Override
-        public long grantsIgnored() {
-            return 0;
-        }
-
-        @Override
-        public long denials() {
-            return 0;
-        }
-
-        @Override
-        public long admittedByShare() {
-            return 0;
+        public NodeCounts counts() {
+            return new NodeCounts();
         }
 
         @Override

@@ -4,12 +4,14 @@ import io.weir.config.model.Policy;
 import io.weir.node.control.limit.LimitAgentCommand.Own;
 import io.weir.node.control.limit.LimitNodeContext.OwnedPartitions;
 import io.weir.node.control.shared.PartitionExtractor;
+import io.weir.node.control.shared.SystemActors;
 import io.weir.node.decide.limit.BucketKey;
 import io.weir.node.decide.limit.LimitCell;
 import io.weir.node.decide.limit.LimitCellTable;
 import io.weir.node.decide.limit.LimitSpec;
 import io.weir.node.decide.limit.LimitTimes;
 import io.weir.node.decide.limit.MemberHeartbeats;
+import io.weir.node.decide.limit.NodeCounts;
 import io.weir.node.decide.limit.NodeLeases;
 import io.weir.node.state.LimitQuery;
 import io.weir.node.state.LimitQuery.LimitCounters;
@@ -124,12 +126,7 @@ public final class ClusterLimits implements Limiters, LimitQuery, LimitCounters 
             ActorRef<LimitAgentCommand> self = context.getSelf();
             // A well-known path, so that other nodes need no lookup.
             ActorRef<LimitDeskMessage> wire = system.systemActorOf(
-                    Behaviors.receiveMessage(message -> {
-                        self.tell(new LimitAgentCommand.Wire(message));
-                        return Behaviors.same();
-                    }),
-                    LimitPinger.WIRE,
-                    Props.empty());
+                    SystemActors.forwarding(self, LimitAgentCommand.Wire::new), LimitPinger.WIRE, Props.empty());
             timers.startTimerAtFixedRate(Own.TICK, LimitAgent.TICK);
             timers.startTimerAtFixedRate(Own.PING, Duration.ofNanos(node.times().ping()));
             timers.startTimerAtFixedRate(Own.SWEEP, LimitAgent.SWEEP);
@@ -264,38 +261,8 @@ public final class ClusterLimits implements Limiters, LimitQuery, LimitCounters 
     }
 
     @Override
-    public long asks() {
-        return book.counts().asks();
-    }
-
-    @Override
-    public long grants() {
-        return book.counts().grants();
-    }
-
-    @Override
-    public long tokensGranted() {
-        return book.counts().tokens();
-    }
-
-    @Override
-    public long refusals() {
-        return book.counts().refusals();
-    }
-
-    @Override
-    public long grantsIgnored() {
-        return book.counts().ignored();
-    }
-
-    @Override
-    public long denials() {
-        return book.counts().denied();
-    }
-
-    @Override
-    public long admittedByShare() {
-        return book.counts().byShare();
+    public NodeCounts counts() {
+        return book.counts();
     }
 
     @Override

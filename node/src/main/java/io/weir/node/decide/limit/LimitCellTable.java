@@ -77,10 +77,6 @@ public final class LimitCellTable {
         return closed[0];
     }
 
-    int size() {
-        return size;
-    }
-
     private void forEach(Consumer<LimitCell> action) {
         AtomicReferenceArray<@Nullable LimitCell> now = cells;
         for (int i = 0; i < now.length(); i++) {

@@ -141,7 +141,7 @@ class ClusterLimitsTest {
             assertThat(admissions.worstExcess(RATE, BURST))
                     .as("more than one bucket")
                     .isLessThanOrEqualTo(0);
-            assertThat(nodes.get(0).admittedByShare() + nodes.get(1).admittedByShare())
+            assertThat(nodes.get(0).counts().byShare() + nodes.get(1).counts().byShare())
                     .isPositive();
         }
     }

@@ -188,7 +188,7 @@ class MembershipTest {
     }
 
     private static boolean isAdmittedByOwners(ClusterLimits limits) {
-        long before = limits.grants();
+        long before = limits.counts().grants();
         RequestKey byAddress = new RequestKey(RequestKey.Kind.ADDRESS, "");
         Limiter limiter = limits.of(new Policy.RateLimit("any", byAddress, 100, 100, Policy.WhenOwnerLost.SHARE));
         for (int client = 0; client < 20; client++) {
@@ -199,7 +199,7 @@ class MembershipTest {
                 decided.join();
             }
         }
-        return limits.grants() > before;
+        return limits.counts().grants() > before;
     }
 
     private static void awaitEverywhere(List<Membership> nodes, String... names) {
