@@ -24,6 +24,7 @@ public final class AdaptationVerifier {
     private static final int ELEMENTS = 2;
     private static final int OK = 200;
     private static final VersionOperation POST = VersionOperation.of("POST", "");
+    private static final int MAX_SHOWN_LENGTH = 80;
 
     private final Adaptation adaptation;
     private final AdaptationChain chain;
@@ -42,7 +43,7 @@ public final class AdaptationVerifier {
                     VersionOperation.of(example.method(), example.path().equals("/") ? "" : example.path());
             AdaptedMessage message =
                     example.isRequest() ? request(operation, body) : response(operation, example.status(), body);
-            return Difference.of(JsonBody.constant(example.becomes()), message.body())
+            return difference(JsonBody.constant(example.becomes()), message.body())
                     .map(difference -> "does not match the result: " + difference);
         } catch (AdaptationException e) {
             return Optional.of("cannot be adapted: " + e.reason());
@@ -73,7 +74,7 @@ public final class AdaptationVerifier {
             AdaptedMessage request = request(POST, there);
             JsonNode sent = request.body();
             AdaptedMessage response = response(POST, OK, sent == null ? there : sent);
-            return Difference.of(body, response.body());
+            return difference(body, response.body());
         } catch (AdaptationException e) {
             return Optional.of(e.reason());
         }
@@ -91,65 +92,60 @@ public final class AdaptationVerifier {
         return message;
     }
 
-    /** Finds the first difference between two JSON trees. Numbers compare by value; member order is ignored. */
-    private static final class Difference {
-        private static final int MAX_LENGTH = 80;
+    /**
+     * Finds the first difference between two JSON trees. Numbers compare by value; member order is ignored. A clause
+     * such as {@code at /x expected 1, got 2}; empty if the trees are equal.
+     */
+    private static Optional<String> difference(JsonNode expected, @Nullable JsonNode got) {
+        return difference("", expected, got);
+    }
 
-        private Difference() {}
-
-        /** A clause such as {@code at /x expected 1, got 2}; empty if the trees are equal. */
-        static Optional<String> of(JsonNode expected, @Nullable JsonNode got) {
-            return of("", expected, got);
+    private static Optional<String> difference(String at, @Nullable JsonNode expected, @Nullable JsonNode got) {
+        if (expected == null || got == null || expected.getNodeType() != got.getNodeType()) {
+            return told(at, expected, got);
         }
-
-        private static Optional<String> of(String at, @Nullable JsonNode expected, @Nullable JsonNode got) {
-            if (expected == null || got == null || expected.getNodeType() != got.getNodeType()) {
-                return told(at, expected, got);
-            }
-            if (expected.isObject()) {
-                return ofMembers(at, expected, got);
-            }
-            if (expected.isArray()) {
-                for (int i = 0; i < Math.max(expected.size(), got.size()); i++) {
-                    Optional<String> inner = of(at + "/" + i, expected.get(i), got.get(i));
-                    if (inner.isPresent()) {
-                        return inner;
-                    }
-                }
-                return Optional.empty();
-            }
-            boolean same = expected.isNumber()
-                    ? expected.decimalValue().compareTo(got.decimalValue()) == 0
-                    : expected.equals(got);
-            return same ? Optional.empty() : told(at, expected, got);
+        if (expected.isObject()) {
+            return memberDifference(at, expected, got);
         }
-
-        private static Optional<String> ofMembers(String at, JsonNode expected, JsonNode got) {
-            TreeSet<String> names = new TreeSet<>();
-            expected.fieldNames().forEachRemaining(names::add);
-            got.fieldNames().forEachRemaining(names::add);
-            for (String name : names) {
-                String place = at + "/" + JsonPointer.escaped(name);
-                Optional<String> inner = of(place, expected.get(name), got.get(name));
+        if (expected.isArray()) {
+            for (int i = 0; i < Math.max(expected.size(), got.size()); i++) {
+                Optional<String> inner = difference(at + "/" + i, expected.get(i), got.get(i));
                 if (inner.isPresent()) {
                     return inner;
                 }
             }
             return Optional.empty();
         }
+        boolean same =
+                expected.isNumber() ? expected.decimalValue().compareTo(got.decimalValue()) == 0 : expected.equals(got);
+        return same ? Optional.empty() : told(at, expected, got);
+    }
 
-        private static Optional<String> told(String at, @Nullable JsonNode expected, @Nullable JsonNode got) {
-            String place = at.isEmpty() ? "the whole body" : at;
-            return Optional.of("at " + place + " expected " + shown(expected) + ", got " + shown(got));
-        }
-
-        private static String shown(@Nullable JsonNode value) {
-            if (value == null || value.isMissingNode()) {
-                return "nothing";
+    private static Optional<String> memberDifference(String at, JsonNode expected, JsonNode got) {
+        TreeSet<String> names = new TreeSet<>();
+        expected.fieldNames().forEachRemaining(names::add);
+        got.fieldNames().forEachRemaining(names::add);
+        for (String name : names) {
+            String place = at + "/" + JsonPointer.escaped(name);
+            Optional<String> inner = difference(place, expected.get(name), got.get(name));
+            if (inner.isPresent()) {
+                return inner;
             }
-            String text = value.toString();
-            return text.length() <= MAX_LENGTH ? text : text.substring(0, MAX_LENGTH - 3) + "...";
         }
+        return Optional.empty();
+    }
+
+    private static Optional<String> told(String at, @Nullable JsonNode expected, @Nullable JsonNode got) {
+        String place = at.isEmpty() ? "the whole body" : at;
+        return Optional.of("at " + place + " expected " + shown(expected) + ", got " + shown(got));
+    }
+
+    private static String shown(@Nullable JsonNode value) {
+        if (value == null || value.isMissingNode()) {
+            return "nothing";
+        }
+        String text = value.toString();
+        return text.length() <= MAX_SHOWN_LENGTH ? text : text.substring(0, MAX_SHOWN_LENGTH - 3) + "...";
     }
 
     /** Whether each of {@code rules} has an inverse in {@code others}, in any order. */

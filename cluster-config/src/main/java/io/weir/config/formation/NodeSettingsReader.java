@@ -27,6 +27,7 @@ import java.util.stream.IntStream;
 /** Reads a node's settings. See {@code defaults.conf} in this package for all keys. */
 public final class NodeSettingsReader {
     private static final String HOST = "a host or an IP address that the other nodes can reach";
+    private static final String CLUSTER_TLS = "weir.cluster.tls";
 
     private final List<String> problems = new ArrayList<>();
 
@@ -120,7 +121,7 @@ public final class NodeSettingsReader {
                 seeds,
                 service,
                 formAfter,
-                ClusterTlsSettings.read(reader, profile, problems),
+                clusterTls(reader, profile, problems),
                 reader.value("weir.cluster.secret-file", NodeSettingsReader::path, "a file"),
                 reader.integer("weir.cluster.peer-port", 0, 65_535));
     }
@@ -202,33 +203,28 @@ public final class NodeSettingsReader {
     }
 
     /** Reads {@code weir.cluster.tls}. Plaintext requires the local profile or an explicit opt-in. */
-    private static final class ClusterTlsSettings {
-        private static final String KEY = "weir.cluster.tls";
-
-        private ClusterTlsSettings() {}
-
-        static Optional<NodeSettings.ClusterTls> read(SettingReader reader, Profile profile, List<String> problems) {
-            Optional<Path> certificate = file(reader, "certificate");
-            Optional<Path> key = file(reader, "key");
-            Optional<Path> trust = file(reader, "trust");
-            boolean allowPlaintext = reader.flag(KEY + ".allow-plaintext");
-            if (certificate.isPresent() && key.isPresent() && trust.isPresent()) {
-                return Optional.of(new NodeSettings.ClusterTls(certificate.get(), key.get(), trust.get()));
-            }
-            if (certificate.isPresent() || key.isPresent() || trust.isPresent()) {
-                problems.add(KEY + ": is not complete (expected certificate, key and trust)");
-            } else if (profile != Profile.LOCAL && !allowPlaintext) {
-                problems.add(KEY + ": is missing (the profile "
-                        + EnumNames.of(profile)
-                        + " expects certificate, key and trust; weir cert local --node NAME creates them for testing, and "
-                        + KEY + ".allow-plaintext = true disables TLS, for isolated networks only)");
-            }
-            return Optional.empty();
+    private static Optional<NodeSettings.ClusterTls> clusterTls(
+            SettingReader reader, Profile profile, List<String> problems) {
+        Optional<Path> certificate = clusterTlsFile(reader, "certificate");
+        Optional<Path> key = clusterTlsFile(reader, "key");
+        Optional<Path> trust = clusterTlsFile(reader, "trust");
+        boolean allowPlaintext = reader.flag(CLUSTER_TLS + ".allow-plaintext");
+        if (certificate.isPresent() && key.isPresent() && trust.isPresent()) {
+            return Optional.of(new NodeSettings.ClusterTls(certificate.get(), key.get(), trust.get()));
         }
-
-        private static Optional<Path> file(SettingReader reader, String name) {
-            return reader.value(KEY + "." + name, NodeSettingsReader::path, "a PEM file");
+        if (certificate.isPresent() || key.isPresent() || trust.isPresent()) {
+            problems.add(CLUSTER_TLS + ": is not complete (expected certificate, key and trust)");
+        } else if (profile != Profile.LOCAL && !allowPlaintext) {
+            problems.add(CLUSTER_TLS + ": is missing (the profile "
+                    + EnumNames.of(profile)
+                    + " expects certificate, key and trust; weir cert local --node NAME creates them for testing, and "
+                    + CLUSTER_TLS + ".allow-plaintext = true disables TLS, for isolated networks only)");
         }
+        return Optional.empty();
+    }
+
+    private static Optional<Path> clusterTlsFile(SettingReader reader, String name) {
+        return reader.value(CLUSTER_TLS + "." + name, NodeSettingsReader::path, "a PEM file");
     }
 
     /** Invalid settings that prevent startup. Lists every problem with its origin. */

@@ -75,7 +75,7 @@ final class AdaptationReader {
             fields.mistake(field, "has " + items.size() + " rules", "at most " + MAX_RULES);
         }
         if (side == Side.REQUEST) {
-            PathRules.check(fields, field, rules);
+            checkPathParameters(fields, field, rules);
         }
         return rules;
     }
@@ -129,60 +129,56 @@ final class AdaptationReader {
     }
 
     /** Checks that every path parameter of an adaptation has a source and a destination. */
-    private static final class PathRules {
-        private PathRules() {}
-
-        static void check(MappingReader fields, String field, List<AdaptationRule> rules) {
-            Set<String> named = new HashSet<>();
-            Set<String> moved = new LinkedHashSet<>();
-            Set<String> used = new LinkedHashSet<>();
-            List<AdaptationRule.Path> paths = new ArrayList<>();
-            for (AdaptationRule conditional : rules) {
-                AdaptationRule rule = conditional.action();
-                if (rule instanceof AdaptationRule.Path path) {
-                    paths.add(path);
-                    named.addAll(parameters(path.from()));
-                    named.addAll(parameters(path.to()));
-                }
-                for (ValuePlace place : RulePlaces.of(rule)) {
-                    if (place.kind() == ValuePlace.Kind.PATH) {
-                        used.add(place.name());
-                    }
-                }
-                if (rule instanceof AdaptationRule.Move move && move.to().kind() == ValuePlace.Kind.PATH) {
-                    moved.add(move.to().name());
-                }
-                if (rule instanceof AdaptationRule.SetValue set && set.at().kind() == ValuePlace.Kind.PATH) {
-                    moved.add(set.at().name());
-                }
-                if (rule instanceof AdaptationRule.Compute set && set.at().kind() == ValuePlace.Kind.PATH) {
-                    moved.add(set.at().name());
-                }
-                if (rule instanceof AdaptationRule.Default by && by.at().kind() == ValuePlace.Kind.PATH) {
-                    moved.add(by.at().name());
+    private static void checkPathParameters(MappingReader fields, String field, List<AdaptationRule> rules) {
+        Set<String> named = new HashSet<>();
+        Set<String> moved = new LinkedHashSet<>();
+        Set<String> used = new LinkedHashSet<>();
+        List<AdaptationRule.Path> paths = new ArrayList<>();
+        for (AdaptationRule conditional : rules) {
+            AdaptationRule rule = conditional.action();
+            if (rule instanceof AdaptationRule.Path path) {
+                paths.add(path);
+                named.addAll(parameters(path.from()));
+                named.addAll(parameters(path.to()));
+            }
+            for (ValuePlace place : RulePlaces.of(rule)) {
+                if (place.kind() == ValuePlace.Kind.PATH) {
+                    used.add(place.name());
                 }
             }
-            for (String name : used) {
-                if (!named.contains(name)) {
-                    fields.mistake(
-                            field,
-                            "path:" + name + " is not a parameter of a path rule",
-                            "a path rule with {" + name + "}");
-                }
+            if (rule instanceof AdaptationRule.Move move && move.to().kind() == ValuePlace.Kind.PATH) {
+                moved.add(move.to().name());
             }
-            for (AdaptationRule.Path path : paths) {
-                Set<String> missing = new LinkedHashSet<>(parameters(path.to()));
-                missing.removeAll(parameters(path.from()));
-                missing.removeAll(moved);
-                for (String name : missing) {
-                    String message = "no rule gives {" + name + "} of the path " + path.to() + " a value";
-                    fields.mistake(field, message, "a move to path:" + name);
-                }
+            if (rule instanceof AdaptationRule.SetValue set && set.at().kind() == ValuePlace.Kind.PATH) {
+                moved.add(set.at().name());
+            }
+            if (rule instanceof AdaptationRule.Compute set && set.at().kind() == ValuePlace.Kind.PATH) {
+                moved.add(set.at().name());
+            }
+            if (rule instanceof AdaptationRule.Default by && by.at().kind() == ValuePlace.Kind.PATH) {
+                moved.add(by.at().name());
             }
         }
-
-        private static Set<String> parameters(String path) {
-            return PathPattern.of(path).map(PathPattern::parameters).orElse(Set.of());
+        for (String name : used) {
+            if (!named.contains(name)) {
+                fields.mistake(
+                        field,
+                        "path:" + name + " is not a parameter of a path rule",
+                        "a path rule with {" + name + "}");
+            }
         }
+        for (AdaptationRule.Path path : paths) {
+            Set<String> missing = new LinkedHashSet<>(parameters(path.to()));
+            missing.removeAll(parameters(path.from()));
+            missing.removeAll(moved);
+            for (String name : missing) {
+                String message = "no rule gives {" + name + "} of the path " + path.to() + " a value";
+                fields.mistake(field, message, "a move to path:" + name);
+            }
+        }
+    }
+
+    private static Set<String> parameters(String path) {
+        return PathPattern.of(path).map(PathPattern::parameters).orElse(Set.of());
     }
 }

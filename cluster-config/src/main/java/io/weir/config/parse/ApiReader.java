@@ -22,6 +22,8 @@ import org.jspecify.annotations.Nullable;
 final class ApiReader {
     private static final String BY = "path, media-type, header:NAME or query:NAME";
     private static final String VERSIONS = "a list such as [{ name: v1, to: orders }]";
+    private static final Action.Forward NOWHERE = new Action.Forward(List.of());
+    private static final int MAX_CHAIN_LENGTH = 8;
 
     private ApiReader() {}
 
@@ -35,7 +37,7 @@ final class ApiReader {
                 .orElse(new Api.Versioning(Api.By.PATH, ""));
         Map<String, ConfigLocation> adapted = new HashMap<>();
         List<Api.Version> versions =
-                AdaptedVersions.resolve(versions(fields, path, versioning, adapted), adapted, fields.mistakes());
+                resolveAdapted(versions(fields, path, versioning, adapted), adapted, fields.mistakes());
         Api api = new Api(name, hosts, path, policies, versioning, versions);
         fields.reserved("listeners", "methods", "openapi", "timeouts", "retry", "cache", "cors")
                 .end();
@@ -102,12 +104,12 @@ final class ApiReader {
                 });
         Upstream.Overrides overrides = UpstreamReader.overrides(fields);
         Action.Forward to = adapt.isPresent()
-                ? AdaptedVersions.NOWHERE
+                ? NOWHERE
                 : new Action.Forward(ActionReader.forward(fields).targets(), overrides);
         if (adapt.isPresent()) {
-            AdaptedVersions.refuse(fields, "to");
-            AdaptedVersions.refuse(fields, "redirects");
-            AdaptedVersions.refuse(fields.renamed("rewrite", "path-rewrite"), "path-rewrite");
+            rejectOnAdapted(fields, "to");
+            rejectOnAdapted(fields, "redirects");
+            rejectOnAdapted(fields.renamed("rewrite", "path-rewrite"), "path-rewrite");
         }
         boolean isDefault = fields.flag("default", false);
         Optional<LocalDate> deprecated = fields.value("deprecated", ValueParsers::date, ValueParsers.DATE);
@@ -138,72 +140,64 @@ final class ApiReader {
         return ActionReader.rewrite(fields, PathPattern.of(named ? begin + "/" + name + "/**" : begin + "/**"));
     }
 
-    /** Resolves the targets of adapted versions. */
-    private static final class AdaptedVersions {
-        static final Action.Forward NOWHERE = new Action.Forward(List.of());
-        private static final int MAX_LENGTH = 8;
-
-        private AdaptedVersions() {}
-
-        /** Rejects a field that an adapted version inherits from its base version. */
-        static void refuse(MappingReader fields, String field) {
-            if (fields.has(field)) {
-                fields.tree(field);
-                fields.mistake(
-                        field,
-                        "cannot be combined with adapt",
-                        "one of them: an adapted version uses the target of the other version");
-            }
+    /** Rejects a field that an adapted version inherits from its base version. */
+    private static void rejectOnAdapted(MappingReader fields, String field) {
+        if (fields.has(field)) {
+            fields.tree(field);
+            fields.mistake(
+                    field,
+                    "cannot be combined with adapt",
+                    "one of them: an adapted version uses the target of the other version");
         }
+    }
 
-        /**
-         * Fills in the targets and reports broken chains.
-         *
-         * @param places the location of each adaptation's base reference, by version name
-         */
-        static List<Api.Version> resolve(
-                List<Api.Version> versions, Map<String, ConfigLocation> places, Mistakes mistakes) {
-            Map<String, Api.Version> byName = new HashMap<>();
-            versions.forEach(version -> byName.putIfAbsent(version.name(), version));
-            List<Api.Version> resolved = new ArrayList<>();
-            for (Api.Version version : versions) {
-                ConfigLocation at = places.get(version.name());
-                Api.Version end = version.adapt().isEmpty() || at == null ? null : end(version, byName, mistakes, at);
-                resolved.add(end == null ? version : version.to(end.to()));
-            }
-            return resolved;
+    /**
+     * Resolves the targets of adapted versions and reports broken chains.
+     *
+     * @param places the location of each adaptation's base reference, by version name
+     */
+    private static List<Api.Version> resolveAdapted(
+            List<Api.Version> versions, Map<String, ConfigLocation> places, Mistakes mistakes) {
+        Map<String, Api.Version> byName = new HashMap<>();
+        versions.forEach(version -> byName.putIfAbsent(version.name(), version));
+        List<Api.Version> resolved = new ArrayList<>();
+        for (Api.Version version : versions) {
+            ConfigLocation at = places.get(version.name());
+            Api.Version end = version.adapt().isEmpty() || at == null ? null : chainEnd(version, byName, mistakes, at);
+            resolved.add(end == null ? version : version.to(end.to()));
         }
+        return resolved;
+    }
 
-        private static Api.@Nullable Version end(
-                Api.Version first, Map<String, Api.Version> byName, Mistakes mistakes, ConfigLocation at) {
-            Set<String> seen = new LinkedHashSet<>(List.of(first.name()));
-            Api.Version version = first;
-            for (Optional<Adaptation> adapt = first.adapt(); adapt.isPresent(); adapt = version.adapt()) {
-                String from = adapt.get().from();
-                Api.Version next = byName.get(from);
-                if (next == null) {
-                    if (version.equals(first) && !from.isEmpty()) {
-                        Set<String> others = new LinkedHashSet<>(byName.keySet());
-                        others.remove(first.name());
-                        String message = "there is no version \"" + from + "\"" + Suggestion.didYouMean(from, others);
-                        mistakes.add(at, message, "another version of this api");
-                    }
-                    return null;
+    private static Api.@Nullable Version chainEnd(
+            Api.Version first, Map<String, Api.Version> byName, Mistakes mistakes, ConfigLocation at) {
+        Set<String> seen = new LinkedHashSet<>(List.of(first.name()));
+        Api.Version version = first;
+        for (Optional<Adaptation> adapt = first.adapt(); adapt.isPresent(); adapt = version.adapt()) {
+            String from = adapt.get().from();
+            Api.Version next = byName.get(from);
+            if (next == null) {
+                if (version.equals(first) && !from.isEmpty()) {
+                    Set<String> others = new LinkedHashSet<>(byName.keySet());
+                    others.remove(first.name());
+                    String message = "there is no version \"" + from + "\"" + Suggestion.didYouMean(from, others);
+                    mistakes.add(at, message, "another version of this api");
                 }
-                if (!seen.add(from)) {
-                    if (from.equals(first.name())) {
-                        String message = "forms a cycle: " + String.join(", ", seen) + ", " + from;
-                        mistakes.add(at, message, "a chain that ends with a version that is not adapted");
-                    }
-                    return null;
-                }
-                if (seen.size() > MAX_LENGTH) {
-                    mistakes.add(at, "is a chain of more than " + MAX_LENGTH + " versions", "a shorter one");
-                    return null;
-                }
-                version = next;
+                return null;
             }
-            return version;
+            if (!seen.add(from)) {
+                if (from.equals(first.name())) {
+                    String message = "forms a cycle: " + String.join(", ", seen) + ", " + from;
+                    mistakes.add(at, message, "a chain that ends with a version that is not adapted");
+                }
+                return null;
+            }
+            if (seen.size() > MAX_CHAIN_LENGTH) {
+                mistakes.add(at, "is a chain of more than " + MAX_CHAIN_LENGTH + " versions", "a shorter one");
+                return null;
+            }
+            version = next;
         }
+        return version;
     }
 }

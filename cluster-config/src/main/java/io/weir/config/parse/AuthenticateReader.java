@@ -19,6 +19,10 @@ final class AuthenticateReader {
     private static final String TEMPLATE =
             "text with {consumer.name}, {consumer.groups}, {consumer.plan}, {scope} or {claim.NAME} in it";
     private static final int MAX_DEPTH = 4;
+    private static final String OFF = "off";
+    private static final String FAILURE_LIMIT = "off, or a mapping such as { failures: 10, per: 1m }";
+    private static final int MAX_FAILURES = 10_000;
+    private static final Duration MAX_FAILURE_PERIOD = Duration.ofDays(1);
 
     private AuthenticateReader() {}
 
@@ -29,7 +33,7 @@ final class AuthenticateReader {
             fields.mistakes().add(fields.place(), "needs one of any-of and all-of", "exactly one");
         }
         Map<String, IdentityTemplate> forwarded = forward(fields);
-        Optional<FailedLoginLimit> guessing = FailureLimitReader.read(fields);
+        Optional<FailedLoginLimit> guessing = failureLimit(fields);
         fields.end();
         checkAnonymous(requirement, fields);
         return new Policy.Authenticate(name, requirement, forward, forwarded, guessing);
@@ -117,39 +121,30 @@ final class AuthenticateReader {
     }
 
     /** Reads {@code authenticate.failure-limit}: {@code off} or the number of failures allowed. */
-    private static final class FailureLimitReader {
-        private static final String OFF = "off";
-        private static final String EXPECTED = "off, or a mapping such as { failures: 10, per: 1m }";
-        private static final int MAX_FAILURES = 10_000;
-        private static final Duration MAX_DURATION = Duration.ofDays(1);
-
-        private FailureLimitReader() {}
-
-        static Optional<FailedLoginLimit> read(MappingReader fields) {
-            SyntaxNode tree = fields.renamed("guessing", "failure-limit").tree("failure-limit");
-            if (tree == null) {
-                return Optional.of(FailedLoginLimit.DEFAULT);
-            }
-            if (tree instanceof Scalar scalar && scalar.text().equals(OFF)) {
-                return Optional.empty();
-            }
-            return fields.child("failure-limit", EXPECTED).map(FailureLimitReader::terms);
+    private static Optional<FailedLoginLimit> failureLimit(MappingReader fields) {
+        SyntaxNode tree = fields.renamed("guessing", "failure-limit").tree("failure-limit");
+        if (tree == null) {
+            return Optional.of(FailedLoginLimit.DEFAULT);
         }
-
-        private static FailedLoginLimit terms(MappingReader fields) {
-            int failures = fields.value(
-                            "failures",
-                            text -> ValueParsers.integer(text, 1, MAX_FAILURES),
-                            "a whole number from 1 to " + MAX_FAILURES)
-                    .orElse(FailedLoginLimit.DEFAULT.failures());
-            Duration per = fields.value("per", FailureLimitReader::per, "a duration from 1s to 24h")
-                    .orElse(FailedLoginLimit.DEFAULT.per());
-            fields.end();
-            return new FailedLoginLimit(failures, per);
+        if (tree instanceof Scalar scalar && scalar.text().equals(OFF)) {
+            return Optional.empty();
         }
+        return fields.child("failure-limit", FAILURE_LIMIT).map(AuthenticateReader::failureTerms);
+    }
 
-        private static Optional<Duration> per(String text) {
-            return Units.duration(text).filter(per -> per.toSeconds() >= 1 && per.compareTo(MAX_DURATION) <= 0);
-        }
+    private static FailedLoginLimit failureTerms(MappingReader fields) {
+        int failures = fields.value(
+                        "failures",
+                        text -> ValueParsers.integer(text, 1, MAX_FAILURES),
+                        "a whole number from 1 to " + MAX_FAILURES)
+                .orElse(FailedLoginLimit.DEFAULT.failures());
+        Duration per = fields.value("per", AuthenticateReader::failurePeriod, "a duration from 1s to 24h")
+                .orElse(FailedLoginLimit.DEFAULT.per());
+        fields.end();
+        return new FailedLoginLimit(failures, per);
+    }
+
+    private static Optional<Duration> failurePeriod(String text) {
+        return Units.duration(text).filter(per -> per.toSeconds() >= 1 && per.compareTo(MAX_FAILURE_PERIOD) <= 0);
     }
 }

@@ -59,7 +59,7 @@ final class ConfigLists implements ListItemSink {
         this.leftOut = leftOut;
         listeners = list("listeners", ListenerReader::read);
         upstreams = list("upstreams", UpstreamReader::read);
-        policies = list("policies", PolicyReader::read);
+        policies = list("policies", ConfigLists::readPolicy);
         apis = list("apis", ApiReader::read);
         routes = list("routes", RouteReader::read);
         consumers = list("consumers", ConsumerReader::read);
@@ -113,6 +113,22 @@ final class ConfigLists implements ListItemSink {
         return anchored ? Map.of() : Map.of("routes", routes.starts(), "consumers", consumers.starts());
     }
 
+    /** Reads one of {@code policies}. Null if it is not a valid policy. */
+    private static @Nullable Policy readPolicy(MappingReader fields) {
+        String name = fields.reading().names().declare(NameRegistry.Kind.POLICY, fields);
+        List<Optional<? extends Policy>> read = PolicyKind.all().stream()
+                .<Optional<? extends Policy>>map(kind -> kind.reader().apply(name, fields))
+                .toList();
+        fields.reserved("jwt", "quota", "concurrency", "mirror", "fault")
+                .reserved("body", "timeout")
+                .end();
+        if (PolicyKind.all().stream().filter(kind -> fields.has(kind.word())).count() != 1) {
+            String kinds = PolicyKind.all().stream().map(PolicyKind::word).collect(Collectors.joining(", "));
+            fields.mistakes().add(fields.place(), "a policy must have exactly one kind", "one of " + kinds);
+        }
+        return read.stream().flatMap(Optional::stream).findFirst().orElse(null);
+    }
+
     final class Items<T> {
         final List<T> items = new ArrayList<>();
         private final Function<MappingReader, @Nullable T> read;
@@ -158,30 +174,6 @@ final class ConfigLists implements ListItemSink {
 
         private int[] starts() {
             return regular ? Arrays.copyOf(starts, count) : new int[0];
-        }
-    }
-
-    /** Reads one of {@code policies}. */
-    private static final class PolicyReader {
-        private PolicyReader() {}
-
-        /** Null if it is not a valid policy. */
-        static @Nullable Policy read(MappingReader fields) {
-            String name = fields.reading().names().declare(NameRegistry.Kind.POLICY, fields);
-            List<Optional<? extends Policy>> read = PolicyKind.all().stream()
-                    .<Optional<? extends Policy>>map(kind -> kind.reader().apply(name, fields))
-                    .toList();
-            fields.reserved("jwt", "quota", "concurrency", "mirror", "fault")
-                    .reserved("body", "timeout")
-                    .end();
-            if (PolicyKind.all().stream()
-                            .filter(kind -> fields.has(kind.word()))
-                            .count()
-                    != 1) {
-                String kinds = PolicyKind.all().stream().map(PolicyKind::word).collect(Collectors.joining(", "));
-                fields.mistakes().add(fields.place(), "a policy must have exactly one kind", "one of " + kinds);
-            }
-            return read.stream().flatMap(Optional::stream).findFirst().orElse(null);
         }
     }
 }

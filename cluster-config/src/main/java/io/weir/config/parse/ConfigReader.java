@@ -66,7 +66,7 @@ public final class ConfigReader {
             return list;
         }));
         Defaults defaults = fields.child("defaults", "a mapping such as { authorize: deny }")
-                .map(DefaultsReader::read)
+                .map(ConfigReader::readDefaults)
                 .orElse(Defaults.NONE);
         fields.reserved("caches", "clusters", "plugins", "secrets").end();
         reading.names().check();
@@ -83,16 +83,12 @@ public final class ConfigReader {
     }
 
     /** Reads {@code defaults}. */
-    private static final class DefaultsReader {
-        private DefaultsReader() {}
-
-        static Defaults read(MappingReader fields) {
-            Defaults defaults = new Defaults(
-                    fields.value("authorize", ValueParsers.either("deny", "allow"), "allow or deny")
-                            .orElse(false),
-                    PathHandlingReader.read(fields));
-            fields.reserved("timeouts", "limits", "policies", "retry").end();
-            return defaults;
-        }
+    private static Defaults readDefaults(MappingReader fields) {
+        Defaults defaults = new Defaults(
+                fields.value("authorize", ValueParsers.either("deny", "allow"), "allow or deny")
+                        .orElse(false),
+                PathHandlingReader.read(fields));
+        fields.reserved("timeouts", "limits", "policies", "retry").end();
+        return defaults;
     }
 }

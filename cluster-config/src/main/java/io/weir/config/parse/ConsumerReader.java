@@ -40,6 +40,17 @@ final class ConsumerReader {
     private static final Pattern PRINTABLE =
             Pattern.compile("(?!\\p{Z})[[^\\p{Cc}\\p{Cf}\\p{Cs}\\p{Zl}\\p{Zp}]\\x{200c}\\x{200d}]+(?<!\\p{Z})");
 
+    private static final String TOKEN_SUBJECT = "{ issuer: ISSUER, subject: SUBJECT }";
+    private static final String KEY_ID = "signature key id";
+
+    private static final String KEY_ID_TEXT = "printable ASCII text without \" and \\, at most 200 characters";
+    private static final String SIGNATURE_KEY = "{ id: TEXT, algorithm: ed25519, public-key: \"file:PATH\" }";
+    private static final SecretRef NOTHING = new SecretRef(SecretRef.Kind.ENV, "NOTHING");
+    private static final String ALGORITHM = "one of "
+            + Arrays.stream(SignatureAlgorithm.values())
+                    .map(SignatureAlgorithm::word)
+                    .collect(Collectors.joining(", "));
+
     private ConsumerReader() {}
 
     static Optional<String> name(String text) {
@@ -63,13 +74,13 @@ final class ConsumerReader {
         });
         Optional<Consumer.Basic> basic =
                 fields.child("basic", "{ password: HASH }").map(child -> basic(child, name));
-        List<Consumer.TokenSubject> tokens = TokenSubjectReader.read(fields);
+        List<Consumer.TokenSubject> tokens = tokenSubjects(fields);
         List<String> certificates = fields.words("certificates", CERTIFICATE, text -> ValueParsers.headerValue(text)
                 .or(() -> printable(text)));
         for (String certificate : certificates) {
             fields.reading().checks().unique(CERTIFICATE_NAME, certificate, fields.place("certificates"));
         }
-        List<SignatureKey> signatureKeys = SignatureKeyReader.read(fields);
+        List<SignatureKey> signatureKeys = signatureKeys(fields);
         fields.reserved("metadata").end();
         return new Consumer(name, groups, plan, keys, basic, tokens, certificates, signatureKeys);
     }
@@ -80,12 +91,12 @@ final class ConsumerReader {
         reading.names().declare(NameRegistry.Kind.CONSUMER, consumer.name(), ConfigLocation.NOWHERE);
         consumer.apiKeys().forEach(key -> checks.apiKey(key.sha256(), ConfigLocation.NOWHERE));
         consumer.basic().ifPresent(basic -> checks.unique(USER_NAME, basic.username(), ConfigLocation.NOWHERE));
-        consumer.tokens().forEach(token -> TokenSubjectReader.note(checks, token, ConfigLocation.NOWHERE));
+        consumer.tokens().forEach(token -> noteSubjects(checks, token, ConfigLocation.NOWHERE));
         consumer.certificates().forEach(name -> checks.unique(CERTIFICATE_NAME, name, ConfigLocation.NOWHERE));
         consumer.signatureKeys().stream()
                 .map(SignatureKey::id)
                 .distinct()
-                .forEach(id -> checks.unique(SignatureKeyReader.KEY_ID, id, ConfigLocation.NOWHERE));
+                .forEach(id -> checks.unique(KEY_ID, id, ConfigLocation.NOWHERE));
     }
 
     private static Consumer.ApiKey key(MappingReader fields) {
@@ -126,86 +137,62 @@ final class ConsumerReader {
     }
 
     /** Reads a consumer's {@code jwt}: its subject at each issuer. */
-    private static final class TokenSubjectReader {
-        private static final String EXPECTED = "{ issuer: ISSUER, subject: SUBJECT }";
+    private static List<Consumer.TokenSubject> tokenSubjects(MappingReader fields) {
+        return fields.items("jwt", TOKEN_SUBJECT, (item, path) -> {
+            MappingReader subject = MappingReader.of(fields.reading(), item, path, TOKEN_SUBJECT);
+            Consumer.TokenSubject read = new Consumer.TokenSubject(
+                    subject.required(
+                            "issuer", ValueParsers::nonEmptyHeaderValue, "the issuer, exactly as in the tokens", ""),
+                    subject.required(
+                            "subject",
+                            text -> ValueParsers.nonEmptyHeaderValue(text).or(() -> name(text)),
+                            "the subject of this consumer's tokens",
+                            ""));
+            subject.end();
+            noteSubjects(fields.reading().checks(), read, subject.place());
+            return read;
+        });
+    }
 
-        private TokenSubjectReader() {}
-
-        static List<Consumer.TokenSubject> read(MappingReader fields) {
-            return fields.items("jwt", EXPECTED, (item, path) -> {
-                MappingReader subject = MappingReader.of(fields.reading(), item, path, EXPECTED);
-                Consumer.TokenSubject read = new Consumer.TokenSubject(
-                        subject.required(
-                                "issuer",
-                                ValueParsers::nonEmptyHeaderValue,
-                                "the issuer, exactly as in the tokens",
-                                ""),
-                        subject.required(
-                                "subject",
-                                text -> ValueParsers.nonEmptyHeaderValue(text).or(() -> name(text)),
-                                "the subject of this consumer's tokens",
-                                ""));
-                subject.end();
-                note(fields.reading().checks(), read, subject.place());
-                return read;
-            });
-        }
-
-        static void note(CrossChecks checks, Consumer.TokenSubject token, ConfigLocation place) {
-            checks.unique("subject", token.issuer() + " " + token.subject(), place);
-        }
+    private static void noteSubjects(CrossChecks checks, Consumer.TokenSubject token, ConfigLocation place) {
+        checks.unique("subject", token.issuer() + " " + token.subject(), place);
     }
 
     /** Reads a consumer's {@code signature-keys}. */
-    private static final class SignatureKeyReader {
-        static final String KEY_ID = "signature key id";
-
-        private static final String ID = "printable ASCII text without \" and \\, at most 200 characters";
-        private static final String ITEM = "{ id: TEXT, algorithm: ed25519, public-key: \"file:PATH\" }";
-        private static final SecretRef NOTHING = new SecretRef(SecretRef.Kind.ENV, "NOTHING");
-        static final String ALGORITHM = "one of "
-                + Arrays.stream(SignatureAlgorithm.values())
-                        .map(SignatureAlgorithm::word)
-                        .collect(Collectors.joining(", "));
-
-        private SignatureKeyReader() {}
-
-        static List<SignatureKey> read(MappingReader fields) {
-            Map<String, Integer> counts = new HashMap<>();
-            Set<SignatureKey> seen = new HashSet<>();
-            return fields.items("signature-keys", ITEM, (item, path) -> {
-                MappingReader one = MappingReader.of(fields.reading(), item, path, ITEM);
-                SignatureKey key = key(one);
-                if (counts.merge(key.id(), 1, Integer::sum) == 1) {
-                    fields.reading().checks().unique(KEY_ID, key.id(), one.place("id"));
-                } else if (counts.getOrDefault(key.id(), 0) > SignatureKey.MAX_PER_ID || !seen.add(key)) {
-                    one.mistake("id", "is used too often", "at most " + SignatureKey.MAX_PER_ID + " different keys");
-                }
-                seen.add(key);
-                return key;
-            });
-        }
-
-        private static SignatureKey key(MappingReader fields) {
-            String id = fields.required("id", SignatureReader::quotable, ID, "");
-            SignatureAlgorithm algorithm =
-                    fields.required("algorithm", SignatureAlgorithm::of, ALGORITHM, SignatureAlgorithm.ED25519);
-            Optional<SecretRef> shared = CredentialReader.secret(fields);
-            Optional<SecretRef> published = fields.value("public-key", ValueParsers::secretRef, ValueParsers.SECRET);
-            String wanted = algorithm.isShared() ? "secret" : "public-key";
-            String other = algorithm.isShared() ? "public-key" : "secret";
-            if (fields.has(other)) {
-                fields.mistake(other, "does not apply to " + algorithm.word(), wanted);
-            } else if (!fields.has(wanted)) {
-                fields.missing(wanted, ValueParsers.SECRET);
+    private static List<SignatureKey> signatureKeys(MappingReader fields) {
+        Map<String, Integer> counts = new HashMap<>();
+        Set<SignatureKey> seen = new HashSet<>();
+        return fields.items("signature-keys", SIGNATURE_KEY, (item, path) -> {
+            MappingReader one = MappingReader.of(fields.reading(), item, path, SIGNATURE_KEY);
+            SignatureKey key = signatureKey(one);
+            if (counts.merge(key.id(), 1, Integer::sum) == 1) {
+                fields.reading().checks().unique(KEY_ID, key.id(), one.place("id"));
+            } else if (counts.getOrDefault(key.id(), 0) > SignatureKey.MAX_PER_ID || !seen.add(key)) {
+                one.mistake("id", "is used too often", "at most " + SignatureKey.MAX_PER_ID + " different keys");
             }
-            Optional<Instant> notBefore = fields.value("not-before", ValueParsers::instant, ValueParsers.INSTANT);
-            Optional<Instant> expires = fields.value("expires", ValueParsers::instant, ValueParsers.INSTANT);
-            List<String> scopes = RouteReader.distinct(fields, "scopes", ValueParsers.SCOPE, ValueParsers::scope);
-            fields.end();
-            ConsumerReader.checkOrder(fields, notBefore, expires);
-            return new SignatureKey(
-                    id, algorithm, shared.or(() -> published).orElse(NOTHING), notBefore, expires, scopes);
+            seen.add(key);
+            return key;
+        });
+    }
+
+    private static SignatureKey signatureKey(MappingReader fields) {
+        String id = fields.required("id", SignatureReader::quotable, KEY_ID_TEXT, "");
+        SignatureAlgorithm algorithm =
+                fields.required("algorithm", SignatureAlgorithm::of, ALGORITHM, SignatureAlgorithm.ED25519);
+        Optional<SecretRef> shared = CredentialReader.secret(fields);
+        Optional<SecretRef> published = fields.value("public-key", ValueParsers::secretRef, ValueParsers.SECRET);
+        String wanted = algorithm.isShared() ? "secret" : "public-key";
+        String other = algorithm.isShared() ? "public-key" : "secret";
+        if (fields.has(other)) {
+            fields.mistake(other, "does not apply to " + algorithm.word(), wanted);
+        } else if (!fields.has(wanted)) {
+            fields.missing(wanted, ValueParsers.SECRET);
         }
+        Optional<Instant> notBefore = fields.value("not-before", ValueParsers::instant, ValueParsers.INSTANT);
+        Optional<Instant> expires = fields.value("expires", ValueParsers::instant, ValueParsers.INSTANT);
+        List<String> scopes = RouteReader.distinct(fields, "scopes", ValueParsers.SCOPE, ValueParsers::scope);
+        fields.end();
+        ConsumerReader.checkOrder(fields, notBefore, expires);
+        return new SignatureKey(id, algorithm, shared.or(() -> published).orElse(NOTHING), notBefore, expires, scopes);
     }
 }

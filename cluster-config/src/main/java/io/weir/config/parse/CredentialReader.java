@@ -24,6 +24,8 @@ final class CredentialReader {
     static final String EXPECTED = "a mapping such as { api-key: { header: X-Api-Key } }";
 
     private static final String BY = "san-dns, san-uri, san-email, subject, subject-cn or fingerprint";
+    private static final String HMAC_HEADER = "request-line or a header name in lower case";
+    private static final String HMAC_ALGORITHM = "hmac-sha256, hmac-sha384 or hmac-sha512";
 
     /** The reader of one kind. It ends the fields itself and returns empty after an error. */
     private record Kind(String expected, Function<MappingReader, Optional<Credential>> read) {}
@@ -32,7 +34,8 @@ final class CredentialReader {
 
     static {
         KINDS.put(
-                "api-key", new Kind("{ header: NAME }, { query: NAME } or { cookie: NAME }", ApiKeyPlaceReader::read));
+                "api-key",
+                new Kind("{ header: NAME }, { query: NAME } or { cookie: NAME }", CredentialReader::apiKeyPlace));
         KINDS.put("basic", new Kind("{} or { realm: TEXT }", CredentialReader::basic));
         KINDS.put("jwt", new Kind("a mapping such as { issuer: https://id.example.com }", JwtReader::read));
         KINDS.put("introspection", new Kind(IntrospectionReader.EXPECTED, IntrospectionReader::read));
@@ -40,7 +43,7 @@ final class CredentialReader {
         KINDS.put("oidc", new Kind("a mapping with issuer, client-id and client-secret", OidcReader::read));
         KINDS.put("mtls", new Kind("{ by: san-uri }", CredentialReader::mtls));
         KINDS.put("signature", new Kind("{} or a mapping such as { max-age: 1m }", SignatureReader::read));
-        KINDS.put("hmac", new Kind("{} or a mapping such as { clock-skew: 1m }", HmacReader::read));
+        KINDS.put("hmac", new Kind("{} or a mapping such as { clock-skew: 1m }", CredentialReader::hmac));
         KINDS.put("anonymous", new Kind("{ consumer: NAME } or {}", CredentialReader::anonymous));
     }
 
@@ -96,63 +99,51 @@ final class CredentialReader {
     }
 
     /** Reads the location of an API key. */
-    private static final class ApiKeyPlaceReader {
-        private ApiKeyPlaceReader() {}
-
-        static Optional<Credential> read(MappingReader fields) {
-            List<Credential> places = new ArrayList<>();
-            Optional<String> scheme =
-                    fields.value("scheme", ValueParsers::headerName, "a word that precedes the key, e.g. Token");
-            fields.value("header", ValueParsers::headerName, ValueParsers.FIELD)
-                    .ifPresent(name -> places.add(new Credential.ApiKey(Credential.Place.HEADER, name, scheme)));
-            fields.value("query", ValueParsers::queryName, "a query parameter's name")
-                    .ifPresent(
-                            name -> places.add(new Credential.ApiKey(Credential.Place.QUERY, name, Optional.empty())));
-            fields.value("cookie", ValueParsers::headerName, "a cookie's name")
-                    .ifPresent(
-                            name -> places.add(new Credential.ApiKey(Credential.Place.COOKIE, name, Optional.empty())));
-            fields.end();
-            long asked = List.of("header", "query", "cookie").stream()
-                    .filter(fields::has)
-                    .count();
-            if (asked != 1) {
-                fields.mistakes().add(fields.place(), "needs one of header, query and cookie", "exactly one");
-            }
-            if (scheme.isPresent() && !fields.has("header")) {
-                fields.mistake("scheme", "has no effect here", "a header");
-            }
-            return places.stream().findFirst();
+    private static Optional<Credential> apiKeyPlace(MappingReader fields) {
+        List<Credential> places = new ArrayList<>();
+        Optional<String> scheme =
+                fields.value("scheme", ValueParsers::headerName, "a word that precedes the key, e.g. Token");
+        fields.value("header", ValueParsers::headerName, ValueParsers.FIELD)
+                .ifPresent(name -> places.add(new Credential.ApiKey(Credential.Place.HEADER, name, scheme)));
+        fields.value("query", ValueParsers::queryName, "a query parameter's name")
+                .ifPresent(name -> places.add(new Credential.ApiKey(Credential.Place.QUERY, name, Optional.empty())));
+        fields.value("cookie", ValueParsers::headerName, "a cookie's name")
+                .ifPresent(name -> places.add(new Credential.ApiKey(Credential.Place.COOKIE, name, Optional.empty())));
+        fields.end();
+        long asked = List.of("header", "query", "cookie").stream()
+                .filter(fields::has)
+                .count();
+        if (asked != 1) {
+            fields.mistakes().add(fields.place(), "needs one of header, query and cookie", "exactly one");
         }
+        if (scheme.isPresent() && !fields.has("header")) {
+            fields.mistake("scheme", "has no effect here", "a header");
+        }
+        return places.stream().findFirst();
     }
 
     /** Reads a policy's {@code hmac}. */
-    private static final class HmacReader {
-        private static final String HEADER = "request-line or a header name in lower case";
-        private static final String ALGORITHM = "hmac-sha256, hmac-sha384 or hmac-sha512";
+    private static Optional<Credential> hmac(MappingReader fields) {
+        Hmac hmac = new Hmac(
+                SignatureReader.listed(fields, "headers", HMAC_HEADER, SignatureReader::fieldName, Hmac.HEADERS),
+                SignatureReader.listed(
+                        fields, "algorithms", HMAC_ALGORITHM, CredentialReader::hmacAlgorithm, Hmac.ALGORITHMS),
+                fields.value("clock-skew", SignatureReader::age, "a duration from 1s to 24h")
+                        .orElse(Hmac.CLOCK_SKEW),
+                fields.value("replay", CredentialReader::hmacReplay, "allow or refuse")
+                        .orElse(Replay.ALLOW),
+                fields.value("body", SignatureReader::body, SignatureReader.BODY)
+                        .orElse(Signature.MAX_BODY_BYTES));
+        fields.end();
+        return Optional.of(hmac);
+    }
 
-        private HmacReader() {}
+    private static Optional<Replay> hmacReplay(String text) {
+        return SignatureReader.replay(text, List.of(Replay.ALLOW, Replay.REFUSE));
+    }
 
-        static Optional<Credential> read(MappingReader fields) {
-            Hmac hmac = new Hmac(
-                    SignatureReader.listed(fields, "headers", HEADER, SignatureReader::fieldName, Hmac.HEADERS),
-                    SignatureReader.listed(fields, "algorithms", ALGORITHM, HmacReader::algorithm, Hmac.ALGORITHMS),
-                    fields.value("clock-skew", SignatureReader::age, "a duration from 1s to 24h")
-                            .orElse(Hmac.CLOCK_SKEW),
-                    fields.value("replay", HmacReader::replay, "allow or refuse")
-                            .orElse(Replay.ALLOW),
-                    fields.value("body", SignatureReader::body, SignatureReader.BODY)
-                            .orElse(Signature.MAX_BODY_BYTES));
-            fields.end();
-            return Optional.of(hmac);
-        }
-
-        private static Optional<Replay> replay(String text) {
-            return SignatureReader.replay(text, List.of(Replay.ALLOW, Replay.REFUSE));
-        }
-
-        private static Optional<SignatureAlgorithm> algorithm(String text) {
-            return SignatureAlgorithm.of(text).filter(SignatureAlgorithm::isShared);
-        }
+    private static Optional<SignatureAlgorithm> hmacAlgorithm(String text) {
+        return SignatureAlgorithm.of(text).filter(SignatureAlgorithm::isShared);
     }
 
     /** Reads {@code forward-auth} of a policy. */

@@ -16,6 +16,8 @@ final class HealthReader {
     static final Duration TIMEOUT = Duration.ofMillis(300);
 
     private static final String STATUS = "a status or a range of them, e.g. 200-399";
+    private static final String SERVICE = "the full name of a service, e.g. demo.Greeter";
+    private static final int MAX_SERVICE_LENGTH = 200;
 
     private record Range(int from, int to) {}
 
@@ -40,7 +42,7 @@ final class HealthReader {
 
     private static Health.Active active(MappingReader fields) {
         boolean tcp = fields.flag("tcp", false);
-        Optional<String> service = GrpcProbeReader.read(fields);
+        Optional<String> service = grpcProbe(fields);
         if ((tcp ? 1 : 0) + (fields.has("path") ? 1 : 0) + (service.isPresent() ? 1 : 0) != 1) {
             fields.mistakes().add(fields.place(), "needs one of path, grpc and tcp: true", "exactly one");
         }
@@ -103,28 +105,20 @@ final class HealthReader {
         return passive;
     }
 
-    /** Reads {@code health.active.grpc}. */
-    private static final class GrpcProbeReader {
-        private static final String SERVICE = "the full name of a service, e.g. demo.Greeter";
-        private static final int MAX_LENGTH = 200;
+    /** Reads {@code health.active.grpc}. The service to check; empty if there is no gRPC probe. */
+    private static Optional<String> grpcProbe(MappingReader active) {
+        return active.child("grpc", "a mapping such as { service: demo.Greeter }, or {} for the whole server")
+                .map(fields -> {
+                    String service = fields.value("service", HealthReader::grpcService, SERVICE)
+                            .orElse("");
+                    fields.end();
+                    return service;
+                });
+    }
 
-        private GrpcProbeReader() {}
-
-        /** The service to check; empty if there is no gRPC probe. */
-        static Optional<String> read(MappingReader active) {
-            return active.child("grpc", "a mapping such as { service: demo.Greeter }, or {} for the whole server")
-                    .map(fields -> {
-                        String service = fields.value("service", GrpcProbeReader::service, SERVICE)
-                                .orElse("");
-                        fields.end();
-                        return service;
-                    });
-        }
-
-        private static Optional<String> service(String text) {
-            boolean name = text.length() <= MAX_LENGTH
-                    && text.chars().allMatch(c -> c < 0x7f && Character.isLetterOrDigit(c) || ".-_/".indexOf(c) >= 0);
-            return name ? Optional.of(text) : Optional.empty();
-        }
+    private static Optional<String> grpcService(String text) {
+        boolean name = text.length() <= MAX_SERVICE_LENGTH
+                && text.chars().allMatch(c -> c < 0x7f && Character.isLetterOrDigit(c) || ".-_/".indexOf(c) >= 0);
+        return name ? Optional.of(text) : Optional.empty();
     }
 }

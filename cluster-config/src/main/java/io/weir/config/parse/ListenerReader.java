@@ -22,6 +22,11 @@ import java.util.Optional;
 
 /** Reads one of {@code listeners}. */
 final class ListenerReader {
+    private static final String RATE = "a rate such as 50/s or 100/m, at most 1000000/s";
+    private static final double FASTEST = 1e6;
+    private static final int MAX_BURST = 10_000;
+    private static final SecretRef NOWHERE = new SecretRef(SecretRef.Kind.FILE, "");
+
     private ListenerReader() {}
 
     static Listener read(MappingReader fields) {
@@ -42,10 +47,10 @@ final class ListenerReader {
                 timeouts.map(ListenerReader::timeouts).orElse(ListenerTimeouts.DEFAULT),
                 fields.words("trusted", ValueParsers.NETWORK, ValueParsers::network),
                 fields.child("tls", "a mapping such as { certificates: [example-com] }")
-                        .map(tcp.isPresent() ? ListenerTcpReader::tls : ListenerTlsReader::read),
+                        .map(tcp.isPresent() ? ListenerTcpReader::tls : ListenerReader::readTls),
                 tcp,
                 ProxyProtocolReader.accepts(fields),
-                ProtocolsReader.plain(fields),
+                plainProtocols(fields),
                 RouteReader.policies(fields));
         fields.reserved("http2", "roles").end();
         reading.checks().listener(listener, fields.place("address"));
@@ -62,7 +67,7 @@ final class ListenerReader {
                 fields.size("body", normal.bodyBytes(), 0, 1L << 50),
                 fields.integer("connections", normal.connections(), 0, 10_000_000),
                 fields.integer("streams", normal.streams(), 1, 100_000),
-                AddressLimitsReader.read(fields));
+                addressLimits(fields));
         fields.end();
         return limits;
     }
@@ -78,35 +83,107 @@ final class ListenerReader {
         return timeouts;
     }
 
-    /** Reads a listener's per-address limits. */
-    private static final class AddressLimitsReader {
-        private static final String RATE = "a rate such as 50/s or 100/m, at most 1000000/s";
-        private static final double FASTEST = 1e6;
-        private static final int MAX_BURST = 10_000;
-
-        private AddressLimitsReader() {}
-
-        /** @param fields of the listener's {@code limits} */
-        static PerAddress read(MappingReader fields) {
-            int connections = fields.integer("connections-per-address", 0, 0, 10_000_000);
-            double rate = fields.value("new-connections-per-address", AddressLimitsReader::rate, RATE)
-                    .orElse(0.0);
-            int burst = fields.integer("new-connections-burst", defaultBurst(rate), 1, MAX_BURST);
-            if (fields.has("new-connections-burst") && !fields.has("new-connections-per-address")) {
-                String message = "has no effect without new-connections-per-address";
-                fields.mistake("new-connections-burst", message, "both, or none");
-            }
-            return new PerAddress(connections, rate, burst);
+    /**
+     * Reads a listener's per-address limits.
+     *
+     * @param fields of the listener's {@code limits}
+     */
+    private static PerAddress addressLimits(MappingReader fields) {
+        int connections = fields.integer("connections-per-address", 0, 0, 10_000_000);
+        double rate = fields.value("new-connections-per-address", ListenerReader::rate, RATE)
+                .orElse(0.0);
+        int burst = fields.integer("new-connections-burst", defaultBurst(rate), 1, MAX_BURST);
+        if (fields.has("new-connections-burst") && !fields.has("new-connections-per-address")) {
+            String message = "has no effect without new-connections-per-address";
+            fields.mistake("new-connections-burst", message, "both, or none");
         }
+        return new PerAddress(connections, rate, burst);
+    }
 
-        private static Optional<Double> rate(String text) {
-            return ValueParsers.rate(text, FASTEST);
-        }
+    private static Optional<Double> rate(String text) {
+        return ValueParsers.rate(text, FASTEST);
+    }
 
-        /** One second's worth of connections, at least one. */
-        private static int defaultBurst(double perSecond) {
-            return (int) Math.min(MAX_BURST, Math.max(1, (long) Math.ceil(perSecond)));
+    /** One second's worth of connections, at least one. */
+    private static int defaultBurst(double perSecond) {
+        return (int) Math.min(MAX_BURST, Math.max(1, (long) Math.ceil(perSecond)));
+    }
+
+    /** Reads a listener's {@code tls}. */
+    private static ListenerTls readTls(MappingReader fields) {
+        List<String> certificates = certificates(fields);
+        ListenerTls tls = new ListenerTls(
+                certificates,
+                standard(fields, certificates),
+                fields.flag("strict-sni", false),
+                fields.value("profile", UpstreamTlsReader::profile, "intermediate or modern")
+                        .orElse(TlsProfile.INTERMEDIATE),
+                tlsProtocols(fields),
+                fields.child("client", "a mapping such as { trust: \"file:clients.pem\", mode: optional }")
+                        .map(ListenerReader::client));
+        fields.end();
+        return tls;
+    }
+
+    private static List<String> certificates(MappingReader fields) {
+        List<String> names =
+                RouteReader.distinct(fields, "certificates", "the name of one of certificates", ValueParsers::name);
+        names.forEach(name ->
+                fields.reading().names().use(NameRegistry.Kind.CERTIFICATE, name, fields.place("certificates")));
+        if (!fields.has("certificates")) {
+            fields.missing("certificates", "a list of names of certificates");
+        } else if (names.isEmpty()) {
+            fields.mistake("certificates", "has no names", "at least one of certificates");
         }
+        return names;
+    }
+
+    private static Optional<String> standard(MappingReader fields, List<String> certificates) {
+        Optional<String> name = fields.value("default", ValueParsers::name, ValueParsers.NAME);
+        if (name.isPresent() && !certificates.contains(name.get())) {
+            String message = "is \"" + name.get() + "\", which is not among the listener's certificates";
+            fields.mistake("default", message, "one of " + String.join(", ", certificates));
+        }
+        return name;
+    }
+
+    private static Client client(MappingReader fields) {
+        Client client = new Client(
+                fields.required("trust", ValueParsers::secretRef, ValueParsers.SECRET, NOWHERE),
+                fields.required("mode", ListenerReader::clientMode, "optional or required", Mode.REQUIRED),
+                fields.value("crl", ValueParsers::secretRef, ValueParsers.SECRET),
+                fields.flag("forward", false));
+        fields.end();
+        return client;
+    }
+
+    private static Optional<Mode> clientMode(String text) {
+        return switch (text) {
+            case "optional" -> Optional.of(Mode.OPTIONAL);
+            case "required" -> Optional.of(Mode.REQUIRED);
+            default -> Optional.empty();
+        };
+    }
+
+    /** The protocols of a plaintext listener. */
+    private static List<String> plainProtocols(MappingReader listener) {
+        if (listener.has("tls") && listener.has("protocols")) {
+            listener.mistake("protocols", "applies only to listeners without TLS", "the protocols within tls");
+        }
+        return readProtocols(listener, Listener.PROTOCOLS, Listener.DEFAULT_PROTOCOLS);
+    }
+
+    /** The protocols offered by ALPN. */
+    private static List<String> tlsProtocols(MappingReader tls) {
+        return readProtocols(tls, ListenerTls.PROTOCOLS, ListenerTls.PROTOCOLS);
+    }
+
+    /** Reads a listener's protocols. */
+    private static List<String> readProtocols(MappingReader fields, List<String> known, List<String> usual) {
+        List<String> protocols =
+                RouteReader.distinct(fields, "protocols", String.join(" or ", known), text -> Optional.of(text)
+                        .filter(known::contains));
+        return protocols.isEmpty() ? usual : protocols;
     }
 
     /** Reads a listener's {@code tcp}. */
@@ -179,100 +256,13 @@ final class ListenerReader {
 
         /** TLS is terminated, but the payload is opaque, so ALPN is disabled. */
         static ListenerTls tls(MappingReader fields) {
-            ListenerTls tls = ListenerTlsReader.read(fields);
+            ListenerTls tls = readTls(fields);
             noMeaning(fields, "protocols");
             if (tls.client().filter(ListenerTls.Client::forward).isPresent()) {
                 fields.mistake("client", "has forward, which has no effect on a listener with tcp", "no forward");
             }
             return new ListenerTls(
                     tls.certificates(), tls.standard(), tls.strictSni(), tls.profile(), List.of(), tls.client());
-        }
-    }
-
-    /** Reads a listener's {@code tls}. */
-    private static final class ListenerTlsReader {
-        private static final SecretRef NOWHERE = new SecretRef(SecretRef.Kind.FILE, "");
-
-        private ListenerTlsReader() {}
-
-        static ListenerTls read(MappingReader fields) {
-            List<String> certificates = certificates(fields);
-            ListenerTls tls = new ListenerTls(
-                    certificates,
-                    standard(fields, certificates),
-                    fields.flag("strict-sni", false),
-                    fields.value("profile", UpstreamTlsReader::profile, "intermediate or modern")
-                            .orElse(TlsProfile.INTERMEDIATE),
-                    ProtocolsReader.tls(fields),
-                    fields.child("client", "a mapping such as { trust: \"file:clients.pem\", mode: optional }")
-                            .map(ListenerTlsReader::client));
-            fields.end();
-            return tls;
-        }
-
-        private static List<String> certificates(MappingReader fields) {
-            List<String> names =
-                    RouteReader.distinct(fields, "certificates", "the name of one of certificates", ValueParsers::name);
-            names.forEach(name ->
-                    fields.reading().names().use(NameRegistry.Kind.CERTIFICATE, name, fields.place("certificates")));
-            if (!fields.has("certificates")) {
-                fields.missing("certificates", "a list of names of certificates");
-            } else if (names.isEmpty()) {
-                fields.mistake("certificates", "has no names", "at least one of certificates");
-            }
-            return names;
-        }
-
-        private static Optional<String> standard(MappingReader fields, List<String> certificates) {
-            Optional<String> name = fields.value("default", ValueParsers::name, ValueParsers.NAME);
-            if (name.isPresent() && !certificates.contains(name.get())) {
-                String message = "is \"" + name.get() + "\", which is not among the listener's certificates";
-                fields.mistake("default", message, "one of " + String.join(", ", certificates));
-            }
-            return name;
-        }
-
-        private static Client client(MappingReader fields) {
-            Client client = new Client(
-                    fields.required("trust", ValueParsers::secretRef, ValueParsers.SECRET, NOWHERE),
-                    fields.required("mode", ListenerTlsReader::mode, "optional or required", Mode.REQUIRED),
-                    fields.value("crl", ValueParsers::secretRef, ValueParsers.SECRET),
-                    fields.flag("forward", false));
-            fields.end();
-            return client;
-        }
-
-        private static Optional<Mode> mode(String text) {
-            return switch (text) {
-                case "optional" -> Optional.of(Mode.OPTIONAL);
-                case "required" -> Optional.of(Mode.REQUIRED);
-                default -> Optional.empty();
-            };
-        }
-    }
-
-    /** Reads a listener's protocols. */
-    private static final class ProtocolsReader {
-        private ProtocolsReader() {}
-
-        /** The protocols of a plaintext listener. */
-        static List<String> plain(MappingReader listener) {
-            if (listener.has("tls") && listener.has("protocols")) {
-                listener.mistake("protocols", "applies only to listeners without TLS", "the protocols within tls");
-            }
-            return read(listener, Listener.PROTOCOLS, Listener.DEFAULT_PROTOCOLS);
-        }
-
-        /** The protocols offered by ALPN. */
-        static List<String> tls(MappingReader tls) {
-            return read(tls, ListenerTls.PROTOCOLS, ListenerTls.PROTOCOLS);
-        }
-
-        private static List<String> read(MappingReader fields, List<String> known, List<String> usual) {
-            List<String> protocols =
-                    RouteReader.distinct(fields, "protocols", String.join(" or ", known), text -> Optional.of(text)
-                            .filter(known::contains));
-            return protocols.isEmpty() ? usual : protocols;
         }
     }
 }

@@ -66,7 +66,7 @@ final class UpstreamReader {
         Health health = HealthReader.read(fields);
         Upstream upstream = new Upstream(
                 name,
-                UpstreamProtocolReader.read(fields),
+                readProtocol(fields),
                 endpoints,
                 balance(fields),
                 fields.child("sticky", "a mapping such as { cookie: NAME }").flatMap(UpstreamReader::sticky),
@@ -87,7 +87,7 @@ final class UpstreamReader {
         fields.reserved("zone", "metadata", "slow-start", "priorities", "discovery", "mirror", "hedge")
                 .reserved("outlier", "circuit-breaker", "adaptive-concurrency", "subset")
                 .end();
-        UpstreamProtocolReader.check(fields, upstream);
+        checkProtocol(fields, upstream);
         return upstream;
     }
 
@@ -312,30 +312,25 @@ final class UpstreamReader {
     }
 
     /** Reads {@code protocol} of an upstream. */
-    private static final class UpstreamProtocolReader {
-        private UpstreamProtocolReader() {}
+    private static UpstreamProtocol readProtocol(MappingReader fields) {
+        return fields.value(
+                        "protocol",
+                        text -> ValueParsers.oneOf(UpstreamProtocol.values(), UpstreamProtocol::word, text),
+                        "http/1.1, h2 or auto")
+                .orElse(UpstreamProtocol.HTTP_1_1);
+    }
 
-        static UpstreamProtocol read(MappingReader fields) {
-            return fields.value(
-                            "protocol",
-                            text -> ValueParsers.oneOf(UpstreamProtocol.values(), UpstreamProtocol::word, text),
-                            "http/1.1, h2 or auto")
-                    .orElse(UpstreamProtocol.HTTP_1_1);
+    /** Checks that need the whole upstream. */
+    private static void checkProtocol(MappingReader fields, Upstream upstream) {
+        if (upstream.protocol() == UpstreamProtocol.AUTO && upstream.tls().isEmpty()) {
+            fields.mistake("protocol", "is auto, which is negotiated with TLS, but tls is not set", "h2 or http/1.1");
         }
-
-        /** Checks that need the whole upstream. */
-        static void check(MappingReader fields, Upstream upstream) {
-            if (upstream.protocol() == UpstreamProtocol.AUTO && upstream.tls().isEmpty()) {
-                fields.mistake(
-                        "protocol", "is auto, which is negotiated with TLS, but tls is not set", "h2 or http/1.1");
-            }
-            boolean grpc = upstream.health()
-                    .active()
-                    .filter(active -> active.probe() instanceof Health.Probe.Grpc)
-                    .isPresent();
-            if (grpc && upstream.protocol() == UpstreamProtocol.HTTP_1_1) {
-                fields.mistake("health", "probes with gRPC, which requires HTTP/2", "protocol: h2 as well");
-            }
+        boolean grpc = upstream.health()
+                .active()
+                .filter(active -> active.probe() instanceof Health.Probe.Grpc)
+                .isPresent();
+        if (grpc && upstream.protocol() == UpstreamProtocol.HTTP_1_1) {
+            fields.mistake("health", "probes with gRPC, which requires HTTP/2", "protocol: h2 as well");
         }
     }
 

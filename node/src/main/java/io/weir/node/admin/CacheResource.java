@@ -29,6 +29,7 @@ final class CacheResource {
     private static final int MAX_LENGTH = 1024;
 
     private static final int MAX_SHOWN = 100;
+    private static final int MAX_URL_LENGTH = 1024;
 
     private final PurgeService desk;
     private final Executor blocking;
@@ -100,7 +101,7 @@ final class CacheResource {
     }
 
     private static Optional<String> address(AdminRequest call, String name) {
-        return call.query(name).map(text -> CacheUrl.of(text)
+        return call.query(name).map(text -> normalizedUrl(text)
                 .orElseThrow(() -> AdminException.badRequest(
                         name, "The value is not a valid URL of at most 1024 characters.", ADDRESS)));
     }
@@ -160,42 +161,35 @@ final class CacheResource {
 
     /**
      * Normalizes a URL as the gateway does for requests, so that purging {@code /caf\u00e9/../a} or a URL with the
-     * default port matches the cached entry.
+     * default port matches the cached entry. Empty if the text is not a valid request URL.
      */
-    private static final class CacheUrl {
-        private static final int MAX_LENGTH = 1024;
-
-        private CacheUrl() {}
-
-        /** Empty if the text is not a valid request URL. */
-        static Optional<String> of(String text) {
-            if (text.length() > MAX_LENGTH) {
-                return Optional.empty();
-            }
-            try {
-                URI url = new URI(new URI(text).toASCIIString());
-                boolean secure = "https".equalsIgnoreCase(url.getScheme());
-                boolean http = secure || "http".equalsIgnoreCase(url.getScheme());
-                boolean whole = http && url.getRawAuthority() != null && url.getRawUserInfo() == null;
-                return whole && url.getRawFragment() == null ? asked(url, secure) : Optional.empty();
-            } catch (URISyntaxException malformed) {
-                return Optional.empty();
-            }
+    private static Optional<String> normalizedUrl(String text) {
+        if (text.length() > MAX_URL_LENGTH) {
+            return Optional.empty();
         }
-
-        private static Optional<String> asked(URI url, boolean secure) {
-            String path = url.getRawPath().isEmpty() ? "/" : url.getRawPath();
-            String query = url.getRawQuery() == null ? "" : "?" + url.getRawQuery();
-            byte[] lines = ("GET " + path + query + " HTTP/1.1\r\nHost: " + url.getRawAuthority() + "\r\n\r\n")
-                    .getBytes(StandardCharsets.US_ASCII);
-            ParsedRequest head = new ParsedRequest(lines.length);
-            if (!new RequestParser(head).parseWhole(lines)) {
-                return Optional.empty();
-            }
-            String host = head.text(head.hostStart(), head.authorityEnd());
-            String implied = secure ? ":443" : ":80";
-            String named = host.endsWith(implied) ? host.substring(0, host.length() - implied.length()) : host;
-            return Optional.of((secure ? "https://" : "http://") + named + head.forwardedPath() + query);
+        try {
+            URI url = new URI(new URI(text).toASCIIString());
+            boolean secure = "https".equalsIgnoreCase(url.getScheme());
+            boolean http = secure || "http".equalsIgnoreCase(url.getScheme());
+            boolean whole = http && url.getRawAuthority() != null && url.getRawUserInfo() == null;
+            return whole && url.getRawFragment() == null ? asked(url, secure) : Optional.empty();
+        } catch (URISyntaxException malformed) {
+            return Optional.empty();
         }
+    }
+
+    private static Optional<String> asked(URI url, boolean secure) {
+        String path = url.getRawPath().isEmpty() ? "/" : url.getRawPath();
+        String query = url.getRawQuery() == null ? "" : "?" + url.getRawQuery();
+        byte[] lines = ("GET " + path + query + " HTTP/1.1\r\nHost: " + url.getRawAuthority() + "\r\n\r\n")
+                .getBytes(StandardCharsets.US_ASCII);
+        ParsedRequest head = new ParsedRequest(lines.length);
+        if (!new RequestParser(head).parseWhole(lines)) {
+            return Optional.empty();
+        }
+        String host = head.text(head.hostStart(), head.authorityEnd());
+        String implied = secure ? ":443" : ":80";
+        String named = host.endsWith(implied) ? host.substring(0, host.length() - implied.length()) : host;
+        return Optional.of((secure ? "https://" : "http://") + named + head.forwardedPath() + query);
     }
 }

@@ -45,13 +45,13 @@ final class CertificateResource {
 
     CompletionStage<HttpResponse> get(AdminRequest call) {
         call.allowQuery();
-        String name = CertificateForm.name(call);
+        String name = name(call);
         return AdminResponses.ok(report(desk.find(name).orElseThrow(() -> unknown(name))));
     }
 
     CompletionStage<HttpResponse> put(AdminRequest call) {
         call.allowQuery();
-        String name = CertificateForm.name(call);
+        String name = name(call);
         return CertificateBody.read(call, system)
                 .thenCompose(body -> desk.upload(name, body.chain(), body.key(), body.ocsp()))
                 .thenApply(outcome -> response(call, name, "uploaded certificate " + name + ": kept", outcome));
@@ -59,14 +59,14 @@ final class CertificateResource {
 
     CompletionStage<HttpResponse> delete(AdminRequest call) {
         call.allowQuery();
-        String name = CertificateForm.name(call);
+        String name = name(call);
         return desk.remove(name)
                 .thenApply(outcome -> response(call, name, "uploaded certificate " + name + ": removed", outcome));
     }
 
     CompletionStage<HttpResponse> order(AdminRequest call) {
         call.allowQuery();
-        String name = CertificateForm.name(call);
+        String name = name(call);
         return desk.orderAnew(name)
                 .thenApply(outcome -> response(call, name, "certificate " + name + ": to be ordered anew", outcome));
     }
@@ -78,7 +78,7 @@ final class CertificateResource {
                         .isPresent())
                 .map(Listener::name)
                 .toList();
-        return CertificateForm.of(status, status.live() ? listeners : List.of(), Instant.now());
+        return representation(status, status.live() ? listeners : List.of(), Instant.now());
     }
 
     private static HttpResponse response(AdminRequest call, String name, String change, Outcome outcome) {
@@ -110,6 +110,57 @@ final class CertificateResource {
     private static AdminException unknown(String name) {
         return AdminException.notFound(
                 "name", "There is no certificate \"" + name + "\".", "one of GET /v1/certificates");
+    }
+
+    /** The certificate name in the path. Rejects invalid names. */
+    private static String name(AdminRequest call) {
+        return ValueParsers.name(call.segment("name"))
+                .orElseThrow(() -> AdminException.badRequest(
+                        "name", "The name is invalid.", "a name of letters, digits, '.', '_' or '-', at most 100"));
+    }
+
+    /** The API representation of a certificate. */
+    private static Certificate representation(Status status, List<String> listeners, Instant now) {
+        X509Certificate leaf = status.chain().isEmpty() ? null : status.chain().get(0);
+        Instant end = ExpiryLevel.end(status.chain());
+        return new Certificate(
+                status.name(),
+                status.source(),
+                status.live(),
+                listeners,
+                leaf == null ? "" : String.valueOf(leaf.getSubjectX500Principal()),
+                leaf == null ? "" : String.valueOf(leaf.getIssuerX500Principal()),
+                leaf == null ? "" : leaf.getSerialNumber().toString(16),
+                leaf == null ? List.of() : CertificateHosts.of(leaf).all(),
+                leaf == null ? "" : KeyKind.of(leaf.getPublicKey()).toString(),
+                status.chain().stream()
+                        .map(one -> String.valueOf(one.getSubjectX500Principal()))
+                        .toList(),
+                leaf == null ? "" : leaf.getNotBefore().toInstant().toString(),
+                leaf == null ? "" : leaf.getNotAfter().toInstant().toString(),
+                leaf == null ? null : (long) Math.floor(ExpiryLevel.daysLeft(end, now)),
+                fingerprint(leaf),
+                status.stapled(),
+                status.since().map(Instant::toString).orElse(""),
+                status.problem(),
+                status.order().map(CertificateResource::orderRepresentation).orElse(null));
+    }
+
+    private static CertificatesReport.Order orderRepresentation(CertificateService.Order order) {
+        return new CertificatesReport.Order(
+                order.phase().word(),
+                order.failures(),
+                order.last().map(Instant::toString).orElse(""),
+                order.next().toString(),
+                order.problem());
+    }
+
+    private static String fingerprint(@Nullable X509Certificate leaf) {
+        try {
+            return leaf == null ? "" : Sha256.hex(leaf.getEncoded());
+        } catch (CertificateEncodingException e) {
+            throw new IllegalStateException("a parsed certificate cannot be encoded", e);
+        }
     }
 
     /**
@@ -162,62 +213,6 @@ final class CertificateResource {
         @Override
         public String toString() {
             return "a certificate with its key";
-        }
-    }
-
-    /** The API representation of a certificate. */
-    private static final class CertificateForm {
-        private CertificateForm() {}
-
-        /** The certificate name in the path. Rejects invalid names. */
-        static String name(AdminRequest call) {
-            return ValueParsers.name(call.segment("name"))
-                    .orElseThrow(() -> AdminException.badRequest(
-                            "name", "The name is invalid.", "a name of letters, digits, '.', '_' or '-', at most 100"));
-        }
-
-        static Certificate of(Status status, List<String> listeners, Instant now) {
-            X509Certificate leaf =
-                    status.chain().isEmpty() ? null : status.chain().get(0);
-            Instant end = ExpiryLevel.end(status.chain());
-            return new Certificate(
-                    status.name(),
-                    status.source(),
-                    status.live(),
-                    listeners,
-                    leaf == null ? "" : String.valueOf(leaf.getSubjectX500Principal()),
-                    leaf == null ? "" : String.valueOf(leaf.getIssuerX500Principal()),
-                    leaf == null ? "" : leaf.getSerialNumber().toString(16),
-                    leaf == null ? List.of() : CertificateHosts.of(leaf).all(),
-                    leaf == null ? "" : KeyKind.of(leaf.getPublicKey()).toString(),
-                    status.chain().stream()
-                            .map(one -> String.valueOf(one.getSubjectX500Principal()))
-                            .toList(),
-                    leaf == null ? "" : leaf.getNotBefore().toInstant().toString(),
-                    leaf == null ? "" : leaf.getNotAfter().toInstant().toString(),
-                    leaf == null ? null : (long) Math.floor(ExpiryLevel.daysLeft(end, now)),
-                    fingerprint(leaf),
-                    status.stapled(),
-                    status.since().map(Instant::toString).orElse(""),
-                    status.problem(),
-                    status.order().map(CertificateForm::order).orElse(null));
-        }
-
-        private static CertificatesReport.Order order(CertificateService.Order order) {
-            return new CertificatesReport.Order(
-                    order.phase().word(),
-                    order.failures(),
-                    order.last().map(Instant::toString).orElse(""),
-                    order.next().toString(),
-                    order.problem());
-        }
-
-        private static String fingerprint(@Nullable X509Certificate leaf) {
-            try {
-                return leaf == null ? "" : Sha256.hex(leaf.getEncoded());
-            } catch (CertificateEncodingException e) {
-                throw new IllegalStateException("a parsed certificate cannot be encoded", e);
-            }
         }
     }
 }

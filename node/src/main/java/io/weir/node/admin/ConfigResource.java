@@ -33,6 +33,8 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 
 /** {@code /v1/config}: reads and replaces the whole gateway configuration. */
 final class ConfigResource {
+    private static final Pattern TAG = Pattern.compile("\"r([0-9]{1,18})\"");
+
     private final ActorSystem<?> system;
     private final ConfigService desk;
     private final ClusterView cluster;
@@ -53,7 +55,7 @@ final class ConfigResource {
         ConfigService.Live live = live(desk);
         ConfigFormat form =
                 ConfigFormat.negotiate(call.request(), live.configuration().text());
-        if (EntityTags.has(call.header("If-None-Match"), live.revision())) {
+        if (hasEntityTag(call.header("If-None-Match"), live.revision())) {
             return CompletableFuture.completedFuture(
                     tagged(HttpResponse.create().withStatus(304), live.revision()));
         }
@@ -130,7 +132,7 @@ final class ConfigResource {
     CompletionStage<HttpResponse> put(AdminRequest call) {
         call.allowQuery("dry-run");
         boolean dryRun = call.flag("dry-run");
-        OptionalLong ifMatch = EntityTags.ifMatch(call.header("If-Match"));
+        OptionalLong ifMatch = ifMatch(call.header("If-Match"));
         ConfigFormat form = ConfigFormat.ofRequest(call.request());
         return TextBody.read(call.request(), system)
                 .thenApplyAsync(text -> read(text, form), blocking)
@@ -218,7 +220,7 @@ final class ConfigResource {
                     "The outcome of the change is unknown",
                     sentence(unknown.reason()) + " Before it, " + before
                             + " was live: if GET /v1/config still has that, nothing was changed.");
-            throw new AdminException(ProblemReport.of(problem).at("ETag", EntityTags.of(unknown.before())));
+            throw new AdminException(ProblemReport.of(problem).at("ETag", entityTag(unknown.before())));
         }
         Problem problem = new Problem(
                 503,
@@ -246,46 +248,40 @@ final class ConfigResource {
                 ? new Problem(412, "revision-changed", "The configuration has changed", detail)
                 : new Problem(409, "concurrent-change", "Another request changed the configuration first", detail);
         throw new AdminException(
-                ProblemReport.of(problem).at(ifMatch.isPresent() ? "If-Match" : "", EntityTags.of(liveRevision)),
-                AdminResponses.header("ETag", EntityTags.of(liveRevision)));
+                ProblemReport.of(problem).at(ifMatch.isPresent() ? "If-Match" : "", entityTag(liveRevision)),
+                AdminResponses.header("ETag", entityTag(liveRevision)));
     }
 
     private static HttpResponse tagged(HttpResponse response, long revision) {
-        return response.addHeader(AdminResponses.header("ETag", EntityTags.of(revision)));
+        return response.addHeader(AdminResponses.header("ETag", entityTag(revision)));
     }
 
     /** Revisions as entity tags (RFC 9110 §8.8.3): revision 12 is {@code "r12"}. */
-    private static final class EntityTags {
-        private static final Pattern TAG = Pattern.compile("\"r([0-9]{1,18})\"");
+    private static String entityTag(long revision) {
+        return "\"r" + revision + "\"";
+    }
 
-        private EntityTags() {}
-
-        static String of(long revision) {
-            return "\"r" + revision + "\"";
+    /**
+     * The base revision of a change; empty if the header is absent or {@code *}.
+     *
+     * @throws AdminException if the header is not a single entity tag
+     */
+    private static OptionalLong ifMatch(Optional<String> field) {
+        if (field.isEmpty() || field.get().strip().equals("*")) {
+            return OptionalLong.empty();
         }
-
-        /**
-         * The base revision of a change; empty if the header is absent or {@code *}.
-         *
-         * @throws AdminException if the header is not a single entity tag
-         */
-        static OptionalLong ifMatch(Optional<String> field) {
-            if (field.isEmpty() || field.get().strip().equals("*")) {
-                return OptionalLong.empty();
-            }
-            Matcher tag = TAG.matcher(field.get().strip());
-            if (!tag.matches()) {
-                throw AdminException.badRequest(
-                        "If-Match",
-                        "The value is not the ETag of a revision.",
-                        "the ETag that GET /v1/config returned, e.g. \"r12\"");
-            }
-            return OptionalLong.of(Long.parseLong(tag.group(1)));
+        Matcher tag = TAG.matcher(field.get().strip());
+        if (!tag.matches()) {
+            throw AdminException.badRequest(
+                    "If-Match",
+                    "The value is not the ETag of a revision.",
+                    "the ETag that GET /v1/config returned, e.g. \"r12\"");
         }
+        return OptionalLong.of(Long.parseLong(tag.group(1)));
+    }
 
-        /** Whether the client has this revision already ({@code If-None-Match}). */
-        static boolean has(Optional<String> field, long revision) {
-            return field.isPresent() && field.get().contains(of(revision));
-        }
+    /** Whether the client has this revision already ({@code If-None-Match}). */
+    private static boolean hasEntityTag(Optional<String> field, long revision) {
+        return field.isPresent() && field.get().contains(entityTag(revision));
     }
 }

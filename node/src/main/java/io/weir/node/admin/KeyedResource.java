@@ -24,6 +24,10 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 final class KeyedResource {
     private static final int MAX_SESSIONS = 1000;
     private static final int USUAL_SESSIONS = 100;
+    private static final int DIGEST_BYTES = 8;
+
+    /** Nodes store only the digest of a long key. */
+    private static final Pattern LONG_KEY = Pattern.compile("sha256:[0-9a-f]{64}");
 
     private final AdminServices ports;
 
@@ -47,7 +51,7 @@ final class KeyedResource {
                         "policy",
                         "There is no rate-limit policy \"" + name + "\".",
                         "the name of a rate-limit policy, or NAME/PLAN"));
-        byte[] bytes = LimitKey.bytes(policy.keys(), key, document.consumers());
+        byte[] bytes = limitKey(policy.keys(), key, document.consumers());
         return ports.limits().limit(policy, bytes, key).thenApply(view -> AdminResponses.json(200, view));
     }
 
@@ -62,94 +66,78 @@ final class KeyedResource {
                         "upstream", "There is no upstream \"" + upstream + "\".", "a name of GET /v1/upstreams"));
         return ports.sessions()
                 .sessions(upstream, max)
-                .thenApply(view -> AdminResponses.json(200, RedactedSessions.of(known, view)));
+                .thenApply(view -> AdminResponses.json(200, redacted(known, view)));
     }
 
     /** Converts a key entered by an operator to the bytes that requests are counted under. */
-    private static final class LimitKey {
-        /** Only IP literals are parsed as addresses, so there is never a DNS lookup. */
-        private LimitKey() {}
-
-        static byte[] bytes(List<RequestKey> keys, String text, List<Consumer> consumers) {
-            if (keys.size() == 1) {
-                return part(keys.get(0), text, consumers);
-            }
-            String[] values = text.split(",", keys.size());
-            if (values.length < keys.size()) {
-                throw AdminException.badRequest(
-                        "key",
-                        "The key has " + keys.size() + " parts.",
-                        "values for " + keys + ", separated by commas");
-            }
-            CombinedKey combined = new CombinedKey();
-            for (int i = 0; i < values.length; i++) {
-                byte[] part = part(keys.get(i), values[i], consumers);
-                combined.add(part, 0, part.length);
-            }
-            return Arrays.copyOf(combined.array(), combined.length());
+    private static byte[] limitKey(List<RequestKey> keys, String text, List<Consumer> consumers) {
+        if (keys.size() == 1) {
+            return keyPart(keys.get(0), text, consumers);
         }
-
-        private static byte[] part(RequestKey key, String text, List<Consumer> consumers) {
-            byte[] plain = text.getBytes(StandardCharsets.UTF_8);
-            return switch (key.kind()) {
-                case HEADER, QUERY, PATH, CLAIM, ROUTE -> plain;
-                case ADDRESS ->
-                    address(text)
-                            .orElseThrow(() -> AdminException.badRequest(
-                                    "key", "\"" + text + "\" is not an address.", "an IPv4 or IPv6 address"));
-                // Anonymous clients are counted by address.
-                case CONSUMER ->
-                    consumers.stream().anyMatch(consumer -> consumer.name().equals(text))
-                            ? plain
-                            : address(text)
-                                    .orElseThrow(() -> AdminException.notFound(
-                                            "key",
-                                            "There is no consumer \"" + text + "\".",
-                                            "a consumer's name, or the address of an anonymous client"));
-            };
+        String[] values = text.split(",", keys.size());
+        if (values.length < keys.size()) {
+            throw AdminException.badRequest(
+                    "key", "The key has " + keys.size() + " parts.", "values for " + keys + ", separated by commas");
         }
-
-        /** Four or sixteen bytes. */
-        private static Optional<byte[]> address(String text) {
-            return Optional.ofNullable(IpAddress.parse(text));
+        CombinedKey combined = new CombinedKey();
+        for (int i = 0; i < values.length; i++) {
+            byte[] part = keyPart(keys.get(i), values[i], consumers);
+            combined.add(part, 0, part.length);
         }
+        return Arrays.copyOf(combined.array(), combined.length());
+    }
+
+    private static byte[] keyPart(RequestKey key, String text, List<Consumer> consumers) {
+        byte[] plain = text.getBytes(StandardCharsets.UTF_8);
+        return switch (key.kind()) {
+            case HEADER, QUERY, PATH, CLAIM, ROUTE -> plain;
+            case ADDRESS ->
+                address(text)
+                        .orElseThrow(() -> AdminException.badRequest(
+                                "key", "\"" + text + "\" is not an address.", "an IPv4 or IPv6 address"));
+            // Anonymous clients are counted by address.
+            case CONSUMER ->
+                consumers.stream().anyMatch(consumer -> consumer.name().equals(text))
+                        ? plain
+                        : address(text)
+                                .orElseThrow(() -> AdminException.notFound(
+                                        "key",
+                                        "There is no consumer \"" + text + "\".",
+                                        "a consumer's name, or the address of an anonymous client"));
+        };
+    }
+
+    /** Four or sixteen bytes. */
+    private static Optional<byte[]> address(String text) {
+        return Optional.ofNullable(IpAddress.parse(text));
     }
 
     /**
      * Redacts learned sessions. A key from a header or query parameter is often enough to impersonate the client, so
      * only a prefix of its SHA-256 is shown.
      */
-    private static final class RedactedSessions {
-        private static final int DIGEST_BYTES = 8;
+    private static SessionsView redacted(Upstream upstream, SessionsView whole) {
+        boolean plain = upstream.sticky().orElse(null) instanceof Sticky.Learned learned
+                && isPlain(learned.key().kind());
+        return plain
+                ? whole
+                : new SessionsView(
+                        whole.upstream(),
+                        whole.count(),
+                        whole.sessions().stream()
+                                .map(session -> new SessionsView.Session(digest(session.key()), session.endpoint()))
+                                .toList());
+    }
 
-        /** Nodes store only the digest of a long key. */
-        private static final Pattern LONG_KEY = Pattern.compile("sha256:[0-9a-f]{64}");
+    private static boolean isPlain(RequestKey.Kind kind) {
+        return kind != RequestKey.Kind.HEADER && kind != RequestKey.Kind.QUERY;
+    }
 
-        private RedactedSessions() {}
-
-        static SessionsView of(Upstream upstream, SessionsView whole) {
-            boolean plain = upstream.sticky().orElse(null) instanceof Sticky.Learned learned
-                    && isPlain(learned.key().kind());
-            return plain
-                    ? whole
-                    : new SessionsView(
-                            whole.upstream(),
-                            whole.count(),
-                            whole.sessions().stream()
-                                    .map(session -> new SessionsView.Session(digest(session.key()), session.endpoint()))
-                                    .toList());
+    private static String digest(String key) {
+        if (LONG_KEY.matcher(key).matches()) {
+            return key.substring(0, "sha256:".length() + 2 * DIGEST_BYTES);
         }
-
-        private static boolean isPlain(RequestKey.Kind kind) {
-            return kind != RequestKey.Kind.HEADER && kind != RequestKey.Kind.QUERY;
-        }
-
-        private static String digest(String key) {
-            if (LONG_KEY.matcher(key).matches()) {
-                return key.substring(0, "sha256:".length() + 2 * DIGEST_BYTES);
-            }
-            byte[] hash = Sha256.of(key.getBytes(StandardCharsets.ISO_8859_1));
-            return "sha256:" + HexFormat.of().formatHex(hash, 0, DIGEST_BYTES);
-        }
+        byte[] hash = Sha256.of(key.getBytes(StandardCharsets.ISO_8859_1));
+        return "sha256:" + HexFormat.of().formatHex(hash, 0, DIGEST_BYTES);
     }
 }

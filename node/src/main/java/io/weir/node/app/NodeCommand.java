@@ -25,6 +25,7 @@ import picocli.CommandLine.Option;
 final class NodeCommand implements Callable<Integer> {
     private static final int FAILED = 1;
     private static final int CALLED_WRONGLY = 2;
+    private static final int ENDED_BY_FORCE = 130;
 
     @Option(
             names = "--config",
@@ -58,10 +59,10 @@ final class NodeCommand implements Callable<Integer> {
             RejoinLoop node = new RejoinLoop(
                     new WeirNode(formCluster ? settings.standalone() : settings, document),
                     settings.isolated() != IsolationMode.STOP);
-            Signals.onTermination(node::stop);
-            Signals.handle("USR1", node::reopenLogs);
+            onTermination(node::stop);
+            handleSignal("USR1", node::reopenLogs);
             if (!hasTerminal()) { // at a terminal, HUP means that it was closed
-                Signals.handle("HUP", node::reopenLogs);
+                handleSignal("HUP", node::reopenLogs);
             }
             return node.run(() -> new WeirNode(settings, document));
         } catch (SettingsException e) {
@@ -90,50 +91,43 @@ final class NodeCommand implements Callable<Integer> {
         return cause.getMessage() == null ? cause.toString() : cause.getMessage();
     }
 
-    /** Handles SIGTERM and SIGINT: the first signal shuts down gracefully, the second immediately. */
-    private static final class Signals {
-        private static final int ENDED_BY_FORCE = 130;
-
-        private Signals() {}
-
-        /**
-         * Takes over both signals.
-         *
-         * @param orderly run once, on a thread of its own, on the first signal; it ends the process
-         */
-        static void onTermination(Runnable orderly) {
-            AtomicBoolean ending = new AtomicBoolean();
-            for (String name : new String[] {"TERM", "INT"}) {
-                handle(name, () -> {
-                    if (ending.compareAndSet(false, true)) {
-                        new Thread(orderly, "weir-shutdown").start();
-                    } else {
-                        Runtime.getRuntime().halt(ENDED_BY_FORCE);
-                    }
-                });
-            }
+    /**
+     * Handles SIGTERM and SIGINT: the first signal shuts down gracefully, the second immediately.
+     *
+     * @param orderly run once, on a thread of its own, on the first signal; it ends the process
+     */
+    private static void onTermination(Runnable orderly) {
+        AtomicBoolean ending = new AtomicBoolean();
+        for (String name : new String[] {"TERM", "INT"}) {
+            handleSignal(name, () -> {
+                if (ending.compareAndSet(false, true)) {
+                    new Thread(orderly, "weir-shutdown").start();
+                } else {
+                    Runtime.getRuntime().halt(ENDED_BY_FORCE);
+                }
+            });
         }
+    }
 
-        /**
-         * The only way to tell a second signal from the first is {@code sun.misc.Signal}, which jdk.unsupported keeps for
-         * such use; by reflection, because the compiler's warning about it cannot be suppressed.
-         */
-        private static void handle(String name, Runnable action) {
-            try {
-                Class<?> signal = Class.forName("sun.misc.Signal");
-                Class<?> handler = Class.forName("sun.misc.SignalHandler");
-                Object proxy = Proxy.newProxyInstance(
-                        handler.getClassLoader(), new Class<?>[] {handler}, (self, method, arguments) -> {
-                            if (method.getDeclaringClass() == handler) {
-                                action.run();
-                            }
-                            return null;
-                        });
-                signal.getMethod("handle", signal, handler)
-                        .invoke(null, signal.getConstructor(String.class).newInstance(name), proxy);
-            } catch (ReflectiveOperationException e) {
-                Runtime.getRuntime().addShutdownHook(new Thread(action, "weir-shutdown-hook"));
-            }
+    /**
+     * The only way to tell a second signal from the first is {@code sun.misc.Signal}, which jdk.unsupported keeps for
+     * such use; by reflection, because the compiler's warning about it cannot be suppressed.
+     */
+    private static void handleSignal(String name, Runnable action) {
+        try {
+            Class<?> signal = Class.forName("sun.misc.Signal");
+            Class<?> handler = Class.forName("sun.misc.SignalHandler");
+            Object proxy = Proxy.newProxyInstance(
+                    handler.getClassLoader(), new Class<?>[] {handler}, (self, method, arguments) -> {
+                        if (method.getDeclaringClass() == handler) {
+                            action.run();
+                        }
+                        return null;
+                    });
+            signal.getMethod("handle", signal, handler)
+                    .invoke(null, signal.getConstructor(String.class).newInstance(name), proxy);
+        } catch (ReflectiveOperationException e) {
+            Runtime.getRuntime().addShutdownHook(new Thread(action, "weir-shutdown-hook"));
         }
     }
 }

@@ -97,21 +97,17 @@ public final class OutboundCalls implements HttpCalls {
                 .followRedirects(HttpClient.Redirect.NEVER)
                 .version(HttpClient.Version.HTTP_2);
         if (!trust.isEmpty()) {
-            builder.sslContext(TrustedServers.context(trust));
+            builder.sslContext(trusting(trust));
         }
         return builder.build();
     }
 
     /** A TLS context that trusts only the given certificates. */
-    private static final class TrustedServers {
-        private TrustedServers() {}
-
-        static SSLContext context(List<X509Certificate> trust) {
-            try {
-                return TlsContexts.of(null, TlsContexts.trusting(trust, TrustManagerFactory.getDefaultAlgorithm()));
-            } catch (GeneralSecurityException | IOException e) {
-                throw new IllegalStateException("the trusted certificates cannot be used", e);
-            }
+    private static SSLContext trusting(List<X509Certificate> trust) {
+        try {
+            return TlsContexts.of(null, TlsContexts.trusting(trust, TrustManagerFactory.getDefaultAlgorithm()));
+        } catch (GeneralSecurityException | IOException e) {
+            throw new IllegalStateException("the trusted certificates cannot be used", e);
         }
     }
 

@@ -9,7 +9,6 @@ import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.WireClient;
 import io.weir.node.testkit.WireMessage;
 import io.weir.policy.api.testkit.Await;
-import io.weir.policy.grpc.WebBodyFilter.WebText;
 import io.weir.protocol.grpc.GrpcFrames;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -79,7 +78,7 @@ final class GrpcWebTest {
     private static WebReply reply(WireMessage response) {
         byte[] body = response.body().getBytes(StandardCharsets.ISO_8859_1);
         boolean text = response.field("Content-Type").orElseThrow().startsWith("application/grpc-web-text");
-        byte[] bytes = text ? Objects.requireNonNull(WebText.decode(body)) : body;
+        byte[] bytes = text ? Objects.requireNonNull(WebBodyFilter.decodeText(body)) : body;
         GrpcFrames frames = new GrpcFrames(1_000_000);
         frames.add(bytes, 0, bytes.length);
         List<byte[]> messages = new ArrayList<>();

@@ -51,6 +51,9 @@ final class AcmeClient {
             EnumSet.of(Status.VALID, Status.INVALID, Status.DEACTIVATED, Status.EXPIRED, Status.REVOKED);
     private static final Set<Status> READY = EnumSet.of(Status.READY, Status.VALID, Status.INVALID);
     private static final Set<Status> COMPLETE = EnumSet.of(Status.VALID, Status.INVALID);
+    private static final Duration FIRST_POLL_DELAY = Duration.ofMillis(100);
+    private static final Duration MAX_POLL_DELAY = Duration.ofSeconds(5);
+    private static final Duration MAX_RETRY_AFTER = Duration.ofSeconds(30);
 
     private final AcmeAccounts accounts;
     private final AcmeChallenges challenges;
@@ -151,12 +154,12 @@ final class AcmeClient {
             for (Authorization authorization : order.getAuthorizations()) {
                 prove(authorization, login, terms, bound);
             }
-            require(Polling.until(order, READY, bound), order);
+            require(pollUntil(order, READY, bound), order);
             KeyPair keys = AcmeKeys.of(terms.key());
             if (order.getStatus() == Status.READY) {
                 order.execute(keys);
             }
-            require(Polling.until(order, COMPLETE, bound), order);
+            require(pollUntil(order, COMPLETE, bound), order);
             return issued(order.getCertificate(), keys, terms);
         } catch (AcmeException | AcmeProtocolException | AcmeLazyLoadingException e) {
             throw failure(e);
@@ -222,7 +225,7 @@ final class AcmeClient {
         try (PublishedChallenge proof = PublishedChallenge.open(terms.challenge(), authorization, challenges)) {
             Challenge challenge = proof.challenge();
             challenge.trigger();
-            Status end = Polling.until(authorization, JUDGED, bound);
+            Status end = pollUntil(authorization, JUDGED, bound);
             if (end != Status.VALID) {
                 challenge.fetch();
                 String why = challenge.getError().map(OrderFailure::text).orElse("no reason given");
@@ -263,36 +266,30 @@ final class AcmeClient {
         return new Issued(chain.toString(), AcmeKeys.pem(keys.getPrivate()));
     }
 
-    /** Polls a resource's status with backoff, honouring {@code Retry-After}. Blocks. */
-    private static final class Polling {
-        private static final Duration FIRST = Duration.ofMillis(100);
-        private static final Duration MAX_DURATION = Duration.ofSeconds(5);
-        private static final Duration MAX_ASKED = Duration.ofSeconds(30);
-
-        private Polling() {}
-
-        /** Returns a status in {@code ends}, or the last status seen at {@code bound}. */
-        static Status until(PollableResource resource, Set<Status> ends, Instant bound)
-                throws AcmeException, InterruptedException {
-            if (Thread.interrupted()) {
-                // No other call may have blocked long enough to notice the interrupt.
-                throw new InterruptedException();
-            }
-            Duration pause = FIRST;
-            while (!ends.contains(resource.getStatus()) && Instant.now().isBefore(bound)) {
-                Thread.sleep(pause.toMillis());
-                Instant now = Instant.now();
-                Instant asked = resource.fetch().orElse(now);
-                pause = shorter(pause.multipliedBy(2), MAX_DURATION);
-                Duration wanted = shorter(Duration.between(now, asked), MAX_ASKED);
-                pause = wanted.compareTo(pause) > 0 ? wanted : pause;
-            }
-            return resource.getStatus();
+    /**
+     * Polls a resource's status with backoff, honouring {@code Retry-After}. Blocks. Returns a status in {@code ends},
+     * or the last status seen at {@code bound}.
+     */
+    private static Status pollUntil(PollableResource resource, Set<Status> ends, Instant bound)
+            throws AcmeException, InterruptedException {
+        if (Thread.interrupted()) {
+            // No other call may have blocked long enough to notice the interrupt.
+            throw new InterruptedException();
         }
-
-        private static Duration shorter(Duration one, Duration other) {
-            return one.compareTo(other) < 0 ? one : other;
+        Duration pause = FIRST_POLL_DELAY;
+        while (!ends.contains(resource.getStatus()) && Instant.now().isBefore(bound)) {
+            Thread.sleep(pause.toMillis());
+            Instant now = Instant.now();
+            Instant asked = resource.fetch().orElse(now);
+            pause = shorter(pause.multipliedBy(2), MAX_POLL_DELAY);
+            Duration wanted = shorter(Duration.between(now, asked), MAX_RETRY_AFTER);
+            pause = wanted.compareTo(pause) > 0 ? wanted : pause;
         }
+        return resource.getStatus();
+    }
+
+    private static Duration shorter(Duration one, Duration other) {
+        return one.compareTo(other) < 0 ? one : other;
     }
 
     /**

@@ -41,6 +41,7 @@ public final class ClusterAudit implements AuditLog {
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSS'Z'").withZone(ZoneOffset.UTC);
     private static final Logger LOG = LoggerFactory.getLogger(ClusterAudit.class);
+    private static final int SHARE_OF_REFUSALS = 5;
 
     private final String node;
     private final AuditJournal journal;
@@ -84,7 +85,7 @@ public final class ClusterAudit implements AuditLog {
 
     private void forgetOldest() {
         if (held.size() > MAX_ENTRIES + MAX_ENTRIES / 10) {
-            Set<String> gone = Eviction.of(held, MAX_ENTRIES);
+            Set<String> gone = toEvict(held, MAX_ENTRIES);
             gone.forEach(held::remove);
             entries.forget(gone);
         }
@@ -164,34 +165,29 @@ public final class ClusterAudit implements AuditLog {
 
     /**
      * Selects entries to evict, oldest first. Rejected requests go first when they exceed their share, so that
-     * unprivileged clients cannot flush out real changes by failing often. All nodes hold the same entries and so evict
-     * the same ones.
+     * unprivileged clients cannot flush out real changes by failing often. All nodes hold the same entries and so
+     * evict the same ones.
+     *
+     * @param max number of entries to retain
      */
-    static final class Eviction {
-        private static final int SHARE_OF_REFUSALS = 5;
+    static Set<String> toEvict(SortedMap<String, Entry> held, int max) {
+        Set<String> gone = new LinkedHashSet<>();
+        int over = Math.max(0, held.size() - max);
+        long refusals = held.values().stream().filter(ClusterAudit::isRefusal).count();
+        long beyondShare = Math.max(0, refusals - max / SHARE_OF_REFUSALS);
+        held.values().stream()
+                .filter(ClusterAudit::isRefusal)
+                .limit(Math.min(over, beyondShare))
+                .forEach(entry -> gone.add(entry.id()));
+        held.keySet().stream()
+                .filter(id -> !gone.contains(id))
+                .limit(over - gone.size())
+                .toList()
+                .forEach(gone::add);
+        return gone;
+    }
 
-        private Eviction() {}
-
-        /** @param max number of entries to retain */
-        static Set<String> of(SortedMap<String, Entry> held, int max) {
-            Set<String> gone = new LinkedHashSet<>();
-            int over = Math.max(0, held.size() - max);
-            long refusals = held.values().stream().filter(Eviction::isRefusal).count();
-            long beyondShare = Math.max(0, refusals - max / SHARE_OF_REFUSALS);
-            held.values().stream()
-                    .filter(Eviction::isRefusal)
-                    .limit(Math.min(over, beyondShare))
-                    .forEach(entry -> gone.add(entry.id()));
-            held.keySet().stream()
-                    .filter(id -> !gone.contains(id))
-                    .limit(over - gone.size())
-                    .toList()
-                    .forEach(gone::add);
-            return gone;
-        }
-
-        private static boolean isRefusal(Entry entry) {
-            return entry.outcome() == 401 || entry.outcome() == 403;
-        }
+    private static boolean isRefusal(Entry entry) {
+        return entry.outcome() == 401 || entry.outcome() == 403;
     }
 }

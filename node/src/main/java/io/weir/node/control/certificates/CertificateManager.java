@@ -8,7 +8,6 @@ import io.weir.node.control.shared.ReplicatedValue.NotReplicatedException;
 import io.weir.node.control.shared.ReplicatedValue.WriteQuorum;
 import io.weir.node.decide.certificate.CertificateHosts;
 import io.weir.node.decide.certificate.CertificateWarnings;
-import io.weir.node.decide.certificate.CertificateWarnings.ChallengeListeners;
 import io.weir.node.state.CertificateService;
 import io.weir.node.state.Certificates.CertificateMaterial;
 import io.weir.node.state.Sealer;
@@ -195,7 +194,7 @@ public final class CertificateManager implements CertificateService {
             }
         }
         List<String> lines = new ArrayList<>(CertificateWarnings.uncovered(document, names));
-        lines.addAll(ChallengeListeners.warnings(document));
+        lines.addAll(CertificateWarnings.ofChallengeListeners(document));
         return lines;
     }
 

@@ -8,7 +8,6 @@ import io.weir.config.parse.ParseResult;
 import io.weir.config.parse.RevisionReader;
 import io.weir.config.size.HeapGuard.HeapFullException;
 import io.weir.config.size.MemoryEstimate;
-import io.weir.node.control.config.RevisionStore.RevisionHistory;
 import io.weir.node.state.ConfigService;
 import io.weir.node.state.Stager;
 import io.weir.policy.api.StagingException;
@@ -45,6 +44,7 @@ final class ConfigAgentTasks {
     static final int CHUNK_BYTES = 48 * 1024;
 
     private static final Duration CHUNK_WAIT = Duration.ofSeconds(3);
+    private static final int MAX_LOGGED_CHANGES = 5;
 
     private final ActorSystem<?> system;
     private final Executor blocking;
@@ -110,7 +110,7 @@ final class ConfigAgentTasks {
                     try {
                         ConfigMark live =
                                 store.live().map(RevisionStore.Stored::mark).orElse(ConfigMark.NONE);
-                        return RevisionHistory.of(store.kept(), live);
+                        return RevisionStore.ancestors(store.kept(), live);
                     } catch (IOException e) {
                         throw new UncheckedIOException(e);
                     }
@@ -217,8 +217,8 @@ final class ConfigAgentTasks {
         liveNeed = held.need();
         board.activated(new ConfigService.Live(held.mark().number(), held.mark().hash(), held.configuration()));
         // Diffing large configurations is slow, and the cluster is waiting for this node.
-        blocking.execute(() -> LOG.info(
-                AppliedLog.line(before, held.mark(), held.configuration().document())));
+        blocking.execute(() ->
+                LOG.info(appliedLine(before, held.mark(), held.configuration().document())));
         return held;
     }
 
@@ -238,34 +238,30 @@ final class ConfigAgentTasks {
         }
     }
 
+    /**
+     * Formats the log line for an activated revision.
+     *
+     * @param before the previous live revision; none after startup, when the changes are unknown
+     */
+    static String appliedLine(ConfigService.Live before, ConfigMark mark, GatewayConfig document) {
+        String applied = "revision " + mark.number() + " is live (by " + mark.author() + ")";
+        if (before.revision() == 0) {
+            return applied;
+        }
+        List<ResourceChange> changes = ConfigDiff.between(before.document(), document);
+        String shown = changes.stream()
+                .limit(MAX_LOGGED_CHANGES)
+                .map(ResourceChange::toString)
+                .collect(Collectors.joining("; "));
+        int more = changes.size() - MAX_LOGGED_CHANGES;
+        return applied + ": " + (shown.isEmpty() ? "no change" : shown) + (more > 0 ? "; and " + more + " more" : "");
+    }
+
     private interface Keeping {
         void keep(ConfigMark mark, String text) throws IOException;
     }
 
     private interface Writing {
         void run() throws IOException;
-    }
-
-    /** Formats the log line for an activated revision. */
-    static final class AppliedLog {
-        private static final int MAX_CHANGES = 5;
-
-        private AppliedLog() {}
-
-        /** @param before the previous live revision; none after startup, when the changes are unknown */
-        static String line(ConfigService.Live before, ConfigMark mark, GatewayConfig document) {
-            String applied = "revision " + mark.number() + " is live (by " + mark.author() + ")";
-            if (before.revision() == 0) {
-                return applied;
-            }
-            List<ResourceChange> changes = ConfigDiff.between(before.document(), document);
-            String shown = changes.stream()
-                    .limit(MAX_CHANGES)
-                    .map(ResourceChange::toString)
-                    .collect(Collectors.joining("; "));
-            int more = changes.size() - MAX_CHANGES;
-            return applied + ": " + (shown.isEmpty() ? "no change" : shown)
-                    + (more > 0 ? "; and " + more + " more" : "");
-        }
     }
 }

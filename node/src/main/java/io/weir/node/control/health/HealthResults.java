@@ -3,8 +3,6 @@ package io.weir.node.control.health;
 import io.weir.config.model.Upstream.Health;
 import io.weir.node.decide.health.HealthStatus;
 import io.weir.node.decide.health.HealthView;
-import io.weir.node.decide.health.HealthView.ProberSelection;
-import io.weir.node.decide.health.HealthView.ViewHash;
 import io.weir.node.state.EndpointPlan;
 import io.weir.node.state.HealthService.EndpointHealth;
 import io.weir.node.state.Snapshot;
@@ -27,13 +25,13 @@ final class HealthResults {
     /** Extracts the address from {@code UniqueAddress(pekko://weir@10.0.0.1:7400,123)}. */
     private static final Pattern ADDRESS = Pattern.compile("^.*@([^,]*),.*$");
 
-    private volatile Judged judged = new Judged(Snapshot.EMPTY, Map.of(), Set.of(), ViewHash.of(Map.of()));
+    private volatile Judged judged = new Judged(Snapshot.EMPTY, Map.of(), Set.of(), HealthView.hash(Map.of()));
     private volatile Map<String, NodeLoad> loadByNode = Map.of();
 
     private record Judged(Snapshot snapshot, Map<String, HealthStatus> verdicts, Set<String> live, String hash) {}
 
     void verdicts(Snapshot snapshot, Map<String, HealthStatus> verdicts, Set<String> live) {
-        judged = new Judged(snapshot, Map.copyOf(verdicts), Set.copyOf(live), ViewHash.of(verdicts));
+        judged = new Judged(snapshot, Map.copyOf(verdicts), Set.copyOf(live), HealthView.hash(verdicts));
     }
 
     void loads(Collection<NodeLoad> loads) {
@@ -78,7 +76,7 @@ final class HealthResults {
         HealthStatus verdict = now.verdicts().getOrDefault(key, HealthStatus.HEALTHY);
         int probers =
                 upstream.model().health().active().map(Health.Active::probers).orElse(0);
-        List<String> names = ProberSelection.choose(key, now.live(), probers).stream()
+        List<String> names = HealthView.chooseProbers(key, now.live(), probers).stream()
                 .map(this::nameOf)
                 .toList();
         int inFlight = 0;

@@ -2,7 +2,6 @@ package io.weir.node.control.health;
 
 import io.weir.config.model.Upstream.Health;
 import io.weir.node.decide.health.HealthView;
-import io.weir.node.decide.health.HealthView.ProberSelection;
 import io.weir.node.decide.health.ProbeHistory;
 import io.weir.node.state.EndpointPlan;
 import io.weir.protocol.cluster.HealthMessage.Probed;
@@ -70,7 +69,7 @@ final class WatchedEndpoint {
         if (live != chosenOf || probers != chosenProbers) {
             chosenOf = live;
             chosenProbers = probers;
-            chosen = ProberSelection.choose(key, live, probers).contains(self);
+            chosen = HealthView.chooseProbers(key, live, probers).contains(self);
         }
         return chosen;
     }

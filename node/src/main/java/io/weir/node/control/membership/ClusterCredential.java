@@ -38,6 +38,8 @@ import org.bouncycastle.openssl.jcajce.JcaPEMKeyConverter;
  * @param names the leaf's alternative names, in lower case
  */
 record ClusterCredential(SSLContext context, List<X509Certificate> chain, Set<String> names) {
+    private static final byte[] SAMPLE = "weir".getBytes(StandardCharsets.US_ASCII);
+
     /**
      * The file contents. Compared before loading, so that unchanged files keep TLS sessions resumable.
      *
@@ -68,7 +70,7 @@ record ClusterCredential(SSLContext context, List<X509Certificate> chain, Set<St
         try {
             KeyManager[] keys = TlsContexts.presenting(key, chain);
             TrustManager[] trust = TlsContexts.trusting(authorities);
-            Matching.check(key, chain.get(0));
+            checkKeyMatches(key, chain.get(0));
             Set<String> names = names(chain.get(0));
             return new ClusterCredential(TlsContexts.of(keys, NamesakesTrust.of(trust, names)), chain, names);
         } catch (GeneralSecurityException e) {
@@ -144,27 +146,21 @@ record ClusterCredential(SSLContext context, List<X509Certificate> chain, Set<St
     }
 
     /** Checks that a key matches a certificate by signing and verifying a sample. */
-    private static final class Matching {
-        private static final byte[] SAMPLE = "weir".getBytes(StandardCharsets.US_ASCII);
-
-        private Matching() {}
-
-        static void check(PrivateKey key, X509Certificate certificate) throws GeneralSecurityException {
-            String algorithm =
-                    switch (key.getAlgorithm()) {
-                        case "EC", "ECDSA" -> "SHA256withECDSA";
-                        case "RSA" -> "SHA256withRSA";
-                        default -> key.getAlgorithm();
-                    };
-            Signature signer = Signature.getInstance(algorithm);
-            signer.initSign(key);
-            signer.update(SAMPLE);
-            Signature verifier = Signature.getInstance(algorithm);
-            verifier.initVerify(certificate.getPublicKey());
-            verifier.update(SAMPLE);
-            if (!verifier.verify(signer.sign())) {
-                throw new InvalidKeyException("the key does not match the certificate");
-            }
+    private static void checkKeyMatches(PrivateKey key, X509Certificate certificate) throws GeneralSecurityException {
+        String algorithm =
+                switch (key.getAlgorithm()) {
+                    case "EC", "ECDSA" -> "SHA256withECDSA";
+                    case "RSA" -> "SHA256withRSA";
+                    default -> key.getAlgorithm();
+                };
+        Signature signer = Signature.getInstance(algorithm);
+        signer.initSign(key);
+        signer.update(SAMPLE);
+        Signature verifier = Signature.getInstance(algorithm);
+        verifier.initVerify(certificate.getPublicKey());
+        verifier.update(SAMPLE);
+        if (!verifier.verify(signer.sign())) {
+            throw new InvalidKeyException("the key does not match the certificate");
         }
     }
 }

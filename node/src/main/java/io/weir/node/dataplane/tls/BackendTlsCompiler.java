@@ -13,7 +13,6 @@ import io.weir.config.model.Endpoint;
 import io.weir.config.model.Upstream;
 import io.weir.config.model.Upstream.UpstreamProtocol;
 import io.weir.config.model.Upstream.UpstreamTls;
-import io.weir.node.dataplane.tls.ClientTrust.TrustAnchors;
 import io.weir.node.dataplane.tls.TlsEngine.TlsProfiles;
 import io.weir.node.state.Certificates.CertificateMaterial;
 import io.weir.node.state.EndpointPlan.BackendTls;
@@ -208,7 +207,7 @@ public final class BackendTlsCompiler implements BackendTls.Compiler {
 
         private Iterable<java.security.cert.X509Certificate> anchors(byte[] trust) throws IOException {
             try {
-                return TrustAnchors.parse(trust);
+                return ClientTrust.parseAnchors(trust);
             } catch (IOException e) {
                 throw new IOException(
                         settings.trust().map(Object::toString).orElse("trust") + ": " + e.getMessage(), e);

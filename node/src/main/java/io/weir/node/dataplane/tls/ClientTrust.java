@@ -50,7 +50,7 @@ final class ClientTrust extends RejectAllTrustManager {
     static ClientTrust read(ListenerTls.Client terms, Secrets secrets) throws IOException {
         byte[] anchorText = secrets.read(terms.trust());
         byte[] crlText = terms.crl().isPresent() ? secrets.read(terms.crl().get()) : new byte[0];
-        List<X509Certificate> anchors = named(terms.trust(), () -> TrustAnchors.parse(anchorText));
+        List<X509Certificate> anchors = named(terms.trust(), () -> parseAnchors(anchorText));
         RevokedCertificates revoked = terms.crl().isPresent()
                 ? named(terms.crl().get(), () -> RevokedCertificates.parse(crlText, anchors))
                 : RevokedCertificates.UNKNOWN;
@@ -136,6 +136,27 @@ final class ClientTrust extends RejectAllTrustManager {
     }
 
     /**
+     * Parses trusted CA certificates from PEM.
+     *
+     * @throws IOException describing the error in the PEM text
+     */
+    static List<X509Certificate> parseAnchors(byte[] pem) throws IOException {
+        List<X509Certificate> anchors = new ArrayList<>();
+        try {
+            CertificateFactory factory = CertificateFactory.getInstance("X.509");
+            for (Certificate one : factory.generateCertificates(new ByteArrayInputStream(NamedFiles.pem(pem)))) {
+                anchors.add((X509Certificate) one);
+            }
+        } catch (CertificateException e) {
+            throw new IOException("is not a list of certificates in PEM form", e);
+        }
+        if (anchors.isEmpty()) {
+            throw new IOException("has no certificate in PEM form");
+        }
+        return anchors;
+    }
+
+    /**
      * CRLs by issuer (RFC 5280 §5). Fails closed: if any are configured, a certificate whose issuer has no current CRL
      * is rejected. Immutable.
      */
@@ -213,32 +234,6 @@ final class ClientTrust extends RejectAllTrustManager {
                     throw new CertificateException("its issuer's certificate revocation list is out of date");
                 }
             }
-        }
-    }
-
-    /** Parses trusted CA certificates from PEM. */
-    static final class TrustAnchors {
-        private TrustAnchors() {}
-
-        /**
-         * Parses trusted CA certificates.
-         *
-         * @throws IOException describing the error in the PEM text
-         */
-        static List<X509Certificate> parse(byte[] pem) throws IOException {
-            List<X509Certificate> anchors = new ArrayList<>();
-            try {
-                CertificateFactory factory = CertificateFactory.getInstance("X.509");
-                for (Certificate one : factory.generateCertificates(new ByteArrayInputStream(NamedFiles.pem(pem)))) {
-                    anchors.add((X509Certificate) one);
-                }
-            } catch (CertificateException e) {
-                throw new IOException("is not a list of certificates in PEM form", e);
-            }
-            if (anchors.isEmpty()) {
-                throw new IOException("has no certificate in PEM form");
-            }
-            return anchors;
         }
     }
 }

@@ -79,32 +79,27 @@ public final class CertificateWarnings {
     }
 
     /**
-     * Warns if the configuration lacks the listeners that its ACME challenges need. This is not an error, since a proxy in
-     * front may forward challenges, but issuance will probably fail.
+     * Warns if the configuration lacks the listeners that its ACME challenges need. This is not an error, since a
+     * proxy in front may forward challenges, but issuance will probably fail. One warning per certificate whose
+     * challenge no listener can serve directly.
      */
-    public static final class ChallengeListeners {
-        private ChallengeListeners() {}
-
-        /** One warning per certificate whose challenge no listener can serve directly. */
-        public static List<String> warnings(GatewayConfig document) {
-            boolean plain = document.listeners().stream()
-                    .anyMatch(one -> one.tls().isEmpty() && one.tcp().isEmpty());
-            boolean secure =
-                    document.listeners().stream().anyMatch(one -> one.tls().isPresent());
-            List<String> lines = new ArrayList<>();
-            for (Certificate certificate : document.certificates()) {
-                if (certificate.source() instanceof Certificate.Source.Acme acme
-                        && acme.challenge() != Challenge.DNS_PERSIST_01) {
-                    boolean http = acme.challenge() == Challenge.HTTP_01;
-                    if (http ? !plain : !secure) {
-                        lines.add("certificate " + certificate.name() + ": no listener " + (http ? "without" : "with")
-                                + " TLS serves the challenge "
-                                + acme.challenge().word()
-                                + "; the order will probably fail");
-                    }
+    public static List<String> ofChallengeListeners(GatewayConfig document) {
+        boolean plain = document.listeners().stream()
+                .anyMatch(one -> one.tls().isEmpty() && one.tcp().isEmpty());
+        boolean secure = document.listeners().stream().anyMatch(one -> one.tls().isPresent());
+        List<String> lines = new ArrayList<>();
+        for (Certificate certificate : document.certificates()) {
+            if (certificate.source() instanceof Certificate.Source.Acme acme
+                    && acme.challenge() != Challenge.DNS_PERSIST_01) {
+                boolean http = acme.challenge() == Challenge.HTTP_01;
+                if (http ? !plain : !secure) {
+                    lines.add("certificate " + certificate.name() + ": no listener " + (http ? "without" : "with")
+                            + " TLS serves the challenge "
+                            + acme.challenge().word()
+                            + "; the order will probably fail");
                 }
             }
-            return lines;
         }
+        return lines;
     }
 }

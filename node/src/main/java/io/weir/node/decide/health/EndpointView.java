@@ -6,7 +6,7 @@ import java.util.List;
 /**
  * The inputs for one endpoint's health status.
  *
- * @param probers the live nodes chosen by {@link ProberSelection}; empty if it is not probed
+ * @param probers the live nodes chosen by {@link HealthView#chooseProbers}; empty if it is not probed
  * @param reports from any node; only those of {@code probers} count
  */
 public record EndpointView(

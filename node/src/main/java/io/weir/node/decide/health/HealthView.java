@@ -60,8 +60,7 @@ public record HealthView(Map<String, NodeHealth> observed, Set<String> live, Set
                     ejections.add(new Ejection(member, Long.MAX_VALUE, "consecutive failures in traffic"));
                 }
             }
-            views.add(new EndpointView(
-                    endpoint, ProberSelection.choose(key, live, probers), reports, ejections, drain(key)));
+            views.add(new EndpointView(endpoint, chooseProbers(key, live, probers), reports, ejections, drain(key)));
         }
         return HealthStatus.ofUpstream(views, tiered);
     }
@@ -81,42 +80,34 @@ public record HealthView(Map<String, NodeHealth> observed, Set<String> live, Set
         };
     }
 
-    /** A short hash of a node's health view, to check that nodes agree. */
-    public static final class ViewHash {
-        private ViewHash() {}
-
-        /**
-         * 16 hex digits, independent of map order. Excludes reasons, which may name different observers.
-         *
-         * @param verdicts by {@code upstream/endpoint}
-         */
-        public static String of(Map<String, HealthStatus> verdicts) {
-            long sum = 0;
-            for (Map.Entry<String, HealthStatus> entry : verdicts.entrySet()) {
-                HealthStatus verdict = entry.getValue();
-                int state = (verdict.usable() ? 1 : 0) | (verdict.draining() ? 2 : 0);
-                sum += Rendezvous.mix(Rendezvous.hash(entry.getKey()) + state);
-            }
-            return HexFormat.of().toHexDigits(sum);
+    /**
+     * A short hash of a node's health view, to check that nodes agree. 16 hex digits, independent of map order.
+     * Excludes reasons, which may name different observers.
+     *
+     * @param verdicts by {@code upstream/endpoint}
+     */
+    public static String hash(Map<String, HealthStatus> verdicts) {
+        long sum = 0;
+        for (Map.Entry<String, HealthStatus> entry : verdicts.entrySet()) {
+            HealthStatus verdict = entry.getValue();
+            int state = (verdict.usable() ? 1 : 0) | (verdict.draining() ? 2 : 0);
+            sum += Rendezvous.mix(Rendezvous.hash(entry.getKey()) + state);
         }
+        return HexFormat.of().toHexDigits(sum);
     }
 
-    /** Assigns each endpoint to its {@code k} highest-ranking live nodes, so that probe cost does not grow with the cluster. */
-    public static final class ProberSelection {
-        private ProberSelection() {}
-
-        /**
-         * Returns up to {@code k} probers, the same on all nodes with the same members.
-         *
-         * @param endpointKey {@code upstream/endpoint}
-         * @param members names of the live nodes, in any order
-         */
-        public static List<String> choose(String endpointKey, Collection<String> members, int k) {
-            long key = Rendezvous.hash(endpointKey);
-            List<String> distinct = members.stream().distinct().toList();
-            return Rendezvous.ranking(distinct, member -> Rendezvous.rank(Rendezvous.hash(member), key)).stream()
-                    .limit(k)
-                    .toList();
-        }
+    /**
+     * Assigns each endpoint to its {@code k} highest-ranking live nodes, so that probe cost does not grow with the
+     * cluster. Returns up to {@code k} probers, the same on all nodes with the same members.
+     *
+     * @param endpointKey {@code upstream/endpoint}
+     * @param members names of the live nodes, in any order
+     */
+    public static List<String> chooseProbers(String endpointKey, Collection<String> members, int k) {
+        long key = Rendezvous.hash(endpointKey);
+        List<String> distinct = members.stream().distinct().toList();
+        return Rendezvous.ranking(distinct, member -> Rendezvous.rank(Rendezvous.hash(member), key)).stream()
+                .limit(k)
+                .toList();
     }
 }

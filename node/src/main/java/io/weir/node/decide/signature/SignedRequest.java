@@ -38,7 +38,7 @@ public record SignedRequest(RequestHead head, boolean secure) {
             case "@request-target" -> target();
             case "@path" -> head.sentPath();
             case "@query" -> "?" + query();
-            case "@query-param" -> FormQuery.parameter(query(), component.key());
+            case "@query-param" -> formParameter(query(), component.key());
             default -> null;
         };
     }
@@ -100,28 +100,26 @@ public record SignedRequest(RequestHead head, boolean secure) {
         return length == null ? field("transfer-encoding") != null : !length.equals("0");
     }
 
-    /** Normalizes form-encoded query parameters (RFC 9421 §2.2.8; WHATWG URL, urlencoded). */
-    private static final class FormQuery {
-        private FormQuery() {}
-
-        /** The value of the one parameter of that name, encoded; null when there is none, or more than one. */
-        static @Nullable String parameter(String query, String encodedName) {
-            String found = null;
-            for (QueryParameter parameter : QueryParameter.in(query)) {
-                if (!parameter.isEmpty() && normal(parameter.name()).equals(encodedName)) {
-                    if (found != null) {
-                        return null;
-                    }
-                    found = normal(parameter.value());
+    /**
+     * Normalizes form-encoded query parameters (RFC 9421 §2.2.8; WHATWG URL, urlencoded). The value of the one
+     * parameter of that name, encoded; null when there is none, or more than one.
+     */
+    private static @Nullable String formParameter(String query, String encodedName) {
+        String found = null;
+        for (QueryParameter parameter : QueryParameter.in(query)) {
+            if (!parameter.isEmpty() && normalizedForm(parameter.name()).equals(encodedName)) {
+                if (found != null) {
+                    return null;
                 }
+                found = normalizedForm(parameter.value());
             }
-            return found;
         }
+        return found;
+    }
 
-        /** Decodes and re-encodes to a canonical form. */
-        private static String normal(String text) {
-            return PercentEncoding.encode(PercentEncoding.decodeLeniently(text, true), PercentEncoding.FORM);
-        }
+    /** Decodes and re-encodes to a canonical form. */
+    private static String normalizedForm(String text) {
+        return PercentEncoding.encode(PercentEncoding.decodeLeniently(text, true), PercentEncoding.FORM);
     }
 
     /** Header value serializations for signatures (RFC 9421 §2.1.1 to §2.1.3). */

@@ -33,13 +33,14 @@ public record AdaptedVersion(
     private static final int FEW_RULES = 16;
     private static final int PARALLEL = 2;
     private static final int WAITING = 64;
+    private static final int MAX_EXAMPLE_BYTES = 4 * 1024 * 1024;
 
     /**
      * @param version one of the api's, an adaptation
      * @throws io.weir.policy.api.StagingException when an example in a file does not hold
      */
     public static AdaptedVersion of(Api api, Api.Version version, ConfigFiles files) {
-        ExampleFileCheck.verify(version, files);
+        verifyExamples(version, files);
         List<Api.Version> versions = api.chain(version);
         List<Adaptation> adaptations = versions.stream()
                 .map(Api.Version::adapt)
@@ -74,25 +75,22 @@ public record AdaptedVersion(
         return new BoundedWork(workers, PARALLEL, WAITING);
     }
 
-    /** Verifies an adaptation's example file. */
-    private static final class ExampleFileCheck {
-        private static final int MAX_BYTES = 4 * 1024 * 1024;
+    /**
+     * Verifies an adaptation's example file.
+     *
+     * @throws StagingException if the file cannot be read or an example fails
+     */
+    private static void verifyExamples(Api.Version version, ConfigFiles files) {
+        version.adapt()
+                .ifPresent(adaptation ->
+                        adaptation.exampleFile().ifPresent(reference -> verifyExamples(adaptation, reference, files)));
+    }
 
-        private ExampleFileCheck() {}
-
-        /** @throws StagingException if the file cannot be read or an example fails */
-        static void verify(Api.Version version, ConfigFiles files) {
-            version.adapt()
-                    .ifPresent(adaptation ->
-                            adaptation.exampleFile().ifPresent(reference -> verify(adaptation, reference, files)));
-        }
-
-        private static void verify(Adaptation adaptation, String reference, ConfigFiles files) {
-            String text = files.text(reference, MAX_BYTES);
-            List<Mistake> mistakes = ExampleFile.verify(adaptation, text, reference);
-            if (!mistakes.isEmpty()) {
-                throw new StagingException(mistakes.get(0).toString());
-            }
+    private static void verifyExamples(Adaptation adaptation, String reference, ConfigFiles files) {
+        String text = files.text(reference, MAX_EXAMPLE_BYTES);
+        List<Mistake> mistakes = ExampleFile.verify(adaptation, text, reference);
+        if (!mistakes.isEmpty()) {
+            throw new StagingException(mistakes.get(0).toString());
         }
     }
 }

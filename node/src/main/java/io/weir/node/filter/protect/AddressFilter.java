@@ -16,14 +16,15 @@ import java.util.List;
 /** Rejects client addresses on the deny list and, if there is an allow list, those not on it. */
 public final class AddressFilter implements Filter {
     private static final Problem DENIED = Problem.of(403, "address-denied", "Address not allowed");
+    private static final int MAX_FILE_BYTES = 64 * 1024 * 1024;
 
     private final AddressSet deny;
     private final AddressSet allow;
     private final boolean everybody;
 
     public AddressFilter(ProtectionPolicy.Address policy, ConfigFiles files) {
-        deny = NetworkList.read(policy.deny(), files);
-        allow = NetworkList.read(policy.allow(), files);
+        deny = readNetworks(policy.deny(), files);
+        allow = readNetworks(policy.allow(), files);
         everybody = policy.allow().isEmpty();
     }
 
@@ -36,45 +37,42 @@ public final class AddressFilter implements Filter {
         return exchange.deny(DENIED);
     }
 
-    /** Reads networks given inline or in a file, one per line ({@code #} starts a comment). */
-    private static final class NetworkList {
-        private static final int MAX_BYTES = 64 * 1024 * 1024;
-
-        private NetworkList() {}
-
-        /** @throws StagingException with file and line where something is no network */
-        static AddressSet read(List<String> entries, ConfigFiles files) {
-            List<IpNetwork> networks = new ArrayList<>();
-            for (String entry : entries) {
-                if (entry.startsWith("file:")) {
-                    String text = files.text(entry, MAX_BYTES);
-                    readLines(text, entry, networks);
-                } else {
-                    networks.add(network(entry, entry));
-                }
-            }
-            return new AddressSet(networks);
-        }
-
-        private static void readLines(String text, String file, List<IpNetwork> networks) {
-            int number = 0;
-            for (String line :
-                    text.replace('\u00a0', ' ').replace('\ufeff', ' ').lines().toList()) {
-                number++;
-                int comment = line.indexOf('#');
-                String entry = (comment < 0 ? line : line.substring(0, comment)).strip();
-                if (!entry.isEmpty()) {
-                    networks.add(network(entry, file + ":" + number));
-                }
+    /**
+     * Reads networks given inline or in a file, one per line ({@code #} starts a comment).
+     *
+     * @throws StagingException with file and line where something is no network
+     */
+    private static AddressSet readNetworks(List<String> entries, ConfigFiles files) {
+        List<IpNetwork> networks = new ArrayList<>();
+        for (String entry : entries) {
+            if (entry.startsWith("file:")) {
+                String text = files.text(entry, MAX_FILE_BYTES);
+                readLines(text, entry, networks);
+            } else {
+                networks.add(network(entry, entry));
             }
         }
+        return new AddressSet(networks);
+    }
 
-        private static IpNetwork network(String text, String where) {
-            return IpNetwork.parse(text).orElseThrow(() -> {
-                String shown = text.length() > 50 ? text.substring(0, 50) + "..." : text;
-                return new StagingException(where + ": \"" + shown + "\" is not an address or network");
-            });
+    private static void readLines(String text, String file, List<IpNetwork> networks) {
+        int number = 0;
+        for (String line :
+                text.replace('\u00a0', ' ').replace('\ufeff', ' ').lines().toList()) {
+            number++;
+            int comment = line.indexOf('#');
+            String entry = (comment < 0 ? line : line.substring(0, comment)).strip();
+            if (!entry.isEmpty()) {
+                networks.add(network(entry, file + ":" + number));
+            }
         }
+    }
+
+    private static IpNetwork network(String text, String where) {
+        return IpNetwork.parse(text).orElseThrow(() -> {
+            String shown = text.length() > 50 ? text.substring(0, 50) + "..." : text;
+            return new StagingException(where + ": \"" + shown + "\" is not an address or network");
+        });
     }
 
     /** While its policy is on, responds with 503 to all addresses but the allowed ones. */
@@ -85,7 +83,7 @@ public final class AddressFilter implements Filter {
 
         public MaintenanceFilter(Policy.Maintenance policy, ConfigFiles files) {
             this.policy = policy;
-            allow = NetworkList.read(policy.allow(), files);
+            allow = readNetworks(policy.allow(), files);
             problem = Problem.of(503, "maintenance", "Down for maintenance").withDetail(policy.message());
         }
 

@@ -2,7 +2,6 @@ package io.weir.node.control.audit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.node.control.audit.ClusterAudit.Eviction;
 import io.weir.protocol.admin.AuditReport.Entry;
 import java.util.List;
 import java.util.SortedMap;
@@ -23,7 +22,7 @@ final class EvictionTest {
     })
     void whatIsLeft(String held, String left, String reason) {
         SortedMap<String, Entry> entries = entries(held);
-        entries.keySet().removeAll(Eviction.of(entries, 10));
+        entries.keySet().removeAll(ClusterAudit.toEvict(entries, 10));
         StringBuilder kinds = new StringBuilder();
         entries.values().forEach(entry -> kinds.append(entry.outcome() == 200 ? '+' : '-'));
         assertThat(kinds.toString()).as(reason).isEqualTo(left);
@@ -36,7 +35,7 @@ final class EvictionTest {
             Entry failed = entry(1_000 + i, i % 2 == 0 ? 401 : 403);
             entries.put(failed.id(), failed);
             if (entries.size() > 110) {
-                entries.keySet().removeAll(Eviction.of(entries, 100));
+                entries.keySet().removeAll(ClusterAudit.toEvict(entries, 100));
             }
         }
         assertThat(entries.values()).filteredOn(entry -> entry.outcome() == 200).hasSize(60);

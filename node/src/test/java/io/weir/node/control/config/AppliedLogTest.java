@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.weir.config.model.GatewayConfig;
 import io.weir.config.parse.ConfigReader;
 import io.weir.config.parse.Configuration;
-import io.weir.node.control.config.ConfigAgentTasks.AppliedLog;
 import io.weir.node.state.ConfigService;
 import io.weir.protocol.cluster.ConfigMark;
 import java.util.stream.Collectors;
@@ -23,7 +22,7 @@ class AppliedLogTest {
     }
 
     private static String line(long before, GatewayConfig from, GatewayConfig to) {
-        return AppliedLog.line(new ConfigService.Live(before, "a", new Configuration("", from)), MARK, to);
+        return ConfigAgentTasks.appliedLine(new ConfigService.Live(before, "a", new Configuration("", from)), MARK, to);
     }
 
     @Test

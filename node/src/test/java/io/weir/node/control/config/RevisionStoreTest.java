@@ -3,7 +3,6 @@ package io.weir.node.control.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.weir.node.control.config.RevisionStore.RevisionHistory;
 import io.weir.protocol.cluster.ConfigMark;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -57,7 +56,9 @@ class RevisionStoreTest {
 
         assertThat(store.read("2-22222222").orElseThrow().text()).isEqualTo("{\"own\":2}");
         assertThat(store.read("../state")).isEmpty();
-        assertThat(RevisionHistory.of(store.kept(), store.live().orElseThrow().mark()).stream()
+        assertThat(RevisionStore.ancestors(
+                                store.kept(), store.live().orElseThrow().mark())
+                        .stream()
                         .map(one -> one.id() + " " + one.state()))
                 .containsExactly("3 APART", "2 LIVE", "2-22222222 APART", "1 EARLIER");
     }

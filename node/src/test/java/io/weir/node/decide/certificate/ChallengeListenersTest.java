@@ -3,7 +3,6 @@ package io.weir.node.decide.certificate;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.config.parse.ConfigReader;
-import io.weir.node.decide.certificate.CertificateWarnings.ChallengeListeners;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -28,7 +27,7 @@ final class ChallengeListenersTest {
                 String.join(", ", plain && secure ? List.of(PLAIN, SECURE) : List.of(plain ? PLAIN : SECURE));
         String document = "weir: 1\nlisteners: [" + listeners + "]\ncertificates: [{ name: shop, acme: { directory: "
                 + "\"https://acme.test/dir\", hosts: [a.test], challenge: " + challenge + " } }]\n";
-        List<String> lines = ChallengeListeners.warnings(
+        List<String> lines = CertificateWarnings.ofChallengeListeners(
                 ConfigReader.read(document, "test.yaml").orThrow());
         if (doubt == null) {
             assertThat(lines).as(why).isEmpty();

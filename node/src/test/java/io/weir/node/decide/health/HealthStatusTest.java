@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.weir.node.decide.health.EndpointView.Ejection;
 import io.weir.node.decide.health.EndpointView.ProbeReport;
 import io.weir.node.decide.health.HealthStatus.Reason;
-import io.weir.node.decide.health.HealthView.ProberSelection;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -158,7 +157,7 @@ final class HealthStatusTest {
         }
         return new EndpointView(
                 name,
-                ProberSelection.choose(name, NODES, 3),
+                HealthView.chooseProbers(name, NODES, 3),
                 reports,
                 ejections,
                 random.nextBoolean() ? DrainMode.SESSIONS_MOVE : DrainMode.NO);

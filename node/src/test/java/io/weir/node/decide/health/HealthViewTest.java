@@ -3,7 +3,6 @@ package io.weir.node.decide.health;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.node.decide.health.HealthStatus.Reason;
-import io.weir.node.decide.health.HealthView.ViewHash;
 import io.weir.protocol.cluster.HealthMessage.NodeHealth;
 import io.weir.protocol.cluster.HealthMessage.Probed;
 import io.weir.protocol.cluster.HealthMessage.Report;
@@ -69,9 +68,9 @@ final class HealthViewTest {
     void viewsThatAgreeHaveOneHashAndOthersDoNot() {
         HealthStatus down = new HealthStatus(false, DrainMode.NO, List.of(Reason.DRAINED));
         HealthStatus draining = new HealthStatus(true, DrainMode.SESSIONS_STAY, List.of());
-        String hash = ViewHash.of(Map.of("u/e:1", down, "u/e:2", HealthStatus.HEALTHY));
+        String hash = HealthView.hash(Map.of("u/e:1", down, "u/e:2", HealthStatus.HEALTHY));
         assertThat(hash).hasSize(16);
-        assertThat(ViewHash.of(Map.of(
+        assertThat(HealthView.hash(Map.of(
                         "u/e:2",
                         HealthStatus.HEALTHY,
                         "u/e:1",
@@ -80,10 +79,10 @@ final class HealthViewTest {
                 .isEqualTo(hash);
         assertThat(Set.of(
                         hash,
-                        ViewHash.of(Map.of("u/e:1", HealthStatus.HEALTHY, "u/e:2", down)),
-                        ViewHash.of(Map.of("u/e:1", down, "u/e:2", draining)),
-                        ViewHash.of(Map.of("u/e:1", down)),
-                        ViewHash.of(Map.of())))
+                        HealthView.hash(Map.of("u/e:1", HealthStatus.HEALTHY, "u/e:2", down)),
+                        HealthView.hash(Map.of("u/e:1", down, "u/e:2", draining)),
+                        HealthView.hash(Map.of("u/e:1", down)),
+                        HealthView.hash(Map.of())))
                 .hasSize(5);
     }
 

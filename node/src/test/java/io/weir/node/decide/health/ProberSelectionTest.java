@@ -2,7 +2,6 @@ package io.weir.node.decide.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.node.decide.health.HealthView.ProberSelection;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -27,12 +26,12 @@ final class ProberSelectionTest {
     void everyNodeChoosesTheSameWhateverTheOrderItKnowsThemIn() {
         Random random = new Random(1);
         for (int i = 0; i < ENDPOINTS; i++) {
-            List<String> chosen = ProberSelection.choose("orders/10.1.0." + i, members, PROBERS);
+            List<String> chosen = HealthView.chooseProbers("orders/10.1.0." + i, members, PROBERS);
             List<String> shuffled = new ArrayList<>(members);
             shuffled.addAll(members);
             Collections.shuffle(shuffled, random);
             assertThat(chosen).hasSize(PROBERS).doesNotHaveDuplicates();
-            assertThat(ProberSelection.choose("orders/10.1.0." + i, shuffled, PROBERS))
+            assertThat(HealthView.chooseProbers("orders/10.1.0." + i, shuffled, PROBERS))
                     .isEqualTo(chosen);
         }
     }
@@ -41,7 +40,7 @@ final class ProberSelectionTest {
     void theWorkIsSharedEvenly() {
         Map<String, Integer> work = new HashMap<>();
         for (int i = 0; i < ENDPOINTS; i++) {
-            ProberSelection.choose("orders/10.1.0." + i, members, PROBERS)
+            HealthView.chooseProbers("orders/10.1.0." + i, members, PROBERS)
                     .forEach(member -> work.merge(member, 1, Integer::sum));
         }
         assertThat(work).hasSize(members.size());
@@ -53,8 +52,8 @@ final class ProberSelectionTest {
     void whenAMemberGoesOnlyItsOwnWorkMoves() {
         List<String> left = members.subList(1, members.size());
         for (int i = 0; i < ENDPOINTS; i++) {
-            List<String> before = new ArrayList<>(ProberSelection.choose("orders/10.1.0." + i, members, PROBERS));
-            List<String> after = ProberSelection.choose("orders/10.1.0." + i, left, PROBERS);
+            List<String> before = new ArrayList<>(HealthView.chooseProbers("orders/10.1.0." + i, members, PROBERS));
+            List<String> after = HealthView.chooseProbers("orders/10.1.0." + i, left, PROBERS);
             before.remove(members.get(0));
             assertThat(after).containsAll(before);
         }
@@ -62,9 +61,9 @@ final class ProberSelectionTest {
 
     @Test
     void whereThereAreFewerAllOfThemProbe() {
-        assertThat(ProberSelection.choose("e", List.of("b", "a"), PROBERS)).containsExactlyInAnyOrder("a", "b");
-        assertThat(ProberSelection.choose("e", List.of(), PROBERS)).isEmpty();
-        assertThat(ProberSelection.choose("e", members, 0))
+        assertThat(HealthView.chooseProbers("e", List.of("b", "a"), PROBERS)).containsExactlyInAnyOrder("a", "b");
+        assertThat(HealthView.chooseProbers("e", List.of(), PROBERS)).isEmpty();
+        assertThat(HealthView.chooseProbers("e", members, 0))
                 .as("there are no active checks")
                 .isEmpty();
     }

@@ -1,7 +1,6 @@
 package io.weir.policy.cache;
 
 import io.weir.policy.cache.decide.CacheControl;
-import io.weir.policy.cache.decide.CacheControl.CdnCacheControl;
 import io.weir.policy.cache.decide.CacheFreshness;
 import io.weir.policy.cache.decide.ConditionalRequests;
 import io.weir.protocol.http.HeaderTable;
@@ -89,7 +88,7 @@ record StoredHead(
 
     private static @org.jspecify.annotations.Nullable CacheControl targetedControl(List<Line> lines) {
         String text = joined(lines, "cdn-cache-control");
-        return text.isEmpty() ? null : CdnCacheControl.parse(text);
+        return text.isEmpty() ? null : CacheControl.parseCdn(text);
     }
 
     private static boolean has(List<Line> lines, String name) {

@@ -42,6 +42,8 @@ public final class GraphqlFilter implements Filter {
 
     private static final HeaderName CODING = HeaderName.of("content-encoding");
     private static final HeaderName TYPE = HeaderName.of("content-type");
+    private static final int MAX_NAME_LENGTH = 100;
+    private static final String UNKNOWN_OPERATION = "query (unknown)";
 
     private final GraphqlPolicy policy;
     private final JsonLimits json;
@@ -180,7 +182,7 @@ public final class GraphqlFilter implements Filter {
         if (found.replaces()) {
             QueryInliner.put(exchange, found.texts());
         }
-        exchange.log().operation(OperationNames.of(found.operations()));
+        exchange.log().operation(operationLabel(found.operations()));
         return Outcome.CONTINUE;
     }
 
@@ -189,20 +191,13 @@ public final class GraphqlFilter implements Filter {
     }
 
     /** Formats operation names for metrics and logs: {@code query Orders}. */
-    private static final class OperationNames {
-        private static final int MAX_LENGTH = 100;
-        private static final String UNKNOWN = "query (unknown)";
-
-        private OperationNames() {}
-
-        static String of(List<GraphqlOperation> operations) {
-            if (operations.size() != 1) {
-                return operations.isEmpty() ? UNKNOWN : "batch (several)";
-            }
-            GraphqlOperation one = operations.get(0);
-            String name = one.name().isEmpty() || one.name().length() > MAX_LENGTH ? "(none)" : one.name();
-            return EnumNames.of(one.kind()) + ' ' + name;
+    private static String operationLabel(List<GraphqlOperation> operations) {
+        if (operations.size() != 1) {
+            return operations.isEmpty() ? UNKNOWN_OPERATION : "batch (several)";
         }
+        GraphqlOperation one = operations.get(0);
+        String name = one.name().isEmpty() || one.name().length() > MAX_NAME_LENGTH ? "(none)" : one.name();
+        return EnumNames.of(one.kind()) + ' ' + name;
     }
 
     /** Request members sent as query parameters (GraphQL over HTTP, §5.3.2). Each may occur once. */

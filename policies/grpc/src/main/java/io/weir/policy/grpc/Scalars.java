@@ -28,6 +28,8 @@ final class Scalars {
     private static final String NOT_A_NUMBER = "NaN";
     private static final String INFINITE = "Infinity";
     private static final String MINUS_INFINITE = "-Infinity";
+    private static final int MAX_NUMBER_LENGTH = 100;
+    private static final int MAX_EXPONENT_DIGITS = 3;
 
     private Scalars() {}
 
@@ -58,8 +60,8 @@ final class Scalars {
     private static Object integer(FieldDescriptor field, JsonNode json, InputLocation at) throws InvalidFieldException {
         boolean unsigned =
                 field.getType() == FieldDescriptor.Type.UINT32 || field.getType() == FieldDescriptor.Type.FIXED32;
-        BigInteger whole = NumberText.whole(
-                NumberText.of(json), unsigned ? BigInteger.ZERO : INT_MIN, unsigned ? UINT_MOST : INT_MOST);
+        BigInteger whole =
+                whole(parseNumber(json), unsigned ? BigInteger.ZERO : INT_MIN, unsigned ? UINT_MOST : INT_MOST);
         if (whole == null) {
             throw new InvalidFieldException(at, "is not a 32-bit integer" + (unsigned ? " (unsigned)" : ""));
         }
@@ -70,8 +72,8 @@ final class Scalars {
             throws InvalidFieldException {
         boolean unsigned =
                 field.getType() == FieldDescriptor.Type.UINT64 || field.getType() == FieldDescriptor.Type.FIXED64;
-        BigInteger whole = NumberText.whole(
-                NumberText.of(json), unsigned ? BigInteger.ZERO : LONG_LEAST, unsigned ? ULONG_MOST : LONG_MOST);
+        BigInteger whole =
+                whole(parseNumber(json), unsigned ? BigInteger.ZERO : LONG_LEAST, unsigned ? ULONG_MOST : LONG_MOST);
         if (whole == null) {
             throw new InvalidFieldException(at, "is not a 64-bit integer" + (unsigned ? " (unsigned)" : ""));
         }
@@ -83,7 +85,7 @@ final class Scalars {
         if (special != null) {
             return special;
         }
-        BigDecimal number = NumberText.of(json);
+        BigDecimal number = parseNumber(json);
         double value = number == null ? Double.NaN : number.doubleValue();
         if (!Double.isFinite(value)) {
             throw new InvalidFieldException(at, "is not a 64-bit number");
@@ -96,7 +98,7 @@ final class Scalars {
         if (special != null) {
             return special.floatValue();
         }
-        BigDecimal number = NumberText.of(json);
+        BigDecimal number = parseNumber(json);
         float value = number == null ? Float.NaN : number.floatValue();
         if (!Float.isFinite(value)) {
             throw new InvalidFieldException(at, "is not a 32-bit number");
@@ -167,7 +169,7 @@ final class Scalars {
                 return named;
             }
         }
-        BigInteger number = NumberText.whole(NumberText.of(json), INT_MIN, INT_MOST);
+        BigInteger number = whole(parseNumber(json), INT_MIN, INT_MOST);
         EnumValueDescriptor numbered = null;
         if (number != null) {
             numbered = type.isClosed() || type.getFullName().equals(NULL_VALUE)
@@ -188,35 +190,30 @@ final class Scalars {
         return Double.isFinite(value) ? null : value > 0 ? INFINITE : MINUS_INFINITE;
     }
 
-    /** Parses numbers in JSON and parameters. Bounded, because expanding {@code 1e999999999} would take minutes. */
-    private static final class NumberText {
-        private static final int MAX_LENGTH = 100;
-        private static final int MAX_EXPONENT_DIGITS = 3;
-
-        private NumberText() {}
-
-        /** A number or numeric string; otherwise null. */
-        static @Nullable BigDecimal of(JsonNode json) {
-            if (json.isNumber()) {
-                return json.decimalValue();
-            }
-            return json.isTextual() ? of(json.textValue()) : null;
+    /**
+     * Parses numbers in JSON and parameters. Bounded, because expanding {@code 1e999999999} would take minutes. A
+     * number or numeric string; otherwise null.
+     */
+    private static @Nullable BigDecimal parseNumber(JsonNode json) {
+        if (json.isNumber()) {
+            return json.decimalValue();
         }
+        return json.isTextual() ? parseNumber(json.textValue()) : null;
+    }
 
-        /** By the grammar of JSON (RFC 8259 §6). */
-        static @Nullable BigDecimal of(String text) {
-            return text.length() <= MAX_LENGTH && JsonNumber.isValid(text, MAX_EXPONENT_DIGITS)
-                    ? new BigDecimal(text)
-                    : null;
-        }
+    /** By the grammar of JSON (RFC 8259 §6). */
+    private static @Nullable BigDecimal parseNumber(String text) {
+        return text.length() <= MAX_NUMBER_LENGTH && JsonNumber.isValid(text, MAX_EXPONENT_DIGITS)
+                ? new BigDecimal(text)
+                : null;
+    }
 
-        /** Null when it has a fraction or is out of the bounds. */
-        static @Nullable BigInteger whole(@Nullable BigDecimal number, BigInteger min, BigInteger max) {
-            if (number == null || number.stripTrailingZeros().scale() > 0) {
-                return null;
-            }
-            BigInteger whole = number.toBigInteger();
-            return whole.compareTo(min) >= 0 && whole.compareTo(max) <= 0 ? whole : null;
+    /** Null when it has a fraction or is out of the bounds. */
+    private static @Nullable BigInteger whole(@Nullable BigDecimal number, BigInteger min, BigInteger max) {
+        if (number == null || number.stripTrailingZeros().scale() > 0) {
+            return null;
         }
+        BigInteger whole = number.toBigInteger();
+        return whole.compareTo(min) >= 0 && whole.compareTo(max) <= 0 ? whole : null;
     }
 }

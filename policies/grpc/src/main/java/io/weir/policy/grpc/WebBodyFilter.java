@@ -10,6 +10,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The second stage of {@code grpc-web}: decodes text bodies. Binary bodies are already in gRPC format. */
 public final class WebBodyFilter implements Filter {
+    private static final int QUAD = 4;
+
     private final int maxBytes;
 
     /** @param maxBytes the size limit of a text body */
@@ -29,7 +31,7 @@ public final class WebBodyFilter implements Filter {
 
     private static Outcome decode(FilterContext exchange) {
         byte[] body = exchange.body().bytes();
-        byte[] decoded = body == null ? null : WebText.decode(body);
+        byte[] decoded = body == null ? null : decodeText(body);
         if (decoded == null) {
             return exchange.deny(GrpcProblems.NOT_BASE64);
         }
@@ -37,36 +39,31 @@ public final class WebBodyFilter implements Filter {
         return Outcome.CONTINUE;
     }
 
-    /** Decodes {@code application/grpc-web-text}: concatenated Base64 chunks with optional padding. */
-    static final class WebText {
-        private static final int QUAD = 4;
-
-        private WebText() {}
-
-        /** Null if malformed. */
-        static byte @Nullable [] decode(byte[] text) {
-            ByteArrayOutputStream bytes = new ByteArrayOutputStream(text.length * 3 / QUAD);
-            int start = 0;
-            while (start < text.length) {
-                int end = piece(text, start);
-                try {
-                    bytes.writeBytes(Base64.getDecoder().decode(Arrays.copyOfRange(text, start, end)));
-                } catch (IllegalArgumentException e) {
-                    return null;
-                }
-                start = end;
+    /**
+     * Decodes {@code application/grpc-web-text}: concatenated Base64 chunks with optional padding. Null if malformed.
+     */
+    static byte @Nullable [] decodeText(byte[] text) {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream(text.length * 3 / QUAD);
+        int start = 0;
+        while (start < text.length) {
+            int end = decodePiece(text, start);
+            try {
+                bytes.writeBytes(Base64.getDecoder().decode(Arrays.copyOfRange(text, start, end)));
+            } catch (IllegalArgumentException e) {
+                return null;
             }
-            return bytes.toByteArray();
+            start = end;
         }
+        return bytes.toByteArray();
+    }
 
-        /** A chunk ends with the first padded group of four characters. */
-        private static int piece(byte[] text, int start) {
-            for (int end = start + QUAD; end <= text.length; end += QUAD) {
-                if (text[end - 1] == '=') {
-                    return end;
-                }
+    /** A chunk ends with the first padded group of four characters. */
+    private static int decodePiece(byte[] text, int start) {
+        for (int end = start + QUAD; end <= text.length; end += QUAD) {
+            if (text[end - 1] == '=') {
+                return end;
             }
-            return text.length;
         }
+        return text.length;
     }
 }

@@ -2,7 +2,6 @@ package io.weir.policy.grpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.policy.grpc.WebBodyFilter.WebText;
 import io.weir.policy.grpc.WebCallFilter.WebResponse;
 import io.weir.policy.grpc.WebCallFilter.WebType;
 import io.weir.protocol.grpc.GrpcFrames;
@@ -78,7 +77,7 @@ final class WebResponseTest {
         response.onData(new byte[] {0, 0}, told);
         assertThat(told.text()).isEqualTo("AA==AAA=");
         response.onEnd(Collected.trailers("grpc-status: 0"), told);
-        byte[] decoded = Objects.requireNonNull(WebText.decode(told.bytes()));
+        byte[] decoded = Objects.requireNonNull(WebBodyFilter.decodeText(told.bytes()));
         assertThat(decoded).startsWith(0, 0, 0);
         assertThat(trailersOf(decoded, 3)).isEqualTo("grpc-status: 0\r\n");
     }
@@ -98,7 +97,7 @@ final class WebResponseTest {
                 text.append(Base64.getEncoder().encodeToString(piece));
                 at += length;
             }
-            assertThat(WebText.decode(text.toString().getBytes(StandardCharsets.US_ASCII)))
+            assertThat(WebBodyFilter.decodeText(text.toString().getBytes(StandardCharsets.US_ASCII)))
                     .as("seed %d", seed)
                     .isEqualTo(bytes);
         }
@@ -116,7 +115,7 @@ final class WebResponseTest {
         'AA==A',  something behind
         """)
     void whatIsNoTextIsNone(String text, String reason) {
-        assertThat(WebText.decode(text.getBytes(StandardCharsets.US_ASCII)))
+        assertThat(WebBodyFilter.decodeText(text.getBytes(StandardCharsets.US_ASCII)))
                 .as(reason)
                 .isNull();
     }

@@ -29,6 +29,7 @@ final class ContractReader {
             Method.HEAD,
             Method.PATCH,
             Method.TRACE);
+    private static final String BASE_PATH_HINT = "; set base-path in the policy";
 
     private final ContractTree tree;
     private final Validation.OpenApi terms;
@@ -54,7 +55,7 @@ final class ContractReader {
     static ContractPaths read(ObjectNode document, Validation.OpenApi terms, JsonLimits limits, ContractErrors faults)
             throws SchemaException {
         ContractReader reader = new ContractReader(ContractTree.of(document), terms, limits, faults);
-        String base = terms.basePath().isPresent() ? terms.basePath().get() : ServerPath.of(document);
+        String base = terms.basePath().isPresent() ? terms.basePath().get() : serversBasePath(document);
         reader.paths();
         return reader.compile(base);
     }
@@ -148,38 +149,31 @@ final class ContractReader {
         return new EnumMap<>(Method.class);
     }
 
-    /** Derives the base path from {@code servers}. */
-    private static final class ServerPath {
-        private static final String HOW = "; set base-path in the policy";
-
-        private ServerPath() {}
-
-        /** Empty, or a path without a trailing slash. */
-        static String of(ObjectNode document) throws SchemaException {
-            JsonNode servers = document.path("servers");
-            String found = null;
-            for (int i = 0; i < servers.size(); i++) {
-                String pointer = Pointers.child(Pointers.child("/servers", i), "url");
-                String path = path(servers.get(i).path("url").asText(), pointer);
-                if (found != null && !found.equals(path)) {
-                    throw new SchemaException(pointer, "has a different path than the previous server" + HOW);
-                }
-                found = path;
+    /** Derives the base path from {@code servers}. Empty, or a path without a trailing slash. */
+    private static String serversBasePath(ObjectNode document) throws SchemaException {
+        JsonNode servers = document.path("servers");
+        String found = null;
+        for (int i = 0; i < servers.size(); i++) {
+            String pointer = Pointers.child(Pointers.child("/servers", i), "url");
+            String path = serverPath(servers.get(i).path("url").asText(), pointer);
+            if (found != null && !found.equals(path)) {
+                throw new SchemaException(pointer, "has a different path than the previous server" + BASE_PATH_HINT);
             }
-            return found == null ? "" : found;
+            found = path;
         }
+        return found == null ? "" : found;
+    }
 
-        private static String path(String url, String pointer) throws SchemaException {
-            int authority = url.indexOf("://");
-            int slash = authority < 0 ? (url.startsWith("/") ? 0 : -1) : url.indexOf('/', authority + 3);
-            if (authority < 0 && slash < 0) {
-                throw new SchemaException(pointer, "is neither a URL nor a path" + HOW);
-            }
-            String path = slash < 0 ? "" : url.substring(slash);
-            if (path.indexOf('{') >= 0 || path.indexOf('?') >= 0 || path.indexOf('#') >= 0) {
-                throw new SchemaException(pointer, "has a path that is not fixed" + HOW);
-            }
-            return path.endsWith("/") ? path.substring(0, path.length() - 1) : path;
+    private static String serverPath(String url, String pointer) throws SchemaException {
+        int authority = url.indexOf("://");
+        int slash = authority < 0 ? (url.startsWith("/") ? 0 : -1) : url.indexOf('/', authority + 3);
+        if (authority < 0 && slash < 0) {
+            throw new SchemaException(pointer, "is neither a URL nor a path" + BASE_PATH_HINT);
         }
+        String path = slash < 0 ? "" : url.substring(slash);
+        if (path.indexOf('{') >= 0 || path.indexOf('?') >= 0 || path.indexOf('#') >= 0) {
+            throw new SchemaException(pointer, "has a path that is not fixed" + BASE_PATH_HINT);
+        }
+        return path.endsWith("/") ? path.substring(0, path.length() - 1) : path;
     }
 }

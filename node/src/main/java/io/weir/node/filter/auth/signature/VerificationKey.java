@@ -32,6 +32,7 @@ import org.jspecify.annotations.Nullable;
 /** A key bound to one algorithm, which the request cannot choose (RFC 9421 §7.3.6). Immutable, thread-safe. */
 public final class VerificationKey {
     private static final int MIN_SECRET_LENGTH = 32;
+    private static final int MIN_RSA_BITS = 2048;
 
     private final SignatureAlgorithm algorithm;
     private final Check check;
@@ -54,7 +55,7 @@ public final class VerificationKey {
         byte[] material = secrets.read(key.material());
         return key.algorithm().isShared()
                 ? ofShared(key, material)
-                : ofPublic(key.algorithm(), PublicKeyText.read(material, key.algorithm()));
+                : ofPublic(key.algorithm(), readPublicKey(material, key.algorithm()));
     }
 
     /** Earlier releases kept the line end of text other than one line of ASCII, so clients may sign with either. */
@@ -139,61 +140,58 @@ public final class VerificationKey {
         return "a key for " + algorithm.word();
     }
 
-    /** Reads a public key in PEM, or that of a certificate. */
-    private static final class PublicKeyText {
-        private static final int MIN_RSA_BITS = 2048;
-
-        private PublicKeyText() {}
-
-        /** @throws IOException if it is not a public key for {@code algorithm} */
-        static PublicKey read(byte[] text, SignatureAlgorithm algorithm) throws IOException {
-            PublicKey key = key(text);
-            String kind = kind(key);
-            String wanted =
-                    switch (algorithm) {
-                        case RSA_PSS_SHA512, RSA_V1_5_SHA256 -> "RSA";
-                        case ECDSA_P256_SHA256 -> "EC P-256";
-                        case ECDSA_P384_SHA384 -> "EC P-384";
-                        default -> "Ed25519";
-                    };
-            if (!kind.equals(wanted)) {
-                throw new IOException(algorithm.word() + " needs an " + wanted + " key, and it is " + kind);
-            }
-            if (key.getAlgorithm().equals("RSASSA-PSS") && algorithm != SignatureAlgorithm.RSA_PSS_SHA512) {
-                throw new IOException("the key is restricted to RSASSA-PSS and cannot be used for " + algorithm.word());
-            }
-            if (key instanceof RSAPublicKey rsa && rsa.getModulus().bitLength() < MIN_RSA_BITS) {
-                throw new IOException("the RSA key is shorter than " + MIN_RSA_BITS + " bits");
-            }
-            return key;
+    /**
+     * Reads a public key in PEM, or that of a certificate.
+     *
+     * @throws IOException if it is not a public key for {@code algorithm}
+     */
+    private static PublicKey readPublicKey(byte[] text, SignatureAlgorithm algorithm) throws IOException {
+        PublicKey key = parsePublicKey(text);
+        String kind = kind(key);
+        String wanted =
+                switch (algorithm) {
+                    case RSA_PSS_SHA512, RSA_V1_5_SHA256 -> "RSA";
+                    case ECDSA_P256_SHA256 -> "EC P-256";
+                    case ECDSA_P384_SHA384 -> "EC P-384";
+                    default -> "Ed25519";
+                };
+        if (!kind.equals(wanted)) {
+            throw new IOException(algorithm.word() + " needs an " + wanted + " key, and it is " + kind);
         }
-
-        private static PublicKey key(byte[] text) throws IOException {
-            try (PEMParser parser = new PEMParser(new StringReader(NamedFiles.pem(NamedFiles.decodeAny(text))))) {
-                Object item = parser.readObject();
-                if (item instanceof X509CertificateHolder certificate) {
-                    return new JcaPEMKeyConverter().getPublicKey(certificate.getSubjectPublicKeyInfo());
-                }
-                if (item instanceof SubjectPublicKeyInfo info) {
-                    return new JcaPEMKeyConverter().getPublicKey(info);
-                }
-            } catch (PEMException | RuntimeException unusable) {
-                throw new IOException("it is not a public key in PEM", unusable);
-            }
-            throw new IOException("it is not a public key in PEM");
+        if (key.getAlgorithm().equals("RSASSA-PSS") && algorithm != SignatureAlgorithm.RSA_PSS_SHA512) {
+            throw new IOException("the key is restricted to RSASSA-PSS and cannot be used for " + algorithm.word());
         }
-
-        private static String kind(PublicKey key) {
-            if (key instanceof RSAPublicKey) {
-                return "RSA";
-            }
-            if (key instanceof ECPublicKey ec) {
-                Curve curve = Curve.forECParameterSpec(ec.getParams());
-                return "EC " + (curve == null ? "of another curve" : curve.getName());
-            }
-            return key instanceof EdECPublicKey ed && ed.getParams().getName().equals("Ed25519")
-                    ? "Ed25519"
-                    : key.getAlgorithm();
+        if (key instanceof RSAPublicKey rsa && rsa.getModulus().bitLength() < MIN_RSA_BITS) {
+            throw new IOException("the RSA key is shorter than " + MIN_RSA_BITS + " bits");
         }
+        return key;
+    }
+
+    private static PublicKey parsePublicKey(byte[] text) throws IOException {
+        try (PEMParser parser = new PEMParser(new StringReader(NamedFiles.pem(NamedFiles.decodeAny(text))))) {
+            Object item = parser.readObject();
+            if (item instanceof X509CertificateHolder certificate) {
+                return new JcaPEMKeyConverter().getPublicKey(certificate.getSubjectPublicKeyInfo());
+            }
+            if (item instanceof SubjectPublicKeyInfo info) {
+                return new JcaPEMKeyConverter().getPublicKey(info);
+            }
+        } catch (PEMException | RuntimeException unusable) {
+            throw new IOException("it is not a public key in PEM", unusable);
+        }
+        throw new IOException("it is not a public key in PEM");
+    }
+
+    private static String kind(PublicKey key) {
+        if (key instanceof RSAPublicKey) {
+            return "RSA";
+        }
+        if (key instanceof ECPublicKey ec) {
+            Curve curve = Curve.forECParameterSpec(ec.getParams());
+            return "EC " + (curve == null ? "of another curve" : curve.getName());
+        }
+        return key instanceof EdECPublicKey ed && ed.getParams().getName().equals("Ed25519")
+                ? "Ed25519"
+                : key.getAlgorithm();
     }
 }

@@ -10,7 +10,6 @@ import io.weir.node.decide.auth.TokenRules;
 import io.weir.node.filter.auth.token.KeySet.PublicKeyParser;
 import io.weir.node.filter.auth.token.KeySource.Fetched;
 import io.weir.node.filter.auth.token.KeySource.ProviderMetadata;
-import io.weir.node.filter.auth.token.ProviderClient.TrustedCertificates;
 import io.weir.node.state.HttpCalls;
 import io.weir.node.state.ProviderCounters;
 import io.weir.node.state.Revocations.SessionRevoker;
@@ -46,6 +45,8 @@ public final class IdentityProviders implements ProviderCounters {
 
     private static final long LEEWAY_SECONDS = 30;
     private static final long MAX_LOGOUT_AGE_SECONDS = 600;
+    private static final String MAX_AGE = "max-age=";
+    private static final int MAX_DIGITS = 9;
 
     private final Secrets secrets;
     private final Sealer sealing;
@@ -236,7 +237,24 @@ public final class IdentityProviders implements ProviderCounters {
 
     /** Rejects the revision now rather than each token later. */
     private void check(Optional<SecretRef> trust) {
-        trust.ifPresent(ref -> TrustedCertificates.read(ref, secrets));
+        trust.ifPresent(ref -> ProviderClient.trustedCertificates(ref, secrets));
+    }
+
+    /** The freshness lifetime of a response (RFC 9111 §5.2.2.1, {@code max-age}). */
+    private static Duration freshness(HttpCalls.Reply reply, Duration usual) {
+        for (String value : reply.fields().getOrDefault("cache-control", List.of())) {
+            for (String directive : value.toLowerCase(Locale.ROOT).split(",")) {
+                String word = directive.strip();
+                String digits = word.startsWith(MAX_AGE) ? word.substring(MAX_AGE.length()) : "";
+                boolean number = !digits.isEmpty()
+                        && digits.length() <= MAX_DIGITS
+                        && digits.chars().allMatch(c -> c >= '0' && c <= '9');
+                if (number) {
+                    return Duration.ofSeconds(Long.parseLong(digits));
+                }
+            }
+        }
+        return usual;
     }
 
     /** Fetches an issuer's keys from the configured location. Thread-safe. */
@@ -252,8 +270,7 @@ public final class IdentityProviders implements ProviderCounters {
         CompletionStage<Fetched> published(URI uri, Optional<SecretRef> trust) {
             return calls.get(uri, trust).thenApply(reply -> {
                 try {
-                    return new Fetched(
-                            PublicKeyParser.read(reply.body()), KeyFreshness.of(reply, FetchSchedule.USUAL_FRESH));
+                    return new Fetched(PublicKeyParser.read(reply.body()), freshness(reply, FetchSchedule.USUAL_FRESH));
                 } catch (IOException e) {
                     throw new CompletionException(new IOException(uri + ": " + e.getMessage(), e));
                 }
@@ -312,30 +329,6 @@ public final class IdentityProviders implements ProviderCounters {
 
         long failed() {
             return failed.sum();
-        }
-    }
-
-    /** The freshness lifetime of a response (RFC 9111 §5.2.2.1, {@code max-age}). */
-    private static final class KeyFreshness {
-        private static final String MAX_AGE = "max-age=";
-        private static final int MAX_DIGITS = 9;
-
-        private KeyFreshness() {}
-
-        static Duration of(HttpCalls.Reply reply, Duration usual) {
-            for (String value : reply.fields().getOrDefault("cache-control", List.of())) {
-                for (String directive : value.toLowerCase(Locale.ROOT).split(",")) {
-                    String word = directive.strip();
-                    String digits = word.startsWith(MAX_AGE) ? word.substring(MAX_AGE.length()) : "";
-                    boolean number = !digits.isEmpty()
-                            && digits.length() <= MAX_DIGITS
-                            && digits.chars().allMatch(c -> c >= '0' && c <= '9');
-                    if (number) {
-                        return Duration.ofSeconds(Long.parseLong(digits));
-                    }
-                }
-            }
-            return usual;
         }
     }
 

@@ -1,6 +1,5 @@
 package io.weir.node.filter.auth.token;
 
-import io.weir.node.filter.auth.token.Sessions.Randoms;
 import io.weir.node.state.Sealer;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
@@ -26,7 +25,7 @@ record LoginTicket(String state, String nonce, String verifier, String callback,
     private static final String PURPOSE = "oidc-login";
 
     static LoginTicket make(String state, String callback, String returnTo, long nowSeconds) {
-        return new LoginTicket(state, Randoms.text(16), Randoms.text(32), callback, returnTo, nowSeconds);
+        return new LoginTicket(state, Sessions.randomText(16), Sessions.randomText(32), callback, returnTo, nowSeconds);
     }
 
     String sealed(Sealer sealing, String name) {
@@ -119,7 +118,7 @@ record LoginTicket(String state, String nonce, String verifier, String callback,
                 if (returnTo.length() <= size.max) {
                     int slot = size.first + Math.floorMod(next.getAndIncrement(), size.count);
                     return "login-" + (char) ('0' + slot / 10) + (char) ('0' + slot % 10)
-                            + Randoms.text(RANDOM_LENGTH).substring(0, RANDOM_LENGTH);
+                            + Sessions.randomText(RANDOM_LENGTH).substring(0, RANDOM_LENGTH);
                 }
             }
             throw new IllegalStateException("no size fits this length");

@@ -114,7 +114,7 @@ final class ProviderClient {
     private CompletionStage<List<X509Certificate>> trusted(Optional<SecretRef> trust) {
         return trust.isEmpty()
                 ? CompletableFuture.completedFuture(List.of())
-                : CompletableFuture.supplyAsync(() -> TrustedCertificates.read(trust.get(), secrets), workers);
+                : CompletableFuture.supplyAsync(() -> trustedCertificates(trust.get(), secrets), workers);
     }
 
     /** Form-encoded, byte for byte. */
@@ -147,28 +147,28 @@ final class ProviderClient {
         return URLEncoder.encode(text, StandardCharsets.UTF_8);
     }
 
-    /** Reads trusted CA certificates. */
-    static final class TrustedCertificates {
-        private TrustedCertificates() {}
-
-        /** @throws StagingException when there are none */
-        static List<X509Certificate> read(SecretRef ref, Secrets secrets) {
-            try {
-                byte[] text = secrets.read(ref);
-                List<X509Certificate> found = CertificateFactory.getInstance("X.509")
-                        .generateCertificates(new ByteArrayInputStream(NamedFiles.pem(text)))
-                        .stream()
-                        .map(X509Certificate.class::cast)
-                        .toList();
-                if (found.isEmpty()) {
-                    throw new StagingException(ref + " has no certificate");
-                }
-                return found;
-            } catch (IOException e) {
-                throw new StagingException(String.valueOf(e.getMessage()));
-            } catch (CertificateException e) {
-                throw new StagingException(ref + " has certificates that cannot be read");
+    /**
+     * Reads trusted CA certificates.
+     *
+     * @throws StagingException when there are none
+     */
+    static List<X509Certificate> trustedCertificates(SecretRef ref, Secrets secrets) {
+        try {
+            byte[] text = secrets.read(ref);
+            List<X509Certificate> found =
+                    CertificateFactory.getInstance("X.509")
+                            .generateCertificates(new ByteArrayInputStream(NamedFiles.pem(text)))
+                            .stream()
+                            .map(X509Certificate.class::cast)
+                            .toList();
+            if (found.isEmpty()) {
+                throw new StagingException(ref + " has no certificate");
             }
+            return found;
+        } catch (IOException e) {
+            throw new StagingException(String.valueOf(e.getMessage()));
+        } catch (CertificateException e) {
+            throw new StagingException(ref + " has certificates that cannot be read");
         }
     }
 }

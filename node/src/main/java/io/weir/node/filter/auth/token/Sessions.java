@@ -57,6 +57,8 @@ public final class Sessions {
     public static final int MAX_PARTS = 4;
 
     private static final int MAX_LENGTH = MAX_PARTS * MAX_PART_LENGTH;
+    private static final int MAX_UNPACKED_BYTES = 256 * 1024;
+    private static final SecureRandom RANDOM = new SecureRandom();
 
     private final Sealer sealing;
     private final SessionTimeouts terms;
@@ -100,7 +102,7 @@ public final class Sessions {
             return known.isValidAt(clock.seconds()) ? known : null;
         }
         byte[] opened = end - start > MAX_LENGTH ? null : unsealed(buffer, start, end);
-        Map<String, Object> session = opened == null ? null : StrictJson.object(Packed.open(opened));
+        Map<String, Object> session = opened == null ? null : StrictJson.object(unpack(opened));
         return session == null ? null : remember(hash.clone(), session, table);
     }
 
@@ -241,7 +243,7 @@ public final class Sessions {
     /** The cookie value for a new login; null if it is too large. */
     @Nullable
     String begin(Map<String, Object> claims, SessionToken.Grant grant, SessionToken.Login login) {
-        return seal(Randoms.text(16), clock.seconds(), claims, grant, login);
+        return seal(randomText(16), clock.seconds(), claims, grant, login);
     }
 
     private @Nullable String seal(
@@ -266,7 +268,7 @@ public final class Sessions {
         byte[] content = StrictJson.bytes(session);
         String value = sealed(content);
         // Compress only when necessary, so that other releases in the cluster can read the cookie.
-        String packed = value.length() > MAX_PART_LENGTH ? sealed(Packed.pack(content)) : value;
+        String packed = value.length() > MAX_PART_LENGTH ? sealed(pack(content)) : value;
         if (packed.length() <= MAX_LENGTH) {
             return packed;
         }
@@ -278,35 +280,36 @@ public final class Sessions {
     }
 
     /** Compresses JSON objects (RFC 1950). The first byte distinguishes them from plain JSON. */
-    private static final class Packed {
-        private static final int MAX = 256 * 1024;
-
-        private Packed() {}
-
-        static byte[] pack(byte[] object) {
-            ByteArrayOutputStream out = new ByteArrayOutputStream(object.length);
-            Deflater deflater = new Deflater(Deflater.BEST_COMPRESSION);
-            try (DeflaterOutputStream packing = new DeflaterOutputStream(out, deflater)) {
-                packing.write(object);
-            } catch (IOException impossible) {
-                throw new UncheckedIOException("writing to memory failed", impossible);
-            } finally {
-                deflater.end();
-            }
-            return out.toByteArray();
+    private static byte[] pack(byte[] object) {
+        ByteArrayOutputStream out = new ByteArrayOutputStream(object.length);
+        Deflater deflater = new Deflater(Deflater.BEST_COMPRESSION);
+        try (DeflaterOutputStream packing = new DeflaterOutputStream(out, deflater)) {
+            packing.write(object);
+        } catch (IOException impossible) {
+            throw new UncheckedIOException("writing to memory failed", impossible);
+        } finally {
+            deflater.end();
         }
+        return out.toByteArray();
+    }
 
-        /** Uncompressed content is returned unchanged. */
-        static byte[] open(byte[] content) {
-            if (content.length == 0 || content[0] == '{') {
-                return content;
-            }
-            try (InflaterInputStream in = new InflaterInputStream(new ByteArrayInputStream(content))) {
-                return in.readNBytes(MAX);
-            } catch (IOException malformed) {
-                return new byte[0];
-            }
+    /** Uncompressed content is returned unchanged. */
+    private static byte[] unpack(byte[] content) {
+        if (content.length == 0 || content[0] == '{') {
+            return content;
         }
+        try (InflaterInputStream in = new InflaterInputStream(new ByteArrayInputStream(content))) {
+            return in.readNBytes(MAX_UNPACKED_BYTES);
+        } catch (IOException malformed) {
+            return new byte[0];
+        }
+    }
+
+    /** An unguessable value: random bytes in base64url. */
+    static String randomText(int bytes) {
+        byte[] random = new byte[bytes];
+        RANDOM.nextBytes(random);
+        return Base64.getUrlEncoder().withoutPadding().encodeToString(random);
     }
 
     /** Selects the claims that a session stores: only those the policy needs. */
@@ -390,20 +393,6 @@ public final class Sessions {
         private String name(String kind, String value) {
             byte[] hash = Sha256.of((of + kind + "\n" + value).getBytes(StandardCharsets.UTF_8));
             return "provider-" + kind + "-" + Base64URL.encode(hash).toString().substring(0, 22);
-        }
-    }
-
-    /** Generates unguessable values. */
-    static final class Randoms {
-        private static final SecureRandom RANDOM = new SecureRandom();
-
-        private Randoms() {}
-
-        /** Random bytes in base64url. */
-        static String text(int bytes) {
-            byte[] random = new byte[bytes];
-            RANDOM.nextBytes(random);
-            return Base64.getUrlEncoder().withoutPadding().encodeToString(random);
         }
     }
 }

@@ -48,6 +48,10 @@ public record CacheControl(
     /** No directives. */
     public static final CacheControl NONE = new Reader().done();
 
+    private static final Set<String> CDN_SECONDS =
+            Set.of("max-age", "s-maxage", "stale-while-revalidate", "stale-if-error");
+    private static final Set<String> CDN_NAMES = Set.of("no-cache", "private");
+
     public CacheControl {
         noCacheFields = Set.copyOf(noCacheFields);
         privateFields = Set.copyOf(privateFields);
@@ -63,6 +67,37 @@ public record CacheControl(
     /** Whether serving stale is forbidden, even if the client accepts it (§4.2.4). */
     public boolean forbidsStale() {
         return noCache || mustRevalidate || proxyRevalidate || sMaxAge >= 0;
+    }
+
+    /**
+     * Parses {@code CDN-Cache-Control} (RFC 9213), a structured dictionary. It overrides {@code Cache-Control} and
+     * {@code Expires} unless it is empty or malformed. Null if the header must be ignored.
+     */
+    public static @Nullable CacheControl parseCdn(String text) {
+        Map<String, Member> members = StructuredField.dictionary(text, Rules.LAST_KEY_COUNTS);
+        if (members == null || members.isEmpty()) {
+            return null;
+        }
+        CacheControl.Reader reader = new CacheControl.Reader();
+        members.forEach((name, value) -> addCdnDirective(reader, name, value));
+        return reader.done();
+    }
+
+    /** RFC 9213 §2.1: a mistyped value is ignored or, if that would be more permissive, read strictly. */
+    private static void addCdnDirective(CacheControl.Reader reader, String name, Member member) {
+        Bare value = member instanceof Item item ? item.bare() : null;
+        if (value != null && value.text().equals("?0")) {
+            return;
+        }
+        if (CDN_SECONDS.contains(name)) {
+            if (value != null && value.kind() == Kind.INTEGER) {
+                reader.add(name, value.text(), true);
+            }
+        } else if (CDN_NAMES.contains(name) && value != null && value.isString()) {
+            reader.add(name, value.string(), true);
+        } else {
+            reader.add(name, "", false);
+        }
     }
 
     /** Collects directives. */
@@ -228,46 +263,6 @@ public record CacheControl(
                 }
             }
             at++;
-        }
-    }
-
-    /**
-     * Parses {@code CDN-Cache-Control} (RFC 9213), a structured dictionary. It overrides {@code Cache-Control} and {@code
-     * Expires} unless it is empty or malformed.
-     */
-    public static final class CdnCacheControl {
-        private static final Set<String> SECONDS =
-                Set.of("max-age", "s-maxage", "stale-while-revalidate", "stale-if-error");
-        private static final Set<String> NAMES = Set.of("no-cache", "private");
-
-        private CdnCacheControl() {}
-
-        /** Null if the header must be ignored. */
-        public static @Nullable CacheControl parse(String text) {
-            Map<String, Member> members = StructuredField.dictionary(text, Rules.LAST_KEY_COUNTS);
-            if (members == null || members.isEmpty()) {
-                return null;
-            }
-            CacheControl.Reader reader = new CacheControl.Reader();
-            members.forEach((name, value) -> add(reader, name, value));
-            return reader.done();
-        }
-
-        /** RFC 9213 §2.1: a mistyped value is ignored or, if that would be more permissive, read strictly. */
-        private static void add(CacheControl.Reader reader, String name, Member member) {
-            Bare value = member instanceof Item item ? item.bare() : null;
-            if (value != null && value.text().equals("?0")) {
-                return;
-            }
-            if (SECONDS.contains(name)) {
-                if (value != null && value.kind() == Kind.INTEGER) {
-                    reader.add(name, value.text(), true);
-                }
-            } else if (NAMES.contains(name) && value != null && value.isString()) {
-                reader.add(name, value.string(), true);
-            } else {
-                reader.add(name, "", false);
-            }
         }
     }
 }

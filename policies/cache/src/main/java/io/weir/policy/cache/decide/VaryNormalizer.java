@@ -8,6 +8,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Normalizes the request headers named by {@code Vary}, so that equivalent values match (RFC 9111 §4.1). */
 public final class VaryNormalizer {
+    private static final String ANY = "*";
+    private static final String IDENTITY = "identity";
+
     private VaryNormalizer() {}
 
     /**
@@ -22,7 +25,7 @@ public final class VaryNormalizer {
         }
         return "="
                 + switch (name) {
-                    case "accept-encoding" -> AcceptedCodings.normalize(value);
+                    case "accept-encoding" -> normalizeCodings(value);
                     case "accept-language", "accept-charset" -> plain(value.toLowerCase(Locale.ROOT));
                     case "accept" -> plain(value);
                     default -> value;
@@ -65,54 +68,45 @@ public final class VaryNormalizer {
 
     /**
      * Normalizes {@code Accept-Encoding} (RFC 9110 §12.5.3): each coding once, sorted, with its weight in thousandths
-     * unless it is the maximum.
+     * unless it is the maximum. Malformed input is returned after a space, with which no normalized value begins.
      */
-    public static final class AcceptedCodings {
-        private static final String ANY = "*";
-        private static final String IDENTITY = "identity";
-
-        private AcceptedCodings() {}
-
-        /** Malformed input is returned after a space, with which no normalized value begins. */
-        public static String normalize(String text) {
-            TreeMap<String, Integer> weights = new TreeMap<>();
-            for (String item : text.toLowerCase(Locale.ROOT).split(",", -1)) {
-                int semicolon = item.indexOf(';');
-                String coding = (semicolon < 0 ? item : item.substring(0, semicolon)).strip();
-                String parameter =
-                        semicolon < 0 ? "q=1" : item.substring(semicolon + 1).strip();
-                int weight = parameter.startsWith("q=")
-                        ? QualityValue.parse(parameter.substring(2))
-                        : QualityValue.MALFORMED;
-                if (weight == QualityValue.MALFORMED) {
-                    return ' ' + text;
-                }
-                if (!coding.isEmpty()) {
-                    weights.put(canonicalName(coding), weight);
-                }
+    public static String normalizeCodings(String text) {
+        TreeMap<String, Integer> weights = new TreeMap<>();
+        for (String item : text.toLowerCase(Locale.ROOT).split(",", -1)) {
+            int semicolon = item.indexOf(';');
+            String coding = (semicolon < 0 ? item : item.substring(0, semicolon)).strip();
+            String parameter =
+                    semicolon < 0 ? "q=1" : item.substring(semicolon + 1).strip();
+            int weight =
+                    parameter.startsWith("q=") ? QualityValue.parse(parameter.substring(2)) : QualityValue.MALFORMED;
+            if (weight == QualityValue.MALFORMED) {
+                return ' ' + text;
             }
-            if (!weights.containsKey(ANY)) { // unlisted codings are unacceptable, except identity
-                weights.entrySet()
-                        .removeIf(one -> one.getValue() == 0 && !one.getKey().equals(IDENTITY));
+            if (!coding.isEmpty()) {
+                weights.put(canonicalName(coding), weight);
             }
-            boolean uncoded = weights.size() == 1 && weights.getOrDefault(IDENTITY, 0) > 0;
-            return uncoded ? "" : written(weights);
         }
+        if (!weights.containsKey(ANY)) { // unlisted codings are unacceptable, except identity
+            weights.entrySet()
+                    .removeIf(one -> one.getValue() == 0 && !one.getKey().equals(IDENTITY));
+        }
+        boolean uncoded = weights.size() == 1 && weights.getOrDefault(IDENTITY, 0) > 0;
+        return uncoded ? "" : written(weights);
+    }
 
-        private static String written(Map<String, Integer> weights) {
-            StringBuilder all = new StringBuilder();
-            weights.forEach((coding, weight) -> {
-                all.append(all.isEmpty() ? "" : ",").append(coding);
-                if (weight != QualityValue.MAX) {
-                    all.append(';').append(weight);
-                }
-            });
-            return all.toString();
-        }
+    private static String written(Map<String, Integer> weights) {
+        StringBuilder all = new StringBuilder();
+        weights.forEach((coding, weight) -> {
+            all.append(all.isEmpty() ? "" : ",").append(coding);
+            if (weight != QualityValue.MAX) {
+                all.append(';').append(weight);
+            }
+        });
+        return all.toString();
+    }
 
-        /** RFC 9110 §8.4.1: two codings have older names. */
-        private static String canonicalName(String coding) {
-            return coding.equals("x-gzip") || coding.equals("x-compress") ? coding.substring(2) : coding;
-        }
+    /** RFC 9110 §8.4.1: two codings have older names. */
+    private static String canonicalName(String coding) {
+        return coding.equals("x-gzip") || coding.equals("x-compress") ? coding.substring(2) : coding;
     }
 }

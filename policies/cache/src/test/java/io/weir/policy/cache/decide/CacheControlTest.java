@@ -2,8 +2,6 @@ package io.weir.policy.cache.decide;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.policy.cache.decide.CacheControl.CdnCacheControl;
-import io.weir.policy.cache.decide.VaryNormalizer.AcceptedCodings;
 import io.weir.protocol.http.value.HttpDate;
 import java.util.Random;
 import java.util.Set;
@@ -68,7 +66,7 @@ final class CacheControlTest {
             max-age="60                     | -2 | an open quote
             """)
     void targetedFields(String text, long maxAge, String reason) {
-        CacheControl control = CdnCacheControl.parse(text);
+        CacheControl control = CacheControl.parseCdn(text);
 
         assertThat(control == null ? -2 : control.maxAge()).as(reason).isEqualTo(maxAge);
     }
@@ -86,8 +84,8 @@ final class CacheControlTest {
             assertThat(CacheControl.parse(text.toString()).maxAge())
                     .as("seed %s, %s", seed, text)
                     .isBetween(-1L, CacheControl.MAX);
-            CdnCacheControl.parse(text.toString());
-            AcceptedCodings.normalize(text.toString());
+            CacheControl.parseCdn(text.toString());
+            VaryNormalizer.normalizeCodings(text.toString());
             HttpDate.parse(text.toString(), 0);
             ByteRanges.parse("bytes=" + text, 10);
             ConditionalRequests.matchesWeakly(text.toString(), "\"x\"");

@@ -2,7 +2,6 @@ package io.weir.policy.cache.decide;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.policy.cache.decide.VaryNormalizer.AcceptedCodings;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -100,6 +99,6 @@ final class ReuseTest {
         "'', ''"
     })
     void codingsThatAreAccepted(String text, String normal) {
-        assertThat(AcceptedCodings.normalize(text)).isEqualTo(normal);
+        assertThat(VaryNormalizer.normalizeCodings(text)).isEqualTo(normal);
     }
 }

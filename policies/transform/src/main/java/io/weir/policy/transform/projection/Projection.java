@@ -32,12 +32,17 @@ public final class Projection {
     /** Maximum source length in characters. */
     public static final int MAX_LENGTH = 4_000;
 
+    private static final Pattern NUMBER =
+            Pattern.compile("(?:0|[1-9][0-9]*)(?:\\.[0-9]+)?(?:[eE][+-]?[0-9]{1,3}(?![0-9]))?");
+    /** The number of digits that a double represents exactly. */
+    private static final int EXACT_DIGITS = 15;
+
     private final String text;
     /** Pooled, because the library's expressions are not thread-safe. */
     private final Queue<Jsonata> idle = new ConcurrentLinkedQueue<>();
 
     private Projection(String text) {
-        this.text = ExactLiterals.in(text);
+        this.text = withExactLiterals(text);
         idle.add(parse(this.text));
     }
 
@@ -52,7 +57,7 @@ public final class Projection {
         }
         try {
             parse(text);
-            parse(ExactLiterals.in(text));
+            parse(withExactLiterals(text));
             return Optional.empty();
         } catch (JException e) {
             int at = e.getLocation();
@@ -110,52 +115,45 @@ public final class Projection {
         }
     }
 
-    /** Rewrites long numeric literals, which the library would read as doubles, into {@code $number} calls on strings. */
-    private static final class ExactLiterals {
-        private static final Pattern NUMBER =
-                Pattern.compile("(?:0|[1-9][0-9]*)(?:\\.[0-9]+)?(?:[eE][+-]?[0-9]{1,3}(?![0-9]))?");
-        /** The number of digits that a double represents exactly. */
-        private static final int DIGITS = 15;
-
-        private ExactLiterals() {}
-
-        /** An equivalent expression; character positions may shift. */
-        static String in(String text) {
-            StringBuilder out = new StringBuilder();
-            Matcher number = NUMBER.matcher(text);
-            char before = 0;
-            int at = 0;
-            while (at < text.length()) {
-                char c = text.charAt(at);
-                int end = at + 1;
-                if (c == '"' || c == '\'' || c == '`') {
-                    end = Math.min(text.length(), ForbiddenSyntax.end(text, at));
-                } else if (text.startsWith("/*", at)) {
-                    int close = text.indexOf("*/", at + 2);
-                    end = close < 0 ? text.length() : close + 2;
-                } else if (Character.isLetter(c) || c == '$' || c == '_') {
-                    while (end < text.length()
-                            && (Character.isLetterOrDigit(text.charAt(end)) || text.charAt(end) == '_')) {
-                        end++;
-                    }
-                } else {
-                    boolean negative = c == '-' && !ForbiddenSyntax.endsValue(before);
-                    if (number.region(negative ? at + 1 : at, text.length()).lookingAt()) {
-                        end = number.end();
-                        if (new BigDecimal(number.group()).precision() > DIGITS) {
-                            out.append("$number(\"").append(text, at, end).append("\")");
-                            before = ')';
-                            at = end;
-                            continue;
-                        }
+    /**
+     * Rewrites long numeric literals, which the library would read as doubles, into {@code $number} calls on strings.
+     * An equivalent expression; character positions may shift.
+     */
+    private static String withExactLiterals(String text) {
+        StringBuilder out = new StringBuilder();
+        Matcher number = NUMBER.matcher(text);
+        char before = 0;
+        int at = 0;
+        while (at < text.length()) {
+            char c = text.charAt(at);
+            int end = at + 1;
+            if (c == '"' || c == '\'' || c == '`') {
+                end = Math.min(text.length(), ForbiddenSyntax.end(text, at));
+            } else if (text.startsWith("/*", at)) {
+                int close = text.indexOf("*/", at + 2);
+                end = close < 0 ? text.length() : close + 2;
+            } else if (Character.isLetter(c) || c == '$' || c == '_') {
+                while (end < text.length()
+                        && (Character.isLetterOrDigit(text.charAt(end)) || text.charAt(end) == '_')) {
+                    end++;
+                }
+            } else {
+                boolean negative = c == '-' && !ForbiddenSyntax.endsValue(before);
+                if (number.region(negative ? at + 1 : at, text.length()).lookingAt()) {
+                    end = number.end();
+                    if (new BigDecimal(number.group()).precision() > EXACT_DIGITS) {
+                        out.append("$number(\"").append(text, at, end).append("\")");
+                        before = ')';
+                        at = end;
+                        continue;
                     }
                 }
-                out.append(text, at, end);
-                before = Character.isWhitespace(c) || text.startsWith("/*", at) ? before : text.charAt(end - 1);
-                at = end;
             }
-            return out.toString();
+            out.append(text, at, end);
+            before = Character.isWhitespace(c) || text.startsWith("/*", at) ? before : text.charAt(end - 1);
+            at = end;
         }
+        return out.toString();
     }
 
     /** Finds forbidden constructs, skipping strings, backtick names and comments. */
