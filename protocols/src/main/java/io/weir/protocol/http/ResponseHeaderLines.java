@@ -4,6 +4,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** Editable header lines for deriving one response from another. Not thread-safe. */
@@ -29,6 +30,18 @@ public final class ResponseHeaderLines {
                     Octets.latin1(buffer, fields.nameStart(field), fields.valueEnd(field))));
         }
         return new ResponseHeaderLines(lines);
+    }
+
+    /** Visits the name and value of each header that is not hop-by-hop, in order. */
+    public static void forEachEndToEnd(ParsedResponse head, BiConsumer<String, String> visitor) {
+        HeaderTable headers = head.headers();
+        for (int i = 0; i < headers.count(); i++) {
+            if (!KnownHeader.isHopByHop(headers.known(i)) && !headers.isNamedByConnection(i)) {
+                visitor.accept(
+                        Octets.latin1(head.buffer(), headers.nameStart(i), headers.nameEnd(i)),
+                        Octets.latin1(head.buffer(), headers.valueStart(i), headers.valueEnd(i)));
+            }
+        }
     }
 
     /** The header's first value, or null. Lookups in this class take lower-case names. */

@@ -1,9 +1,7 @@
 package io.weir.node.filter.rewrite;
 
-import io.weir.protocol.http.HeaderTable;
-import io.weir.protocol.http.KnownHeader;
-import io.weir.protocol.http.Octets;
 import io.weir.protocol.http.ParsedResponse;
+import io.weir.protocol.http.ResponseHeaderLines;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -28,14 +26,7 @@ public final class ResponseHeaders {
 
     public static ResponseHeaders of(ParsedResponse head) {
         ResponseHeaders all = new ResponseHeaders();
-        HeaderTable fields = head.headers();
-        for (int field = 0; field < fields.count(); field++) {
-            if (!KnownHeader.isHopByHop(fields.known(field)) && !fields.isNamedByConnection(field)) {
-                all.lines.add(new Line(
-                        Octets.latin1(head.buffer(), fields.nameStart(field), fields.nameEnd(field)),
-                        Octets.latin1(head.buffer(), fields.valueStart(field), fields.valueEnd(field))));
-            }
-        }
+        ResponseHeaderLines.forEachEndToEnd(head, all::add);
         return all;
     }
 

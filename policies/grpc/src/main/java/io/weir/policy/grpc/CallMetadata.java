@@ -2,10 +2,9 @@ package io.weir.policy.grpc;
 
 import io.weir.protocol.grpc.GrpcCode;
 import io.weir.protocol.grpc.GrpcMessage;
-import io.weir.protocol.http.HeaderTable;
-import io.weir.protocol.http.KnownHeader;
 import io.weir.protocol.http.Octets;
 import io.weir.protocol.http.ParsedResponse;
+import io.weir.protocol.http.ResponseHeaderLines;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.Locale;
@@ -32,18 +31,12 @@ record CallMetadata(
     }
 
     static CallMetadata of(ParsedResponse head) {
-        HeaderTable fields = head.headers();
         Reading reading = new Reading();
-        for (int field = 0; field < fields.count(); field++) {
-            int known = fields.known(field);
-            if (!KnownHeader.isHopByHop(known)
-                    && known != KnownHeader.CONTENT_LENGTH
-                    && !fields.isNamedByConnection(field)) {
-                reading.field(
-                        Octets.latin1(head.buffer(), fields.nameStart(field), fields.nameEnd(field)),
-                        Octets.latin1(head.buffer(), fields.valueStart(field), fields.valueEnd(field)));
+        ResponseHeaderLines.forEachEndToEnd(head, (name, value) -> {
+            if (!name.equalsIgnoreCase("content-length")) {
+                reading.field(name, value);
             }
-        }
+        });
         return reading.fields();
     }
 

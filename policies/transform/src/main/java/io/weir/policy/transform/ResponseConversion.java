@@ -4,11 +4,9 @@ import io.weir.policy.api.BoundedWork;
 import io.weir.policy.api.ResponseTranslation;
 import io.weir.policy.api.support.ProblemText;
 import io.weir.policy.transform.format.BodyFault;
-import io.weir.protocol.http.HeaderTable;
-import io.weir.protocol.http.KnownHeader;
-import io.weir.protocol.http.Octets;
 import io.weir.protocol.http.ParsedResponse;
 import io.weir.protocol.http.Problem;
+import io.weir.protocol.http.ResponseHeaderLines;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
@@ -205,20 +203,13 @@ final class ResponseConversion implements ResponseTranslation {
 
         static ConversionHead of(ParsedResponse head) {
             Reading reading = new Reading();
-            HeaderTable fields = head.headers();
-            for (int field = 0; field < fields.count(); field++) {
-                if (!KnownHeader.isHopByHop(fields.known(field)) && !fields.isNamedByConnection(field)) {
-                    reading.field(
-                            Octets.latin1(head.buffer(), fields.nameStart(field), fields.nameEnd(field)),
-                            Octets.latin1(head.buffer(), fields.valueStart(field), fields.valueEnd(field)));
-                }
-            }
+            ResponseHeaderLines.forEachEndToEnd(head, reading::field);
             String type = reading.types == 1 ? reading.type : "";
             return new ConversionHead(
                     head.status(),
                     type,
                     reading.coded,
-                    fields.contentLength(),
+                    head.headers().contentLength(),
                     reading.same.toString(),
                     reading.others.toString());
         }
