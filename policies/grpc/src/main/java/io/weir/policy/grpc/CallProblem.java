@@ -14,25 +14,11 @@ import java.util.Base64;
 import java.util.List;
 
 /** A failed gRPC call as {@code application/problem+json}, with its code and details. Immutable. */
-final class CallProblem {
+record CallProblem(MessageWriter messages, GrpcCode code, String text, List<Any> details, String requestId) {
     static final String CONTENT_TYPE = "application/problem+json";
 
     private static final String TYPE = "urn:weir:problem:";
     private static final String RETRY_INFO = "/google.rpc.RetryInfo";
-
-    private final MessageWriter messages;
-    private final GrpcCode code;
-    private final String text;
-    private final List<Any> details;
-    private final String requestId;
-
-    private CallProblem(MessageWriter messages, GrpcCode code, String text, List<Any> details, String requestId) {
-        this.messages = messages;
-        this.code = code;
-        this.text = text;
-        this.details = details;
-        this.requestId = requestId;
-    }
 
     /** @param fields the metadata that ended the call */
     static CallProblem of(CallMetadata fields, GrpcCode code, MessageWriter messages, String requestId) {
