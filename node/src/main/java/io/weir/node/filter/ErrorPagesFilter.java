@@ -17,8 +17,7 @@ import io.weir.protocol.http.Problem;
 import io.weir.protocol.http.RequestHead;
 import io.weir.protocol.http.value.AcceptHeader;
 import io.weir.protocol.http.value.MediaType;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
+import io.weir.protocol.http.value.Utf8;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
@@ -73,15 +72,11 @@ final class ErrorPagesFilter implements Filter {
     }
 
     private static String read(String file, ConfigFiles files) {
-        try {
-            return StandardCharsets.UTF_8
-                    .newDecoder()
-                    .decode(ByteBuffer.wrap(files.read(file, Page.MAX_BYTES)))
-                    .toString()
-                    .replaceFirst("^\uFEFF", "");
-        } catch (CharacterCodingException e) {
+        String text = Utf8.decode(files.read(file, Page.MAX_BYTES));
+        if (text == null) {
             throw new StagingException(file + ": is not UTF-8 text");
         }
+        return text.replaceFirst("^\uFEFF", "");
     }
 
     @Override

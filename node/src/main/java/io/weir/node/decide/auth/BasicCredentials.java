@@ -1,8 +1,7 @@
 package io.weir.node.decide.auth;
 
 import io.weir.protocol.http.value.Unicode;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
+import io.weir.protocol.http.value.Utf8;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Base64;
@@ -50,9 +49,7 @@ public record BasicCredentials(String username, byte[] password) {
     }
 
     private static @Nullable BasicCredentials of(byte[] decoded, int colon) {
-        try {
-            StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(decoded));
-        } catch (CharacterCodingException malformed) {
+        if (!Utf8.isValid(decoded)) {
             return null;
         }
         String username = new String(decoded, 0, colon, StandardCharsets.UTF_8);

@@ -1,8 +1,7 @@
 package io.weir.policy.api.support;
 
 import io.weir.protocol.http.value.HeaderValueEncoder;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
+import io.weir.protocol.http.value.Utf8;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
@@ -26,14 +25,8 @@ public final class TemplateEscapes {
         if (isAscii(bytes)) {
             return bytes;
         }
-        try {
-            return StandardCharsets.UTF_8
-                    .newDecoder()
-                    .decode(ByteBuffer.wrap(bytes.getBytes(StandardCharsets.ISO_8859_1)))
-                    .toString();
-        } catch (CharacterCodingException notUtf8) {
-            return bytes;
-        }
+        String text = Utf8.decode(bytes.getBytes(StandardCharsets.ISO_8859_1));
+        return text == null ? bytes : text;
     }
 
     private static boolean isAscii(String text) {

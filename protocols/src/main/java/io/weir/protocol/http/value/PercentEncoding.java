@@ -1,8 +1,6 @@
 package io.weir.protocol.http.value;
 
 import io.weir.protocol.http.Octets;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
@@ -58,17 +56,7 @@ public final class PercentEncoding {
      */
     public static @Nullable String decode(String text, boolean plus) {
         String bytes = decode(text, plus, true);
-        if (bytes == null) {
-            return null;
-        }
-        try {
-            return StandardCharsets.UTF_8
-                    .newDecoder()
-                    .decode(ByteBuffer.wrap(bytes.getBytes(StandardCharsets.ISO_8859_1)))
-                    .toString();
-        } catch (CharacterCodingException e) {
-            return null;
-        }
+        return bytes == null ? null : Utf8.decode(bytes.getBytes(StandardCharsets.ISO_8859_1));
     }
 
     /** Never fails: keeps invalid escapes and replaces invalid UTF-8 with U+FFFD. */

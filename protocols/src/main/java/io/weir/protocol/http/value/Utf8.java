@@ -1,5 +1,8 @@
 package io.weir.protocol.http.value;
 
+import java.nio.charset.StandardCharsets;
+import org.jspecify.annotations.Nullable;
+
 /**
  * Strict UTF-8 validation (RFC 3629 §4): no overlong forms, surrogates or values above U+10FFFF. Parsers disagree on
  * the meaning of invalid input.
@@ -17,6 +20,11 @@ public final class Utf8 {
             at += length;
         }
         return true;
+    }
+
+    /** Null if invalid. */
+    public static @Nullable String decode(byte[] text) {
+        return isValid(text) ? new String(text, StandardCharsets.UTF_8) : null;
     }
 
     /** The byte length of the character at {@code at}; 0 if invalid. */
