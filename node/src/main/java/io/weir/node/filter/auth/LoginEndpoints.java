@@ -1,6 +1,7 @@
 package io.weir.node.filter.auth;
 
 import io.weir.config.model.Credential;
+import io.weir.node.decide.route.LocationRewriter;
 import io.weir.node.filter.auth.OidcAuthenticator.LoginCookies;
 import io.weir.node.filter.auth.token.LoginFlow;
 import io.weir.node.filter.auth.token.LoginFlow.LoginResult;
@@ -135,6 +136,16 @@ final class LoginEndpoints {
                                         loginPath(),
                                         isForHost() ? LoginFlow.LOGIN_TIMEOUT_SECONDS : LoginFlow.REMEMBERED_SECONDS));
         return redirect(exchange, 302, start.location());
+    }
+
+    /** Makes the browser send the request again, with the cookies that it has by then. */
+    static void repeat(FilterContext exchange) {
+        RequestHead head = exchange.head();
+        redirect(
+                exchange,
+                307,
+                LocationRewriter.absolute(head.forwardedPath())
+                        + (head.hasQuery() ? "?" + head.text(head.queryStart(), head.queryEnd()) : ""));
     }
 
     private static Outcome redirect(FilterContext exchange, int status, String location) {

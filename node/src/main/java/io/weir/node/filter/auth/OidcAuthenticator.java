@@ -71,7 +71,11 @@ final class OidcAuthenticator implements Authenticator {
                     session,
                     parts.ports().replays(),
                     exchange.loop(),
-                    value -> later.onResult(refreshed(exchange, session, value)));
+                    value -> later.onResult(refreshed(exchange, session, value)),
+                    () -> {
+                        LoginEndpoints.repeat(exchange);
+                        later.onResult(Result.RESPONDED);
+                    });
             return Result.PENDING;
         }
         return known(exchange, session);

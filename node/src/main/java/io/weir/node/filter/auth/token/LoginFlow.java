@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -34,6 +35,9 @@ import org.slf4j.LoggerFactory;
  * between redirect and callback. Thread-safe, never blocks.
  */
 public final class LoginFlow {
+    /** Browsers follow 20 redirects, so they keep trying for 10 s. */
+    private static final long REPEAT_AFTER_MILLIS = 500;
+
     private static final Logger LOG = LoggerFactory.getLogger(LoginFlow.class);
     private static final int MAX_AT_ONCE = 1_000;
     private static final int REVOCATION_WAIT_SECONDS = 2;
@@ -132,9 +136,22 @@ public final class LoginFlow {
      *
      * @param then runs once on {@code loop}, never within this call, with the new cookie value (with the old claims if
      *     the issuer is unavailable), empty if the issuer ended the session, or null if the cookie is unchanged
+     * @param repeat runs instead if the request needs the cookie that another node is about to set
      */
-    public void refresh(SessionToken session, ReplayDetector replays, Executor loop, Consumer<@Nullable String> then) {
-        refresh.refresh(session, replays, loop, refreshed -> then.accept(cookieAfter(session, refreshed)));
+    public void refresh(
+            SessionToken session,
+            ReplayDetector replays,
+            Executor loop,
+            Consumer<@Nullable String> then,
+            Runnable repeat) {
+        refresh.refresh(session, replays, loop, refreshed -> {
+            if (refreshed instanceof RefreshResult.Elsewhere && sessions.isOutdated(session)) {
+                CompletableFuture.delayedExecutor(REPEAT_AFTER_MILLIS, TimeUnit.MILLISECONDS, loop)
+                        .execute(repeat);
+            } else {
+                then.accept(cookieAfter(session, refreshed));
+            }
+        });
     }
 
     private @Nullable String cookieAfter(SessionToken session, RefreshResult refreshed) {

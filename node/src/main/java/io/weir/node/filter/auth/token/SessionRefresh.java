@@ -25,6 +25,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -66,6 +68,7 @@ final class SessionRefresh {
     private static final long REMEMBERED_SECONDS = 30;
 
     private static final Duration QUIET = Duration.ofSeconds(10);
+    private static final long MAX_JITTER_MILLIS = 300;
     private static final int MAX_REMEMBERED = 10_000;
     private static final Logger LOG = LoggerFactory.getLogger(SessionRefresh.class);
 
@@ -110,15 +113,26 @@ final class SessionRefresh {
         (others == null ? mine : others)
                 .whenCompleteAsync(
                         (result, failure) -> then.accept(failure == null ? result : RefreshResult.UNKNOWN), loop);
-        if (others == null) {
-            replays.check(mark(generation), loop, seen -> {
-                if (seen == Seen.FIRST && clock.nanos() - quietUntil >= 0) {
-                    ask(session, loop, mine);
-                } else {
-                    mine.complete(seen == Seen.AGAIN ? RefreshResult.ELSEWHERE : RefreshResult.UNKNOWN);
-                }
-            });
+        if (others != null) {
+            return;
         }
+        Runnable elect = () -> replays.check(mark(generation), loop, seen -> {
+            if (seen == Seen.FIRST && clock.nanos() - quietUntil >= 0) {
+                ask(session, loop, mine);
+            } else {
+                mine.complete(seen == Seen.AGAIN ? RefreshResult.ELSEWHERE : RefreshResult.UNKNOWN);
+            }
+        });
+        // Nodes that check a mark at the same moment can all lose. A trial mark detects rivals, which then spread out.
+        replays.check(mark("trial " + generation), loop, seen -> {
+            if (seen == Seen.AGAIN) {
+                CompletableFuture.delayedExecutor(
+                                ThreadLocalRandom.current().nextLong(MAX_JITTER_MILLIS), TimeUnit.MILLISECONDS, loop)
+                        .execute(elect);
+            } else {
+                elect.run();
+            }
+        });
     }
 
     /** The mark changes periodically, in case the refreshing node has died. */

@@ -16,6 +16,7 @@ import io.weir.node.testkit.TestBackend;
 import io.weir.node.testkit.TestBrowser;
 import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.TestIssuer;
+import io.weir.node.testkit.WireClient;
 import io.weir.node.testkit.WireMessage;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
@@ -24,7 +25,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -35,7 +38,7 @@ class RefreshedSessionsTest {
     private final TestIssuer issuer = TestIssuer.start();
     private final TestBackend backend = TestBackend.saying("page");
     private final SwitchedRevocations revocations = new SwitchedRevocations();
-    private final ReplayDetector replays = new LocalReplays();
+    private ReplayDetector replays = new LocalReplays();
     private final ExecutorService workers = Executors.newFixedThreadPool(2);
     private final TestBrowser browser = new TestBrowser();
     private final AtomicLong ahead = new AtomicLong();
@@ -253,6 +256,30 @@ class RefreshedSessionsTest {
             issuer.mood(TestIssuer.Mood.ERROR_500);
             ahead.addAndGet(310);
             assertThat(browser.script(url(gateway, "/")).statusCode()).isEqualTo(503);
+        }
+    }
+
+    @Test
+    void aVoteThatAllNodesLoseDoesNotPreventTheRefreshAndTheOthersRedirect() {
+        issuer.logins().refreshTokens(true);
+        ReplayDetector real = replays;
+        AtomicBoolean tie = new AtomicBoolean();
+        replays = (mark, loop, then) ->
+                real.check(mark, loop, seen -> then.accept(tie.getAndSet(false) ? ReplayDetector.Seen.AGAIN : seen));
+        try (TestGateway gateway = gateway("idle: 1h", ", forward-access-token: X-Token");
+                TestGateway other = gateway("idle: 1h", ", forward-access-token: X-Token");
+                WireClient client = other.client()) {
+            browser.visit(url(gateway, "/"));
+            String old = browser.cookies().stream()
+                    .map(cookie -> cookie.name() + "=" + cookie.value())
+                    .collect(Collectors.joining("; "));
+            ahead.set(360 - System.currentTimeMillis() / 1_000 % 30); // the start of a mark's period
+            tie.set(true);
+            assertThat(browser.script(url(gateway, "/")).statusCode()).isEqualTo(200);
+            WireMessage late = client.get("/a?b", "Cookie: " + old + "\r\n");
+            assertThat(late.status()).isEqualTo(307);
+            assertThat(late.field("Location")).contains("/a?b");
+            assertThat(browser.script(url(other, "/a?b")).statusCode()).isEqualTo(200);
         }
     }
 
