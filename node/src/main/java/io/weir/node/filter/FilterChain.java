@@ -48,6 +48,7 @@ import io.weir.protocol.http.Problem;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -171,7 +172,12 @@ final class FilterChain implements PolicyModule.Gateway {
         filters.optional(Stage.PROTECT, this::denyWithoutRule);
         filters.perPolicy(Stage.AUTHENTICATE, Policy.Authenticate.class, this::authenticator);
         filters.withRoute(Stage.AUTHORIZE, Policy.Authorize.class, this::authorize);
-        filters.withRoute(Stage.RATE_LIMIT, Policy.RateLimit.class, this::rateLimit);
+        // Quotas come last, so that requests which a rate denies do not use them.
+        filters.withRoute(
+                Stage.RATE_LIMIT,
+                Policy.RateLimit.class,
+                Comparator.comparing(limit -> limit.allowance().quota().isPresent()),
+                this::rateLimit);
         filters.perPolicy(Stage.DECOMPRESS, CodingPolicy.Decompress.class, DecompressFilter::new);
         filters.perPolicy(Stage.COMPRESS, CodingPolicy.Compress.class, CompressFilter::new);
         filters.anyRoute(

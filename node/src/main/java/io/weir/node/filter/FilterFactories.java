@@ -7,6 +7,7 @@ import io.weir.policy.api.PolicyModule;
 import io.weir.policy.api.RouteRules;
 import io.weir.policy.api.Stage;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -43,11 +44,16 @@ final class FilterFactories implements PolicyModule.Filters {
 
     /** As {@link #perRoute}, with the parts of a route that only the node sees. */
     <P extends Policy> void withRoute(Stage stage, Class<P> type, BiFunction<P, RouteFilters, Filter> factory) {
+        withRoute(stage, type, (a, b) -> 0, factory);
+    }
+
+    <P extends Policy> void withRoute(
+            Stage stage, Class<P> type, Comparator<P> order, BiFunction<P, RouteFilters, Filter> factory) {
         types.add(type);
         add(stage, (route, filters) -> {
-            for (P policy : route.chain().of(route.policiesAt(stage), type)) {
-                filters.add(factory.apply(policy, route));
-            }
+            List<P> policies = new ArrayList<>(route.chain().of(route.policiesAt(stage), type));
+            policies.sort(order);
+            policies.forEach(policy -> filters.add(factory.apply(policy, route)));
         });
     }
 

@@ -7,8 +7,10 @@ import io.weir.policy.api.Identity;
 import io.weir.policy.api.support.Claims;
 import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.RequestHead;
+import io.weir.protocol.http.value.PercentEncoding;
 import io.weir.protocol.http.value.QueryBytes;
 import java.nio.charset.StandardCharsets;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Locates a request's key without copying: it is at {@link #range} in {@link #array}. Query parameters are not decoded.
@@ -75,6 +77,19 @@ final class KeyReader {
             }
             case PATH -> pathRange(exchange);
         };
+    }
+
+    /** The key as a backend reads it, or null if that is how it is written. */
+    byte @Nullable [] decoded(byte[] array, int start, int end) {
+        boolean query = key.kind() == RequestKey.Kind.QUERY;
+        for (int i = start; i < end && (query || key.kind() == RequestKey.Kind.PATH); i++) {
+            if (array[i] == '%' || query && array[i] == '+') {
+                return PercentEncoding.decodeBytes(
+                                new String(array, start, end - start, StandardCharsets.ISO_8859_1), query)
+                        .getBytes(StandardCharsets.ISO_8859_1);
+            }
+        }
+        return null;
     }
 
     /** Empty if the request is unauthenticated or the claim is not a single value. */

@@ -63,6 +63,12 @@ final class RateLimitFilter implements Filter {
             long range = key.range(exchange, array);
             int start = range == KeyReader.NONE ? 0 : KeyReader.start(range);
             int end = range == KeyReader.NONE ? 0 : KeyReader.end(range);
+            byte[] decoded = key.decoded(array, start, end);
+            if (decoded != null) {
+                array = decoded;
+                start = 0;
+                end = decoded.length;
+            }
             if (keys.length == 1) {
                 return admit(exchange, array, start, end, scratch.response);
             }

@@ -22,6 +22,7 @@ import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -130,6 +131,27 @@ final class LimitPoliciesOverThreeNodesTest {
             Await.until(() -> "the old node is seen", () -> nodes.limits.stream()
                     .allMatch(ClusterLimits::hasLegacyMembers));
             assertThat(nodes.get("/").values("RateLimit-Policy")).containsExactly("\"mixed\";q=2;w=1");
+        }
+    }
+
+    @Test
+    void spellingsOfAKeyShareACountAndDeniedRequestsUseNoQuota() {
+        try (Nodes nodes = new Nodes()) {
+            nodes.use("spelled", "key: query:k, quota: { per: day, requests: 2 }");
+            assertThat(Stream.of("a+b", "a%20b", "%61+b", "a%2Bb")
+                            .map(key -> nodes.get("/?k=" + key).status()))
+                    .containsExactly(200, 200, 429, 200);
+            nodes.useRate("r", "rate: 2/d");
+            String quota = "key: header:X-A, quota: { per: day, requests: 5 }";
+            nodes.gateways.forEach(gateway -> gateway.change(Documents.to(nodes.backend)
+                    .route("policies: [q, r]")
+                    .more("policies: [{ name: q, rate-limit: { " + quota
+                            + " } }, { name: r, rate-limit: { key: header:X-A,"
+                            + " on-owner-unavailable: deny, rate: 2/d } }]")
+                    .toString()));
+            assertThat(nodes.admitted(6)).isEqualTo(2);
+            nodes.use("q", quota);
+            assertThat(nodes.admitted(6)).isEqualTo(3);
         }
     }
 
