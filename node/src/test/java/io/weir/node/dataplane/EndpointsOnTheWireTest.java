@@ -209,6 +209,20 @@ final class EndpointsOnTheWireTest {
     }
 
     @Test
+    void theBackupIsReachedHoweverManyEndpointsRefuse() {
+        try (TestBackend backup = TestBackend.saying("backup");
+                TestGateway gateway = TestGateway.single(with(
+                        "retry: { attempts: 1 }",
+                        backup.address().replace("0.1:", "0.2:"),
+                        backup.address().replace("0.1:", "0.3:"),
+                        backup.address().replace("0.1:", "0.4:"),
+                        entry(backup, "backup: true")));
+                WireClient client = gateway.client()) {
+            assertThat(bodies(client, 2)).containsOnly("backup");
+        }
+    }
+
+    @Test
     void theOwnZoneIsPreferredWhileHalfOfItIsHealthy() {
         try (TestBackend a = TestBackend.saying("a");
                 TestBackend b = TestBackend.saying("b");

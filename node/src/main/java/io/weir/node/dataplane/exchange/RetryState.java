@@ -10,6 +10,7 @@ import io.weir.node.state.EndpointPlan;
 import io.weir.node.state.UpstreamPlan;
 import io.weir.protocol.grpc.GrpcCode;
 import io.weir.protocol.http.ParsedResponse;
+import java.util.Arrays;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -118,10 +119,9 @@ final class RetryState {
     /** Whether to retry after this failure. */
     boolean shouldRetry(UpstreamFailure failure, EndpointPlan endpoint, boolean replayable) {
         boolean unreachable = failure == UpstreamFailure.CONNECT || failure == UpstreamFailure.CONNECT_TIMEOUT;
-        if (unreachable
-                && replayable
-                && RetryRules.triesOtherAddress(endpoint.origin().addresses(), otherAddresses)) {
-            next = endpoint.origin().fallback() == null ? pick(rules().plan) : endpoint;
+        boolean otherAddress = RetryRules.triesOtherAddress(endpoint.origin().addresses(), otherAddresses);
+        if (unreachable && replayable && (otherAddress || failure == UpstreamFailure.CONNECT && hasBackup(endpoint))) {
+            next = otherAddress && endpoint.origin().fallback() != null ? endpoint : pick(rules().plan);
             if (next != null) {
                 otherAddresses++;
                 failures--;
@@ -140,6 +140,23 @@ final class RetryState {
                 && wanted
                 && (free || takesBudget())
                 && (findsAnother() || triesSameAgain(failure));
+    }
+
+    /** Refused connections on the way to a backup do not count as attempts, so that a request reaches it. */
+    private boolean hasBackup(EndpointPlan endpoint) {
+        return otherAddresses < Long.SIZE
+                && retries()
+                        .afterFailure(
+                                Retry.Condition.CONNECT_FAILURE,
+                                exchange.changes.retriedMethod(),
+                                1,
+                                false,
+                                true,
+                                false)
+                        .isRetry()
+                && Arrays.stream(rules().plan.endpoints())
+                        .anyMatch(other ->
+                                other.origin().priority() > endpoint.origin().priority());
     }
 
     /** A backend that restarts refuses or drops connections for a moment. With {@code per-try}, a slow attempt is repeated too. */
