@@ -75,6 +75,7 @@ final class LocationsTest {
                     /re/a             | /shop/7                      | /re/7                       | a regex for a prefix
                     /api/v1/cart/1    | http://BACKEND/shop/v2/baskets/7 | /api/v1/cart/7              | a path rule
                     /named/a          | http://app.internal/b        | /b                          | the upstream sets the host
+            /named/a          | http://app.internal:PORT/b   | /b                          | nginx adds its port
                     /named/a          | https://a/b                  | https://a/b                 | another port of this host
                     /plain/a          | /shop/7                      | /shop/7                     | nothing was rewritten
             /api/v2/orders    | /shop/v2/orders/7            | /api/v2/orders/7            | a version
@@ -83,7 +84,8 @@ final class LocationsTest {
     void comeBack(String target, String said, String told, String because) {
         AtomicReference<String> own = new AtomicReference<>("");
         try (TestBackend backend = TestBackend.answering(request -> {
-                    String address = said.replace("BACKEND", own.get());
+                    String address = said.replace("BACKEND", own.get())
+                            .replace("PORT", own.get().split(":")[1]);
                     return "HTTP/1.1 201 Created\r\nContent-Length: 0\r\nLocation: " + address
                             + "\r\nX-B: c\r\nContent-Location: " + address + "\r\n\r\n";
                 });

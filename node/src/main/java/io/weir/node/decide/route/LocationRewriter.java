@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -157,9 +158,11 @@ public final class LocationRewriter {
             return origins.secure ? "https://" + origins.host + target : address.substring(0, url.start(3)) + target;
         }
         for (String backend : origins.backend) {
-            // Some servers combine the client's host name with their own port.
+            // Some servers combine the name in Host with their own port.
             String port = backend.substring(name(backend).length());
-            boolean mixed = !port.isEmpty() && url.group(2).equalsIgnoreCase(name(origins.host) + port);
+            boolean mixed = !port.isEmpty()
+                    && Stream.concat(Stream.of(origins.host), origins.backend.stream())
+                            .anyMatch(host -> url.group(2).equalsIgnoreCase(name(host) + port));
             if (authority.equalsIgnoreCase(withPort(backend, scheme)) || mixed) {
                 return target;
             }
