@@ -15,8 +15,9 @@ final class SpreadsheetsAndListsTest {
 
     /** The response body from a backend that echoes the request body as JSON. */
     private static String echo(String transform, String type, String body) {
-        try (TestBackend backend =
-                        TestBackend.answering(request -> "HTTP/1.1 200 OK\r\n" + content(JSON, request.body()));
+        try (TestBackend backend = TestBackend.answering(
+                        request -> (request.body().contains("error") ? "HTTP/1.1 400 Bad\r\n" : "HTTP/1.1 200 OK\r\n")
+                                + content(JSON, request.body()));
                 TestGateway gateway = TestGateway.single(Documents.to(backend)
                         .route("policies: [t]")
                         .more("policies: [{ name: t, transform: { " + transform + " } }]")
@@ -46,6 +47,12 @@ final class SpreadsheetsAndListsTest {
     void readsCsvFromExcelWithoutADeclaredCharset() {
         assertThat(echo("request: { accept: [text/csv] }", "text/csv", "sep=;\r\na;b;\r\n\344;\200;\r\n"))
                 .isEqualTo("[{\"a\":\"\303\244\",\"b\":\"\342\202\254\"}]");
+    }
+
+    @Test
+    void errorsAreNotConvertedToCsv() {
+        assertThat(echo("response: { formats: [text/csv] }", JSON, "{\"error\":{}}"))
+                .isEqualTo("{\"error\":{}}");
     }
 
     @Test

@@ -208,6 +208,9 @@ public final class TransformFilter implements Filter {
                 return null;
             }
             BodyFormat wanted = chosen.isEmpty() ? own : BodyFormat.of(chosen).orElse(own);
+            if (wanted == BodyFormat.CSV && head.status() >= 400) {
+                wanted = own; // an error is no table
+            }
             if (own == wanted && edits.isEmpty()) {
                 return null;
             }
