@@ -22,11 +22,16 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Finds valid settings that are probably unintended. */
 public final class Warnings {
     private static final int MAX = 20;
+    private static final Pattern NGINX_VARIABLE =
+            Pattern.compile("\\$(?:[1-9]\\b|(?:host|scheme|uri|args|(?:request|remote|server|http|proxy|is)_\\w+)\\b)");
+    private static final Pattern TEMPLATE_VARIABLE =
+            Pattern.compile("\\{(?:client|request|consumer|path|match|header|query)\\.[\\w.-]+}");
     private static final String DENIED =
             " has no authorize policy; with `defaults: { authorize: deny }` it returns 403 for every request";
 
@@ -51,6 +56,8 @@ public final class Warnings {
         all.addAll(bounded(LoginWarnings.of(document)));
         all.addAll(bounded(AmbiguityWarnings.of(document)));
         all.addAll(bounded(ofPatterns(document)));
+        all.addAll(bounded(ofVariables(document)));
+        all.addAll(bounded(ofStickyCookies(document)));
         return all;
     }
 
@@ -58,6 +65,10 @@ public final class Warnings {
     private static List<Warning> ofPatterns(GatewayConfig document) {
         List<String> lines = new ArrayList<>();
         Map<Route.Match, Map<String, Route>> rivals = new HashMap<>();
+        Optional<Route> firstPrefix = document.routes().stream()
+                .filter(route -> route.match().path().endsWith("/**")
+                        && !route.match().path().equals("/**"))
+                .findFirst();
         Set<List<String>> withCatchAll = new HashSet<>();
         document.routes().stream()
                 .map(Route::match)
@@ -72,11 +83,28 @@ public final class Warnings {
                     lines.add(
                             owner + "the regex matches anywhere in the path; begin it with ^ to match from the start");
                 }
+                if (firstPrefix.isPresent()
+                        && match.priority() == 0
+                        && path.equals("/**")
+                        && RegexReader.literalPrefix(match.pathRegex().get()).length() <= 1
+                        && route.action() instanceof Action.Respond fixed
+                        && fixed.status() >= 400) {
+                    lines.add(owner + "routes with a path prefix, such as \""
+                            + firstPrefix.get().name()
+                            + "\", win over this regex; to reject their paths too, set `priority: 1`");
+                }
                 rival(route, rivals)
                         .ifPresent(other -> lines.add(owner + "if a path also matches the regex of route \""
                                 + other.name() + "\", the earlier route is used; set `priority` to choose"));
             } else if (path.equals("/") && !withCatchAll.contains(match.hosts())) {
                 lines.add(owner + "`path: /` matches only / itself; for every path, write /**");
+            } else if (path.length() > 1
+                    && path.endsWith("/")
+                    && !path.contains("{")
+                    && !path.contains("/:")
+                    && route.action() instanceof Action.Forward) {
+                lines.add(owner + "the path " + path + " matches only itself; for everything below it, write " + path
+                        + "**");
             } else if (path.contains("/:") || path.contains(".+") || path.endsWith("$")) {
                 PathPattern.translated(path)
                         .ifPresent(own -> lines.add(
@@ -89,6 +117,58 @@ public final class Warnings {
             }
         }
         return lines.stream().map(line -> new Warning("", line)).toList();
+    }
+
+    private static List<Warning> ofVariables(GatewayConfig document) {
+        List<Warning> found = new ArrayList<>();
+        for (Route route : document.routes()) {
+            if (route.action() instanceof Action.Redirect redirect) {
+                addLiteral(
+                        route,
+                        NGINX_VARIABLE.matcher(redirect.location()),
+                        "a location has {path}, {query} and {match.1}",
+                        found);
+            }
+            for (Map<String, String> headers : List.of(
+                    route.request().set(),
+                    route.request().add(),
+                    route.response().set(),
+                    route.response().add())) {
+                for (String value : headers.values()) {
+                    for (Pattern variable : List.of(NGINX_VARIABLE, TEMPLATE_VARIABLE)) {
+                        addLiteral(
+                                route,
+                                variable.matcher(value),
+                                "for variables such as {client.address}, use a `rewrite` policy",
+                                found);
+                    }
+                }
+            }
+        }
+        return found;
+    }
+
+    private static void addLiteral(Route route, Matcher variable, String advice, List<Warning> found) {
+        if (variable.find()) {
+            found.add(new Warning(
+                    "", "route \"" + route.name() + "\": " + variable.group() + " is sent literally; " + advice));
+        }
+    }
+
+    private static List<Warning> ofStickyCookies(GatewayConfig document) {
+        List<Warning> found = new ArrayList<>();
+        Map<Upstream.Sticky.Cookie, String> first = new HashMap<>();
+        for (Upstream upstream : document.upstreams()) {
+            if (upstream.sticky().orElse(null) instanceof Upstream.Sticky.Cookie cookie
+                    && first.putIfAbsent(cookie, upstream.name()) != null) {
+                found.add(
+                        new Warning(
+                                "",
+                                "upstreams \"" + first.get(cookie) + "\" and \"" + upstream.name()
+                                        + "\" overwrite each other's sticky cookie if they serve the same host; give each its own name"));
+            }
+        }
+        return found;
     }
 
     /** An earlier route that differs only in a path expression whose literal prefix does not rule out an overlap. */

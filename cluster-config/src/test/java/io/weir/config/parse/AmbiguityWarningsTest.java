@@ -52,7 +52,7 @@ class AmbiguityWarningsTest {
                 .singleElement()
                 .asString()
                 .contains("routes \"one\" and \"two\" have different policies");
-        assertThat(warnings(routes("", "/docs", "/docs/"))).hasSize(1);
+        assertThat(warnings(routes("", "/docs", "/docs/"))).anyMatch(line -> line.contains("have different policies"));
         assertThat(warnings(routes(", paths: { case: sensitive }", "/Docs/**", "/docs/**")))
                 .isEmpty();
         assertThat(warnings(routes("", "/docs", "/docs/**"))).isEmpty();

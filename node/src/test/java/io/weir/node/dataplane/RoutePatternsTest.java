@@ -279,6 +279,29 @@ class RoutePatternsTest {
     }
 
     @Test
+    void checkWarnsOfHabitsFromNginx() {
+        String document =
+                """
+                weir: 1
+                upstreams:
+                  - { name: u, endpoints: [a:1], sticky: { cookie: s } }
+                  - { name: v, endpoints: [a:2], sticky: { cookie: s } }
+                routes:
+                  - { name: a, match: { path: /a/** }, redirect: { location: /n/$1 } }
+                  - { name: b, match: { path: /b/ }, request-headers: { set: { X-A: $remote_addr } }, to: u }
+                  - { name: c, match: { path: { regex: 'env$' } }, respond: { status: 403 } }
+                """;
+        assertThat(Warnings.of(ConfigReader.read(document, "test.yaml").orThrow())
+                        .toString())
+                .contains(
+                        "$1 is sent literally",
+                        "$remote_addr is sent",
+                        "write /b/**",
+                        "set `priority: 1`",
+                        "sticky cookie");
+    }
+
+    @Test
     void unknownGroupsAreMistakes() {
         assertThat(ConfigReader.read(ROUTES.replace("BACKEND", "a:1").replace("{match.1}", "{match.5}"), "test.yaml")
                         .mistakes()
