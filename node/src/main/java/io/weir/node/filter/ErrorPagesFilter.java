@@ -3,6 +3,7 @@ package io.weir.node.filter;
 import com.fasterxml.jackson.core.io.JsonStringEncoder;
 import io.weir.config.model.Policy;
 import io.weir.config.model.Policy.Errors.Page;
+import io.weir.config.parse.NamedFiles;
 import io.weir.node.filter.rewrite.ResponseHeaders;
 import io.weir.node.state.Routing;
 import io.weir.node.state.Routing.ErrorPage;
@@ -10,14 +11,12 @@ import io.weir.policy.api.ConfigFiles;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.ResponseTranslation;
-import io.weir.policy.api.StagingException;
 import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.ParsedResponse;
 import io.weir.protocol.http.Problem;
 import io.weir.protocol.http.RequestHead;
 import io.weir.protocol.http.value.AcceptHeader;
 import io.weir.protocol.http.value.MediaType;
-import io.weir.protocol.http.value.Utf8;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
@@ -72,11 +71,7 @@ final class ErrorPagesFilter implements Filter {
     }
 
     private static String read(String file, ConfigFiles files) {
-        String text = Utf8.decode(files.read(file, Page.MAX_BYTES));
-        if (text == null) {
-            throw new StagingException(file + ": is not UTF-8 text");
-        }
-        return text.replaceFirst("^\uFEFF", "");
+        return NamedFiles.decodeAny(files.read(file, Page.MAX_BYTES));
     }
 
     @Override
