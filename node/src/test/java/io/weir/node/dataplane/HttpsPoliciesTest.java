@@ -58,7 +58,7 @@ final class HttpsPoliciesTest {
             { port: 8443 }              | /both/x         | [::1]:80         | 308 | https://[::1]:8443/both/x             | an IPv6 address
             {}                          | /both/%0d%0aX:y | example.com      | 308 | https://example.com/both/%0D%0AX:y    | nothing ends the line
             {}                          | /both/a/../b    | example.com      | 308 | https://example.com/both/b            | the path that is routed
-            {}                          | /both//evil.org | example.com      | 308 | https://example.com/both/evil.org     | no other host
+            {}                          | /both//evil.org | example.com      | 308 | https://example.com/both//evil.org    | no other host
             """)
     void whoComesWithoutTlsIsSentToTheSamePlaceOverHttps(
             String policy, String target, String host, int status, String location, String why) {

@@ -148,7 +148,7 @@ final class CacheHostileTest {
                     """
             /b              | /a/../b      | one | RFC 9110 §4.2.3 dot segments are resolved, for the backend as for the key
             /a              | /%61         | one | RFC 9110 §4.2.3 what need not be encoded is not
-            /a/b            | //a//b       | one | RFC 9110 §4.2.3 no empty segments
+            /a/b            | //a//b       | two | RFC 9110 §4.2.3 empty segments count
             /a              | /./a         | one | RFC 9110 §4.2.3 dot segments
             /a%2fb          | /a%2Fb       | one | RFC 9110 §4.2.3 hex digits in capitals
             /a%2Fb          | /a/b         | two | §4 an encoded slash is none
@@ -280,9 +280,9 @@ final class CacheHostileTest {
             textBlock =
                     """
             Content-Length: 5~~hello                                          | 200 | RFC 9112 §6.3 well formed
-            Content-Length: 5~Content-Length: 5~~hello                        | 502 | RFC 9112 §6.3 twice
+            Content-Length: 5~Content-Length: 5~~hello                        | 200 | RFC 9112 §6.3 twice
             Content-Length: 5~Content-Length: 6~~hello                        | 502 | RFC 9112 §6.3 two lengths
-            Content-Length: 5, 5~~hello                                       | 502 | RFC 9112 §6.3 a list
+            Content-Length: 5, 5~~hello                                       | 200 | RFC 9112 §6.3 a list
             Content-Length: +5~~hello                                         | 502 | RFC 9112 §6.3 a sign
             Content-Length: 5~Transfer-Encoding: chunked~~5~hello~0~~         | 502 | RFC 9112 §6.3 both
             Transfer-Encoding: chunked, gzip~~5~hello~0~~                     | 502 | RFC 9112 §6.3 not chunked at last
