@@ -189,7 +189,7 @@ final class TranscodedResponse implements ResponseTranslation {
         }
         Executor later = to.suspend();
         if (!workers.trySubmit(() -> written(bytes), later, written -> written.send(to))) {
-            problem(GrpcProblems.OVERLOADED, to);
+            later.execute(() -> problem(GrpcProblems.OVERLOADED, to));
         }
     }
 
