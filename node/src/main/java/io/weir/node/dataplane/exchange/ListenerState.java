@@ -141,6 +141,9 @@ public final class ListenerState {
                 int slash = cidr.indexOf('/');
                 networks[i] = literal(slash < 0 ? cidr : cidr.substring(0, slash));
                 bits[i] = slash < 0 ? networks[i].length * 8 : Integer.parseInt(cidr.substring(slash + 1));
+                if (slash >= 0 && networks[i].length == 4 && cidr.contains(":")) { // ::ffff:10.0.0.0/104
+                    bits[i] = bits[i] < 96 ? 32 : bits[i] - 96;
+                }
             }
         }
 
