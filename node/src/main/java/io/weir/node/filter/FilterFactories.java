@@ -44,7 +44,7 @@ final class FilterFactories implements PolicyModule.Filters {
 
     /** As {@link #perRoute}, with the parts of a route that only the node sees. */
     <P extends Policy> void withRoute(Stage stage, Class<P> type, BiFunction<P, RouteFilters, Filter> factory) {
-        withRoute(stage, type, (a, b) -> 0, factory);
+        withRoute(stage, type, Comparator.comparingInt(policy -> 0), factory);
     }
 
     <P extends Policy> void withRoute(

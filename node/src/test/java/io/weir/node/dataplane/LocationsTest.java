@@ -85,7 +85,7 @@ final class LocationsTest {
         AtomicReference<String> own = new AtomicReference<>("");
         try (TestBackend backend = TestBackend.answering(request -> {
                     String address = said.replace("BACKEND", own.get())
-                            .replace("PORT", own.get().split(":")[1]);
+                            .replace("PORT", String.valueOf(own.get()).replace("127.0.0.1:", ""));
                     return "HTTP/1.1 201 Created\r\nContent-Length: 0\r\nLocation: " + address
                             + "\r\nX-B: c\r\nContent-Location: " + address + "\r\n\r\n";
                 });
