@@ -83,7 +83,7 @@ class LeaseClusterSpec extends AnyFeatureSpec with GivenWhenThen with Matchers w
         dead.foreach(kill)
 
         Then("the others go on with their standing shares")
-        eventually(living.map(_.limits.admittedByShare).sum should be > 0L)
+        eventually(living.map(_.limits.counts.byShare).sum should be > 0L)
 
         And("with the whole rate as soon as there is a new owner")
         eventually(owner(key) should (not be empty and not be lost))
