@@ -1,5 +1,6 @@
 package io.weir.node.filter;
 
+import io.weir.config.model.Upstream;
 import io.weir.node.state.EndpointPlan;
 import io.weir.node.state.UpstreamPlan;
 import org.jspecify.annotations.Nullable;
@@ -10,13 +11,13 @@ final class Eligibility {
 
     /**
      * Whether so few endpoints are healthy that the health checks are probably at fault, and all are used. With several
-     * priorities that is only assumed when none is healthy: a backup is there for the failure of all others.
+     * priorities or {@code first}, that is only assumed when none is healthy: a standby is there for the failure of all others.
      */
     static boolean panic(UpstreamPlan upstream) {
         EndpointPlan[] endpoints = upstream.endpoints();
         int serving = 0;
         int usable = 0;
-        boolean tiered = false;
+        boolean tiered = upstream.model().balance().kind() == Upstream.Balance.Kind.FIRST;
         for (EndpointPlan endpoint : endpoints) {
             tiered |= endpoint.origin().priority() != endpoints[0].origin().priority();
             if (isServing(endpoint)) {

@@ -2,8 +2,10 @@ package io.weir.node.filter;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weir.config.model.Upstream;
 import io.weir.node.state.UpstreamPlan;
 import io.weir.node.testkit.TestUpstream;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -24,6 +26,16 @@ final class EligibilityTest {
     })
     void fewerUsableEndpointsThanTheThresholdArePanic(String states, int percent, boolean panic, String reason) {
         assertThat(Eligibility.panic(upstream(states, percent))).as(reason).isEqualTo(panic);
+    }
+
+    @Test
+    void theLastHealthyStandbyOfFirstIsUsedAlone() {
+        UpstreamPlan plan = TestUpstream.weights(1, 1, 1)
+                .balance(new Upstream.Balance(Upstream.Balance.Kind.FIRST, Optional.empty()))
+                .plan();
+        plan.endpoints()[0].status().setUsable(false);
+        plan.endpoints()[1].status().setUsable(false);
+        assertThat(Eligibility.panic(plan)).isFalse();
     }
 
     @Test
