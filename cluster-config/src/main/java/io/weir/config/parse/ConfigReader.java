@@ -10,6 +10,8 @@ import io.weir.config.parse.SyntaxNode.SyntaxException;
 import io.weir.config.parse.UpstreamReader.PathHandlingReader;
 import io.weir.config.size.HeapGuard;
 import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Stream;
 
 /** Parses and validates a YAML or JSON configuration, reporting all errors at once. Stateless, thread-safe. */
 public final class ConfigReader {
@@ -39,13 +41,32 @@ public final class ConfigReader {
         try {
             tree = tree(text, fileName, mistakes, lists);
         } catch (SyntaxException e) {
-            mistakes.add(e.at(), "", e.reason(), "a configuration in YAML or JSON");
+            mistakes.add(e.at(), "", e.reason(), remedy(e.reason()));
             return ParseResult.invalid(mistakes.explained(text));
         }
         GatewayConfig document = document(reading, tree, lists);
         return mistakes.isEmpty()
                 ? ParseResult.of(document, reading.names().places(NameRegistry.Kind.POLICY))
                 : ParseResult.invalid(mistakes.explained(text));
+    }
+
+    /** The parsers say what they found, but not what to write. */
+    private static String remedy(String reason) {
+        return Stream.of(
+                        Map.entry("but got {", "quotes around a value with braces, as in \"/users/{id}\""),
+                        Map.entry("unexpected character found", "quotes around a value that begins with * or &"),
+                        Map.entry(
+                                "expected <block end>",
+                                "the same indentation as the other entries of its mapping or list"),
+                        Map.entry("character '`'", "the text without Markdown fences"),
+                        Map.entry("ALLOW_COMMENTS", "JSON without comments, or YAML"),
+                        Map.entry(
+                                "was expecting double-quote",
+                                "a name in double quotes, and no comma after the last field"))
+                .filter(hint -> reason.contains(hint.getKey()))
+                .map(Map.Entry::getValue)
+                .findFirst()
+                .orElse("a configuration in YAML or JSON");
     }
 
     static SyntaxNode tree(String text, String fileName, Mistakes mistakes, ListItemSink lists) throws SyntaxException {

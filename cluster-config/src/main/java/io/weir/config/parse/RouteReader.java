@@ -283,6 +283,9 @@ final class RouteReader {
 
         /** Exactly one of the three. */
         static Action read(MappingReader fields) {
+            if (!fields.has("to")) {
+                fields.tree("to"); // lists it among the known fields
+            }
             Optional<Action> forward = fields.has("to") ? Optional.of(forward(fields)) : Optional.empty();
             Optional<Action> redirect = fields.child("redirect", "a mapping such as { location: /new }")
                     .map(ActionReader::redirect);

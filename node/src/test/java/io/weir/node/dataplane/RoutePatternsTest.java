@@ -240,7 +240,9 @@ class RoutePatternsTest {
     path: '~* jpg$' | mistake | { regex: '(?i)jpg$' }
     path: { regex: ^/first/. } | mistake | matches the same requests
     path: { regex: '^/(?!a)' } | mistake | look-ahead
-    path: { regex: '(a' } | mistake | missing closing )
+    path: /u/{id} | mistake | quotes around a value with braces
+                    path: *.php | mistake | quotes around a value that begins
+                    path: { regex: '(a' } | mistake | missing closing )
     path: { regex: '((a{999}){999}){999}' } | mistake | is too large
     path: { regex: ^/ä } | mistake | percent-encoded
     """)

@@ -15,7 +15,8 @@ import java.util.stream.Stream;
 
 /** Reads the policy {@code request-id}. */
 final class RequestIdReader {
-    private static final String EXPECTED = "a header that begins with X- or ends with -Id, such as X-Correlation-Id";
+    private static final String EXPECTED = "a header that begins with X- or ends with -Id, such as X-Correlation-Id;"
+            + " X-Forwarded-* and X-Consumer-* are reserved";
     private static final Pattern FREE = Pattern.compile("(?!x-(?:forwarded|consumer)-)(?:x-.+|.+-id)");
 
     private RequestIdReader() {}
