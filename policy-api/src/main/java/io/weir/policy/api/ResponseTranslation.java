@@ -22,7 +22,7 @@ public interface ResponseTranslation extends BodyTranslation<ResponseTranslation
 
         /**
          * Call instead of {@link #head} to pass the whole body and trailers through unchanged. The translation then
-         * receives only {@link ResponseTranslation#onOver}. Free if every stage of a chain does this on receiving the
+         * receives only {@link ResponseTranslation#onClose}. Free if every stage of a chain does this on receiving the
          * head.
          */
         void passThrough(int status, byte[] lines);
