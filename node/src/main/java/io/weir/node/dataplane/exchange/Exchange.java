@@ -245,13 +245,15 @@ public final class Exchange implements CoreContext, FilterContext.Background {
         enter(Phase.DECIDE);
         record.startNanos = System.nanoTime();
         decided = true;
+        // Before the snapshot is read: the node may catch up between the two.
+        boolean stale = loop.snapshots().freshness().isStale(record.startNanos);
         snapshot = loop.snapshots().current();
         requestId.take(request, loop);
         RequestChecks.identifyClient(request, client().peer(), terms);
         HeaderTable fields = request.headers();
         client().beginBody(body, fields, changes.refusedTrailers);
         keepAlive = request.keepsConnection();
-        if (loop.snapshots().freshness().isStale(record.startNanos)) {
+        if (stale) {
             awaitSnapshot(terms);
         } else {
             decideBySnapshot(terms);
