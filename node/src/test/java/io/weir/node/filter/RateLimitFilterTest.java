@@ -65,7 +65,7 @@ final class RateLimitFilterTest {
         "CONSUMER, '',        acme,        who is identified by name",
         "HEADER,   X-Tenant,  blue,        the field's value",
         "HEADER,   X-Missing, '',          all without it share one bucket",
-        "QUERY,    tenant,    r%65d,       as it was sent",
+        "QUERY,    tenant,    red,         as the backend reads it",
         "QUERY,    missing,   '',          all without it share one bucket",
         "PATH,     missing,   '',          all without it share one bucket",
         "ROUTE,    '',        the route,   one for the route",

@@ -87,6 +87,7 @@ final class TranscodedResponseTest {
         response.onHead(Collected.head(200, GRPC), told);
         response.onData(frame("x".repeat(90_000)), told);
         response.onEnd(Collected.trailers("grpc-status: 0"), told);
+        told.runLater();
         assertThat(told.status()).isEqualTo(503);
         assertThat(told.text()).contains("urn:weir:problem:overloaded");
     }
