@@ -74,6 +74,7 @@ final class ClusterQuotas {
     private final CompletableFuture<Done> stopped = new CompletableFuture<>();
     private boolean stopping;
     private long uncounted;
+    private int failedRounds;
 
     ClusterQuotas(ActorSystem<?> system, InstantSource clock) {
         this.system = system;
@@ -171,6 +172,11 @@ final class ClusterQuotas {
                 partition.startRound();
             }
         }
+        if (failedRounds > 1) {
+            LOG.warn("quotas could not be stored on a majority of the nodes; until they can, their requests get 503"
+                    + " or follow on-owner-unavailable: allow");
+        }
+        failedRounds = 0;
         if (uncounted > 0) {
             LOG.warn(
                     "{} requests could not be counted because quotas have too many keys; see docs/limits.md",
@@ -250,6 +256,7 @@ final class ClusterQuotas {
         private void endRound(@Nullable Map<String, QuotaSheet> sheets) {
             busy = false;
             if (sheets == null) {
+                failedRounds++;
                 ledger.fail();
                 return;
             }
