@@ -145,15 +145,7 @@ final class RetryState {
     /** Refused connections on the way to a backup do not count as attempts, so that a request reaches it. */
     private boolean hasBackup(EndpointPlan endpoint) {
         return otherAddresses < Long.SIZE
-                && retries()
-                        .afterFailure(
-                                Retry.Condition.CONNECT_FAILURE,
-                                exchange.changes.retriedMethod(),
-                                1,
-                                false,
-                                true,
-                                false)
-                        .isRetry()
+                && retries().repeatsAfterConnectFailure()
                 && Arrays.stream(rules().plan.endpoints())
                         .anyMatch(other ->
                                 other.origin().priority() > endpoint.origin().priority());

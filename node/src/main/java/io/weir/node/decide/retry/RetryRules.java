@@ -98,6 +98,10 @@ public final class RetryRules {
         return max / 2 + (random >>> 1) % (max / 2);
     }
 
+    public boolean repeatsAfterConnectFailure() {
+        return onConnectFailure && attempts > 0;
+    }
+
     public boolean repeatsAfterReset() {
         return onReset && attempts > 0;
     }
