@@ -21,11 +21,15 @@ final class CardinalityLimit {
 
     /** Addresses from DNS keep changing, so they are counted apart and cannot crowd out configured names. */
     boolean admitsAddress(String address) {
-        return addresses.contains(address) || (addresses.size() < max / 2 && addresses.add(address));
+        return admits(addresses, max / 2, address);
     }
 
     /** Whether {@code name} has a series of its own. */
     boolean admits(String name) {
-        return known.contains(name) || (known.size() < max && known.add(name));
+        return admits(known, max, name);
+    }
+
+    private static boolean admits(Set<String> names, int limit, String name) {
+        return names.contains(name) || (names.size() < limit && names.add(name));
     }
 }
