@@ -52,7 +52,9 @@ class AmbiguityWarningsTest {
                 .singleElement()
                 .asString()
                 .contains("routes \"one\" and \"two\" have different policies");
-        assertThat(warnings(routes("", "/docs", "/docs/"))).anyMatch(line -> line.contains("have different policies"));
+        assertThat(warnings(routes("", "/docs", "/docs/")))
+                .satisfiesExactly(line -> assertThat(line).contains("have different policies"), line -> assertThat(line)
+                        .contains("write /docs/**"));
         assertThat(warnings(routes(", paths: { case: sensitive }", "/Docs/**", "/docs/**")))
                 .isEmpty();
         assertThat(warnings(routes("", "/docs", "/docs/**"))).isEmpty();
