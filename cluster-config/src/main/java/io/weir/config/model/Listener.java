@@ -27,7 +27,8 @@ public record Listener(
         Optional<ListenerTcp> tcp,
         boolean proxyProtocol,
         List<String> protocols,
-        List<String> policies) {
+        List<String> policies,
+        ClientHeaders headers) {
     /** Supported plaintext protocols; {@code h2c} uses prior knowledge (RFC 9113 §3.3). */
     public static final List<String> PROTOCOLS = List.of("http/1.1", "h2c");
 
@@ -38,6 +39,16 @@ public record Listener(
         trusted = List.copyOf(trusted);
         policies = List.copyOf(policies);
         protocols = List.copyOf(protocols);
+    }
+
+    /**
+     * How request headers are read.
+     *
+     * @param address the header in which trusted proxies report the client; empty for {@code X-Forwarded-For}
+     * @param dropsUnderscores whether headers with {@code _} in their name are removed before routing
+     */
+    public record ClientHeaders(Optional<String> address, boolean dropsUnderscores) {
+        public static final ClientHeaders DEFAULT = new ClientHeaders(Optional.empty(), false);
     }
 
     /**

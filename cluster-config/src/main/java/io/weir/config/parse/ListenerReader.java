@@ -2,6 +2,7 @@ package io.weir.config.parse;
 
 import io.weir.config.model.HostPort;
 import io.weir.config.model.Listener;
+import io.weir.config.model.Listener.ClientHeaders;
 import io.weir.config.model.Listener.ListenerLimits;
 import io.weir.config.model.Listener.ListenerLimits.PerAddress;
 import io.weir.config.model.Listener.ListenerTcp;
@@ -51,12 +52,31 @@ final class ListenerReader {
                 tcp,
                 ProxyProtocolReader.accepts(fields),
                 plainProtocols(fields),
-                RouteReader.policies(fields));
+                RouteReader.policies(fields),
+                clientHeaders(fields));
         fields.reserved("http2", "roles").end();
         reading.checks().listener(listener, fields.place("address"));
         reading.checks().tcp().listener(listener, fields.place("tcp"));
         reading.checks().listenerPolicies(listener, fields.place("policies"));
         return listener;
+    }
+
+    private static ClientHeaders clientHeaders(MappingReader fields) {
+        Optional<String> address = fields.value(
+                "client-address-header",
+                text -> ValueParsers.headerName(text)
+                        .filter(name -> ValueParsers.mayEdit(name) && !name.equalsIgnoreCase("Forwarded")),
+                "the name of a header with a plain IP address, e.g. CF-Connecting-IP or X-Real-IP");
+        if (address.isPresent() && !fields.has("trusted")) {
+            fields.mistake(
+                    "client-address-header",
+                    "has no effect without trusted",
+                    "trusted with the networks of the proxies that set the header");
+        }
+        return new ClientHeaders(
+                address.filter(name -> !name.equalsIgnoreCase("X-Forwarded-For")),
+                fields.value("underscore-headers", ValueParsers.either("drop", "keep"), "keep or drop")
+                        .orElse(false));
     }
 
     private static ListenerLimits limits(MappingReader fields) {
@@ -237,7 +257,7 @@ final class ListenerReader {
                 MappingReader listener, Optional<MappingReader> limits, Optional<MappingReader> timeouts) {
             limits.ifPresent(fields -> noMeaning(fields, "head", "fields", "body", "streams"));
             timeouts.ifPresent(fields -> noMeaning(fields, "idle", "body"));
-            noMeaning(listener, "protocols", "policies");
+            noMeaning(listener, "protocols", "policies", "client-address-header", "underscore-headers");
             boolean perAddress = limits.filter(fields ->
                             fields.has("connections-per-address") || fields.has("new-connections-per-address"))
                     .isPresent();

@@ -186,6 +186,42 @@ public final class HeaderTable {
         }
     }
 
+    /** Moves the remaining lines together, so that they stay contiguous. */
+    void remove(ParsedRequest.NameTest unwanted) {
+        int kept = 0;
+        int gap = 0;
+        for (int field = 0; field < count; field++) {
+            int start = nameStart(field);
+            int length = lineStart(field + 1) - start;
+            if (!isStructural(known(field)) && unwanted.matches(buffer, start, nameEnd(field))) {
+                gap += length;
+                continue;
+            }
+            if (gap > 0) {
+                System.arraycopy(buffer, start, buffer, start - gap, length);
+                renumber(field, kept, gap);
+            }
+            kept++;
+        }
+        count = kept;
+        end -= gap;
+    }
+
+    /** Whether {@link #interpret} takes something from the header. */
+    private static boolean isStructural(int known) {
+        return known >= KnownHeader.HOST && known <= KnownHeader.EXPECT;
+    }
+
+    private void renumber(int from, int to, int gap) {
+        for (int i = 0; i < STRIDE - 1; i++) {
+            ranges[to * STRIDE + i] = ranges[from * STRIDE + i] - gap;
+        }
+        ranges[to * STRIDE + 4] = known(from);
+        host = host == from ? to : host;
+        expect = expect == from ? to : expect;
+        upgrade = upgrade == from ? to : upgrade;
+    }
+
     public int count() {
         return count;
     }

@@ -26,6 +26,11 @@ public final class ParsedRequest implements RequestHead {
     private byte[] clientAddress = NO_ADDRESS;
     private String listener = "";
 
+    /** Selects headers by the name in {@code buffer[start, end)}. */
+    public interface NameTest {
+        boolean matches(byte[] buffer, int start, int end);
+    }
+
     /** @param size of the first buffer, in bytes; it grows */
     public ParsedRequest(int size) {
         buffer = new byte[size];
@@ -65,6 +70,19 @@ public final class ParsedRequest implements RequestHead {
     /** The client behind a trusted proxy. {@code address} is kept, not copied. */
     public void forwardedFor(byte[] address) {
         clientAddress = address;
+    }
+
+    /**
+     * Removes headers as if they had not been sent, except those that frame or address the request. The indexes and
+     * ranges of the other headers change.
+     */
+    public void removeHeaders(NameTest unwanted) {
+        boolean ofHeader = headers.host >= 0 && authorityStart == headers.valueStart(headers.host);
+        headers.remove(unwanted);
+        int moved = ofHeader ? authorityStart - headers.valueStart(headers.host) : 0;
+        authorityStart -= moved;
+        authorityEnd -= moved;
+        hostEnd -= moved;
     }
 
     public HeaderTable headers() {

@@ -164,7 +164,8 @@ public final class ListenerSet {
                     Optional.empty(),
                     false,
                     Listener.DEFAULT_PROTOCOLS,
-                    List.of());
+                    List.of(),
+                    Listener.ClientHeaders.DEFAULT);
         }
 
         /** A route on which {@code server} responds to every request. */

@@ -267,9 +267,9 @@ public final class Exchange implements CoreContext, FilterContext.Background {
         // Before the snapshot is read: the node may catch up between the two.
         boolean stale = loop.snapshots().freshness().isStale(record.startNanos);
         snapshot = loop.snapshots().current();
+        RequestChecks.identifyClient(request, client().peer(), terms);
         requestId.take(request, loop);
         beginTrace();
-        RequestChecks.identifyClient(request, client().peer(), terms);
         HeaderTable fields = request.headers();
         client().beginBody(body, fields, changes.refusedTrailers);
         keepAlive = request.keepsConnection();

@@ -1,11 +1,13 @@
 package io.weir.node.dataplane.exchange;
 
+import io.netty.util.NetUtil;
 import io.weir.node.dataplane.loop.HeadBuffer;
 import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.HeaderTable;
 import io.weir.protocol.http.KnownHeader;
 import io.weir.protocol.http.Octets;
 import io.weir.protocol.http.ParsedRequest;
+import java.util.Arrays;
 
 /**
  * Writes the headers that describe the client and the exchange to the upstream, except those overridden by a route or
@@ -45,12 +47,16 @@ final class ForwardingHeaders {
      * Extends a trusted peer's forwarding chain, or starts a new one.
      *
      * @param withheld bits of the headers to omit
+     * @param otherSource whether the listener takes the client from another header, and so does not trust the chain
      */
-    static void write(HeadBuffer out, ParsedRequest request, ClientPeer peer, RequestId id, int withheld) {
+    static void write(
+            HeadBuffer out, ParsedRequest request, ClientPeer peer, RequestId id, int withheld, boolean otherSource) {
         HeaderTable fields = request.headers();
         boolean proto = (withheld & PROTO) != 0;
         boolean host = (withheld & HOST) != 0 || request.authorityEnd() == request.authorityStart();
-        if ((withheld & CHAIN) == 0) {
+        if ((withheld & CHAIN) == 0 && otherSource) {
+            newChain(out, request, peer);
+        } else if ((withheld & CHAIN) == 0) {
             chain(out, request, peer);
         }
         for (int field = 0; peer.trusted() && field < fields.count(); field++) {
@@ -69,6 +75,14 @@ final class ForwardingHeaders {
         if ((withheld & REQUEST_ID) == 0) {
             id.writeTo(out);
         }
+    }
+
+    private static void newChain(HeadBuffer out, ParsedRequest request, ClientPeer peer) {
+        out.add(FORWARDED_FOR);
+        if (!Arrays.equals(request.clientAddress(), peer.address())) {
+            out.add(NetUtil.bytesToIpAddress(request.clientAddress())).add(COMMA);
+        }
+        out.add(peer.text()).line();
     }
 
     private static void chain(HeadBuffer out, ParsedRequest request, ClientPeer peer) {

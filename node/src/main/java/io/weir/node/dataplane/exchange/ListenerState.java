@@ -6,6 +6,9 @@ import io.weir.config.model.Listener.ListenerTls;
 import io.weir.node.dataplane.tls.ListenerTlsContext;
 import io.weir.node.decide.protect.GcraRate;
 import io.weir.node.state.RoutePlan;
+import io.weir.protocol.http.HeaderName;
+import io.weir.protocol.http.Octets;
+import io.weir.protocol.http.ParsedRequest;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.List;
@@ -21,6 +24,9 @@ public final class ListenerState {
     /**
      * Precomputed settings.
      *
+     * @param addressHeader where trusted proxies report the client; null for {@code X-Forwarded-For}
+     * @param droppedFromProxies headers to remove from the requests of trusted peers; null if none
+     * @param droppedFromClients the same for other peers
      * @param internalRoute an internal route that handles all requests; null to use the configured routes
      */
     public record Settings(
@@ -37,6 +43,9 @@ public final class ListenerState {
             long idleNanos,
             long bodyNanos,
             TrustedProxies trust,
+            @Nullable HeaderName addressHeader,
+            ParsedRequest.@Nullable NameTest droppedFromProxies,
+            ParsedRequest.@Nullable NameTest droppedFromClients,
             boolean tcp,
             boolean proxied,
             @Nullable RoutePlan internalRoute) {
@@ -56,9 +65,28 @@ public final class ListenerState {
                     listener.timeouts().idle().toNanos(),
                     listener.timeouts().body().toNanos(),
                     listener.trusted().isEmpty() ? TrustedProxies.NONE : new TrustedProxies(listener.trusted()),
+                    listener.headers().address().map(HeaderName::of).orElse(null),
+                    dropped(listener.headers(), true),
+                    dropped(listener.headers(), false),
                     listener.tcp().isPresent(),
                     listener.proxyProtocol(),
                     own);
+        }
+
+        /** Backends may rely on the address header too, so only trusted peers can send it, and only in its own spelling. */
+        private static ParsedRequest.@Nullable NameTest dropped(Listener.ClientHeaders headers, boolean trusted) {
+            boolean underscores = headers.dropsUnderscores();
+            if (headers.address().isEmpty()) {
+                return underscores ? Settings::hasUnderscore : null;
+            }
+            HeaderName exact = HeaderName.of(headers.address().get());
+            HeaderName loose = HeaderName.loose(headers.address().get());
+            return (buffer, start, end) -> underscores && hasUnderscore(buffer, start, end)
+                    || loose.matches(buffer, start, end) && !(trusted && exact.matches(buffer, start, end));
+        }
+
+        private static boolean hasUnderscore(byte[] buffer, int start, int end) {
+            return Octets.indexOf(buffer, '_', start, end) < end;
         }
     }
 

@@ -5,6 +5,7 @@ import io.weir.node.dataplane.exchange.ListenerState.TrustedProxies;
 import io.weir.node.dataplane.tls.TlsConnection;
 import io.weir.node.state.RoutePlan;
 import io.weir.policy.api.RouteMatch;
+import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.HeaderTable;
 import io.weir.protocol.http.KnownHeader;
 import io.weir.protocol.http.Method;
@@ -21,13 +22,18 @@ final class RequestChecks {
 
     private RequestChecks() {}
 
+    /** Also removes the headers that the listener does not accept from this peer, before anything else reads them. */
     static void identifyClient(ParsedRequest request, ClientPeer peer, ListenerState.Settings terms) {
         request.from(peer.address(), terms.name());
         if (peer.trusted()) {
-            byte[] forwarded = ForwardedChain.client(request, terms.trust());
+            byte[] forwarded = ForwardedChain.client(request, terms.trust(), terms.addressHeader());
             if (forwarded != null) {
                 request.forwardedFor(forwarded);
             }
+        }
+        ParsedRequest.NameTest dropped = peer.trusted() ? terms.droppedFromProxies() : terms.droppedFromClients();
+        if (dropped != null) {
+            request.removeHeaders(dropped);
         }
     }
 
@@ -93,12 +99,19 @@ final class RequestChecks {
 
         private ForwardedChain() {}
 
-        /** The client address, or null if the headers contain none. */
-        static byte @Nullable [] client(ParsedRequest request, TrustedProxies trust) {
+        /**
+         * The client address, or null if the headers contain none.
+         *
+         * @param source the header to read in place of {@code X-Forwarded-For}
+         */
+        static byte @Nullable [] client(ParsedRequest request, TrustedProxies trust, @Nullable HeaderName source) {
             HeaderTable fields = request.headers();
             byte[] best = null;
             for (int field = fields.count() - 1; field >= 0; field--) {
-                if (fields.known(field) != KnownHeader.X_FORWARDED_FOR) {
+                boolean reports = source == null
+                        ? fields.known(field) == KnownHeader.X_FORWARDED_FOR
+                        : source.matches(request.buffer(), fields.nameStart(field), fields.nameEnd(field));
+                if (!reports) {
                     continue;
                 }
                 String[] elements = request.text(fields.valueStart(field), fields.valueEnd(field))

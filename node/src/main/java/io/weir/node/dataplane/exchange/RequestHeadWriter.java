@@ -59,7 +59,13 @@ final class RequestHeadWriter {
         if (trailers && (exchange.call.needsTrailers() || asksForTrailers(request))) {
             out.add(TE);
         }
-        ForwardingHeaders.write(out, request, peer, exchange.requestId, sheet.withheld | exchange.changes.withheld);
+        ForwardingHeaders.write(
+                out,
+                request,
+                peer,
+                exchange.requestId,
+                sheet.withheld | exchange.changes.withheld,
+                exchange.client().settings().addressHeader() != null);
         out.add(request.http10() ? VIA_10 : exchange.client().viaLine());
         exchange.call.writeTimeout(out, exchange.record.upstreamStartNanos);
         if (changes.propagated != null) {

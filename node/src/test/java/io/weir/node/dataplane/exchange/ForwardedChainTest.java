@@ -76,7 +76,7 @@ final class ForwardedChainTest {
         for (String value : values.split("\\|", -1)) {
             text.append("X-Forwarded-For: ").append(value).append("\r\n");
         }
-        byte[] found = ForwardedChain.client(request(text.append("\r\n").toString()), TRUST);
+        byte[] found = ForwardedChain.client(request(text.append("\r\n").toString()), TRUST, null);
         if (client.isEmpty()) {
             assertThat(found).as(reason).isNull();
         } else {
