@@ -79,6 +79,41 @@ public record Upstream(
         return host.filter(name -> replacesHost() && !name.equals(ENDPOINT_HOST));
     }
 
+    /** This upstream with the protocol and TLS of its probes. It has another name if they differ from those of traffic. */
+    public Upstream forProbes() {
+        Health.Active active = health.active().orElse(null);
+        if (active == null) {
+            return this;
+        }
+        Health.Target target = active.target();
+        Optional<UpstreamTls> probeTls = target.secure().orElse(tls.isPresent())
+                ? target.tls().or(() -> tls).or(() -> Optional.of(UpstreamTls.DEFAULT))
+                : Optional.empty();
+        // Another port is another server, which need not speak the protocol of the traffic.
+        UpstreamProtocol spoken = target.port().isPresent() ? UpstreamProtocol.AUTO : protocol;
+        if (spoken == UpstreamProtocol.AUTO && (target.port().isPresent() || probeTls.isEmpty())) {
+            spoken = active.probe() instanceof Health.Probe.Grpc
+                    ? UpstreamProtocol.H2
+                    : probeTls.isPresent() ? UpstreamProtocol.AUTO : UpstreamProtocol.HTTP_1_1;
+        }
+        return spoken == protocol && probeTls.equals(tls)
+                ? this
+                : new Upstream(
+                        name + " (probes)",
+                        spoken,
+                        endpoints,
+                        balance,
+                        sticky,
+                        health,
+                        timeouts,
+                        retry,
+                        limits,
+                        probeTls,
+                        Optional.empty(),
+                        paths,
+                        host);
+    }
+
     /** The name in SNI, which the endpoint's certificate must have. */
     public String serverName(Endpoint endpoint) {
         return tls.flatMap(UpstreamTls::serverName)
@@ -130,17 +165,62 @@ public record Upstream(
      * Health checking of an upstream's endpoints.
      *
      * @param panicPercent below this percentage of healthy endpoints, all are used; 0 to 100
+     * @param closesConnections whether the connections of an endpoint end when probes find it unhealthy
      */
-    public record Health(Optional<Active> active, Passive passive, int panicPercent) {
+    public record Health(Optional<Active> active, Passive passive, int panicPercent, boolean closesConnections) {
+        public Health(Optional<Active> active, Passive passive, int panicPercent) {
+            this(active, passive, panicPercent, false);
+        }
         /** Active checks: unhealthy after {@code fall} consecutive failures, healthy after {@code rise} successes. */
-        public record Active(Probe probe, Duration interval, Duration timeout, int rise, int fall, int probers) {}
+        public record Active(
+                Probe probe, Duration interval, Duration timeout, int rise, int fall, int probers, Target target) {
+            public Active(Probe probe, Duration interval, Duration timeout, int rise, int fall, int probers) {
+                this(probe, interval, timeout, rise, fall, probers, Target.TRAFFIC);
+            }
+        }
+
+        /**
+         * How probes connect.
+         *
+         * @param port empty: the endpoint's
+         * @param secure whether they use TLS; empty: if traffic does
+         * @param tls empty: the upstream's settings, or the defaults if it has none
+         */
+        public record Target(Optional<Integer> port, Optional<Boolean> secure, Optional<UpstreamTls> tls) {
+            public static final Target TRAFFIC = new Target(Optional.empty(), Optional.empty(), Optional.empty());
+        }
 
         public sealed interface Probe {
-            /** Healthy: any status in [{@code statusFrom}, {@code statusTo}]. */
-            record Http(String path, Optional<String> host, int statusFrom, int statusTo) implements Probe {}
+            default FieldEdits headers() {
+                return FieldEdits.NONE;
+            }
+
+            /**
+             * Healthy: any status in [{@code statusFrom}, {@code statusTo}].
+             *
+             * @param headers only sets
+             * @param body text that the response body must contain; empty: the body is not read
+             */
+            record Http(
+                    String path,
+                    Optional<String> host,
+                    int statusFrom,
+                    int statusTo,
+                    String method,
+                    FieldEdits headers,
+                    String body)
+                    implements Probe {
+                public Http(String path, Optional<String> host, int statusFrom, int statusTo) {
+                    this(path, host, statusFrom, statusTo, "GET", FieldEdits.NONE, "");
+                }
+            }
 
             /** Healthy: {@code grpc.health.v1} reports {@code service} as serving. An empty name checks the whole server. */
-            record Grpc(String service, Optional<String> host) implements Probe {}
+            record Grpc(String service, Optional<String> host, FieldEdits headers) implements Probe {
+                public Grpc(String service, Optional<String> host) {
+                    this(service, host, FieldEdits.NONE);
+                }
+            }
 
             /** Healthy: the connection opens. */
             record Tcp() implements Probe {}

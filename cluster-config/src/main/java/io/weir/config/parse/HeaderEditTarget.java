@@ -17,7 +17,9 @@ public enum HeaderEditTarget {
     /** The client response. */
     RESPONSE,
     /** The upstream response, before the gateway adds its own headers. */
-    UPSTREAM_RESPONSE;
+    UPSTREAM_RESPONSE,
+    /** The request of a health probe. */
+    PROBE;
 
     static final String NAME = ValueParsers.FIELD + " that may be edited";
     private static final Set<String> OF_THE_CLIENT = Set.of("x-forwarded-for", "x-forwarded-proto", "x-forwarded-host");
@@ -47,7 +49,11 @@ public enum HeaderEditTarget {
     }
 
     private Optional<Refusal> refusal(EditKind how, String name) {
-        if (!ValueParsers.mayEdit(name)) {
+        if (this == PROBE && name.equals("host")) {
+            return refused("cannot be set here", "the field host of the probe");
+        } else if (this == PROBE && ValueParsers.mayEdit(name)) {
+            return Optional.empty();
+        } else if (!ValueParsers.mayEdit(name)) {
             String message = "is a hop-by-hop or framing header; it cannot be edited";
             return refused(
                     message, this == REQUEST && name.equals("host") ? "X-Forwarded-Host, or another header" : "");

@@ -31,6 +31,11 @@ final class HeaderEditsReader {
                 .orElse(FieldEdits.NONE);
     }
 
+    /** Reads {@code headers} of a health probe. */
+    static FieldEdits ofProbe(MappingReader probe) {
+        return new FieldEdits(values(probe, "headers", HeaderEditTarget.PROBE, EditKind.SET), Map.of(), List.of());
+    }
+
     private static FieldEdits edits(MappingReader fields, HeaderEditTarget head) {
         List<String> remove = head.removed(fields);
         FieldEdits edits = new FieldEdits(

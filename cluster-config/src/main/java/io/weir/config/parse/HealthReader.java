@@ -1,5 +1,6 @@
 package io.weir.config.parse;
 
+import io.weir.config.model.FieldEdits;
 import io.weir.config.model.Upstream.Health;
 import java.time.Duration;
 import java.util.Optional;
@@ -18,6 +19,10 @@ final class HealthReader {
     private static final String STATUS = "a status or a range of them, e.g. 200-399";
     private static final String SERVICE = "the full name of a service, e.g. demo.Greeter";
     private static final int MAX_SERVICE_LENGTH = 200;
+    private static final int MAX_BODY_LENGTH = 1000;
+    private static final String METHOD = "a method in capitals other than CONNECT, e.g. HEAD";
+    private static final String BODY = "text that the response must contain, 1 to " + MAX_BODY_LENGTH + " characters";
+    private static final String TLS = "true, false or a mapping such as { trust: \"file:ca.pem\" }";
 
     private record Range(int from, int to) {}
 
@@ -35,7 +40,11 @@ final class HealthReader {
                 fields.child("passive", "a mapping such as { consecutive-failures: 5 }")
                         .map(HealthReader::passive)
                         .orElse(Health.Passive.DEFAULT),
-                fields.renamed("panic", "panic-threshold").percent("panic-threshold", PANIC_PERCENT));
+                fields.renamed("panic", "panic-threshold").percent("panic-threshold", PANIC_PERCENT),
+                fields.flag("close-connections", false));
+        if (health.closesConnections() && !fields.has("active")) {
+            fields.mistake("close-connections", "has no effect without probes", "active as well");
+        }
         fields.end();
         return health;
     }
@@ -49,13 +58,21 @@ final class HealthReader {
         Optional<String> path = fields.value("path", HealthReader::probePath, "a path, e.g. /healthz");
         Optional<String> host = fields.value("host", ValueParsers::hostPattern, "a host, e.g. orders.example.com");
         Range range = fields.value("status", HealthReader::range, STATUS).orElse(new Range(STATUS_FROM, STATUS_TO));
-        for (String field : new String[] {"host", "status"}) {
+        String method = fields.value("method", HealthReader::method, METHOD).orElse("GET");
+        FieldEdits headers = HeaderEditsReader.ofProbe(fields);
+        String body = fields.value("body", HealthReader::body, BODY).orElse("");
+        if (method.equals("HEAD") && !body.isEmpty()) {
+            fields.mistake("body", "cannot be found in the response to HEAD, which has none", "another method");
+        }
+        for (String field : new String[] {"host", "status", "method", "headers", "body"}) {
             if (tcp && fields.has(field)) {
                 fields.mistake(field, "has no effect for a tcp probe", "");
             }
         }
-        if (service.isPresent() && fields.has("status")) {
-            fields.mistake("status", "has no effect for a gRPC probe", "");
+        for (String field : new String[] {"status", "method", "body"}) {
+            if (service.isPresent() && fields.has(field)) {
+                fields.mistake(field, "has no effect for a gRPC probe", "");
+            }
         }
         Duration interval = fields.duration("interval", INTERVAL, Duration.ofMillis(50));
         Duration normal = TIMEOUT.compareTo(interval) <= 0 ? TIMEOUT : interval;
@@ -65,17 +82,35 @@ final class HealthReader {
         }
         Health.Probe probe = tcp
                 ? new Health.Probe.Tcp()
-                : service.<Health.Probe>map(name -> new Health.Probe.Grpc(name, host))
-                        .orElseGet(() -> new Health.Probe.Http(path.orElse("/"), host, range.from, range.to));
+                : service.<Health.Probe>map(name -> new Health.Probe.Grpc(name, host, headers))
+                        .orElseGet(() -> new Health.Probe.Http(
+                                path.orElse("/"), host, range.from, range.to, method, headers, body));
         Health.Active active = new Health.Active(
                 probe,
                 interval,
                 timeout,
                 fields.integer("rise", RISE, 1, 100),
                 fields.integer("fall", FALL, 1, 100),
-                fields.integer("probers", PROBERS, 1, 100));
-        fields.reserved("type", "port", "body", "headers").end();
+                fields.integer("probers", PROBERS, 1, 100),
+                target(fields));
+        fields.reserved("type").end();
         return active;
+    }
+
+    private static Health.Target target(MappingReader fields) {
+        Optional<Integer> port =
+                fields.value("port", text -> ValueParsers.integer(text, 1, 65_535), "a port from 1 to 65535");
+        return fields.json("tls") instanceof SyntaxNode.Mapping
+                ? new Health.Target(port, Optional.of(true), UpstreamReader.UpstreamTlsReader.read(fields))
+                : new Health.Target(port, fields.value("tls", ValueParsers::bool, TLS), Optional.empty());
+    }
+
+    private static Optional<String> method(String text) {
+        return Optional.of(text).filter(name -> name.matches("[A-Z][A-Z-]{0,31}") && !name.equals("CONNECT"));
+    }
+
+    private static Optional<String> body(String text) {
+        return Optional.of(text).filter(wanted -> !wanted.isEmpty() && wanted.length() <= MAX_BODY_LENGTH);
     }
 
     /** A literal path with an optional query. */

@@ -329,7 +329,12 @@ final class UpstreamReader {
                 .active()
                 .filter(active -> active.probe() instanceof Health.Probe.Grpc)
                 .isPresent();
-        if (grpc && upstream.protocol() == UpstreamProtocol.HTTP_1_1) {
+        if (upstream.health().active().flatMap(active -> active.target().port()).isPresent()
+                && upstream.endpoints().stream().anyMatch(endpoint -> endpoint.kind() == Endpoint.Kind.UNIX)) {
+            fields.mistake(
+                    "health", "probes a port, but a Unix socket has none", "no active.port, or endpoints with a host");
+        }
+        if (grpc && upstream.forProbes().protocol() == UpstreamProtocol.HTTP_1_1) {
             fields.mistake("health", "probes with gRPC, which requires HTTP/2", "protocol: h2 as well");
         }
     }
@@ -447,13 +452,14 @@ final class UpstreamReader {
             Optional<ProxyProtocol> version = upstream.value(
                     FIELD, text -> ValueParsers.oneOf(ProxyProtocol.values(), EnumNames::of, text), "v1 or v2");
             boolean asks = health.active()
-                    .filter(active -> !(active.probe() instanceof Health.Probe.Tcp))
+                    .filter(active -> !(active.probe() instanceof Health.Probe.Tcp)
+                            && active.target().port().isEmpty())
                     .isPresent();
             if (version.isPresent() && asks) {
                 upstream.mistake(
                         FIELD,
                         "cannot be combined with HTTP or gRPC probes, which send no PROXY header",
-                        "active: { tcp: true }");
+                        "active: { tcp: true }, or an active.port that expects no PROXY header");
             }
             return version;
         }

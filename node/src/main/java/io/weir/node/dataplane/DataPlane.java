@@ -37,6 +37,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -181,6 +182,12 @@ public final class DataPlane implements EndpointObservations, Probes {
         LoopContext loop = traffic.get(Math.floorMod(nextProbe.getAndIncrement(), traffic.size()))
                 .loop();
         loop.events().execute(() -> HealthProbe.probe(loop, endpoint, settings, then));
+    }
+
+    @Override
+    public void closeConnections(Set<EndpointStatus> endpoints) {
+        traffic.forEach(
+                one -> one.loop().events().execute(() -> one.loop().channels().reset(endpoints)));
     }
 
     /**

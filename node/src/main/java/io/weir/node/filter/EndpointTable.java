@@ -5,6 +5,7 @@ import io.weir.config.model.HostPort;
 import io.weir.config.model.Upstream;
 import io.weir.node.state.EndpointPlan;
 import io.weir.node.state.EndpointPlan.BackendTls;
+import io.weir.node.state.EndpointPlan.ProbePlan;
 import io.weir.node.state.HostResolver.Address;
 import io.weir.policy.api.StagingException;
 import java.net.InetSocketAddress;
@@ -25,21 +26,32 @@ final class EndpointTable implements Supplier<EndpointPlan[]> {
     private static final Logger LOG = LoggerFactory.getLogger(EndpointTable.class);
 
     private final Upstream upstream;
+    private final Upstream probed;
     private final CompilerPorts ports;
     private final List<Entry> entries;
     private List<List<Address>> addresses = List.of();
     private EndpointPlan[] endpoints = {};
     private List<Endpoint> registered = List.of();
 
-    private record Entry(Endpoint endpoint, Optional<String> dnsName, @Nullable BackendTls tls) {}
+    private record Entry(
+            Endpoint endpoint, Optional<String> dnsName, @Nullable BackendTls tls, @Nullable BackendTls probeTls) {}
 
     EndpointTable(Upstream upstream, CompilerPorts ports) {
         this.upstream = upstream;
         this.ports = ports;
+        probed = upstream.forProbes();
         entries = upstream.endpoints().stream()
-                .map(endpoint -> new Entry(
-                        endpoint, endpoint.dnsName(), ports.backendTls().of(upstream, endpoint)))
+                .map(endpoint -> entry(endpoint, endpoint.dnsName()))
                 .toList();
+    }
+
+    private Entry entry(Endpoint endpoint, Optional<String> dnsName) {
+        BackendTls tls = ports.backendTls().of(upstream, endpoint);
+        return new Entry(
+                endpoint,
+                dnsName,
+                tls,
+                probed.name().equals(upstream.name()) ? tls : ports.backendTls().of(probed, endpoint));
     }
 
     @Override
@@ -68,8 +80,7 @@ final class EndpointTable implements Supplier<EndpointPlan[]> {
                             && plan.weight() == endpoint.weight()
                             && plan.origin().zone().equals(endpoint.zone()))
                     .findFirst()
-                    .orElseGet(() -> asWritten(new Entry(
-                            endpoint, Optional.empty(), ports.backendTls().of(upstream, endpoint)))));
+                    .orElseGet(() -> asWritten(entry(endpoint, Optional.empty()))));
         } catch (StagingException e) {
             LOG.warn("the registered endpoint {} is not used: {}", endpoint.id(), e.getMessage());
         }
@@ -140,7 +151,43 @@ final class EndpointTable implements Supplier<EndpointPlan[]> {
                 ports.statuses().of(upstream.name(), id),
                 upstream.protocol(),
                 entry.tls,
-                origin);
+                origin,
+                upstream.health()
+                        .active()
+                        .map(active -> probe(
+                                entry, id, address, origin, active.target().port()))
+                        .orElse(null));
+    }
+
+    private ProbePlan probe(
+            Entry entry, String id, SocketAddress address, EndpointPlan.Origin origin, Optional<Integer> port) {
+        SocketAddress fallback = origin.fallback();
+        // The server on the other port may listen on the other loopback address, which the status remembers.
+        String statusId = port.isPresent() && fallback != null ? id + " (probes)" : id;
+        return new ProbePlan(new EndpointPlan(
+                upstream.name(),
+                id,
+                withPort(address, port),
+                0,
+                ports.statuses().of(upstream.name(), statusId),
+                probed.protocol(),
+                entry.probeTls,
+                new EndpointPlan.Origin(
+                        origin.name(),
+                        origin.addressText(),
+                        port.map(number -> authority(entry.endpoint, number)).orElse(origin.authority()),
+                        origin.replacesHost(),
+                        origin.priority(),
+                        origin.zone(),
+                        origin.addresses(),
+                        fallback == null ? null : withPort(fallback, port)),
+                null));
+    }
+
+    private static SocketAddress withPort(SocketAddress address, Optional<Integer> port) {
+        return port.isPresent() && address instanceof InetSocketAddress inet && !inet.isUnresolved()
+                ? new InetSocketAddress(inet.getAddress(), port.get())
+                : address;
     }
 
     /** Without the scheme's default port, which some servers do not expect in {@code Host}. */

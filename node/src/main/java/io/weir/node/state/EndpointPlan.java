@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param weight 0 takes no new traffic
  * @param status shared with the control plane, survives revisions
  * @param tls null: in plain text
+ * @param probe null without active checks
  */
 public record EndpointPlan(
         String upstream,
@@ -24,7 +25,16 @@ public record EndpointPlan(
         EndpointStatus status,
         UpstreamProtocol protocol,
         @Nullable BackendTls tls,
-        Origin origin) {
+        Origin origin,
+        @Nullable ProbePlan probe) {
+
+    /**
+     * How an endpoint is probed.
+     *
+     * @param target the endpoint with the port, protocol and TLS of probes
+     */
+    public record ProbePlan(EndpointPlan target) {}
+
     /**
      * Where an endpoint comes from.
      *
@@ -52,7 +62,7 @@ public record EndpointPlan(
             EndpointStatus status,
             UpstreamProtocol protocol,
             @Nullable BackendTls tls) {
-        this(upstream, id, address, weight, status, protocol, tls, new Origin(id, id, id, false, 0, "", 1, null));
+        this(upstream, id, address, weight, status, protocol, tls, new Origin(id, id, id, false, 0, "", 1, null), null);
     }
 
     /** A plaintext HTTP/1.1 endpoint. */

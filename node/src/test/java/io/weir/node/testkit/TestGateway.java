@@ -165,6 +165,10 @@ public final class TestGateway implements AutoCloseable {
         return plane.openPeerListener(new HostPort("127.0.0.1", 0), server, secured);
     }
 
+    public Snapshots snapshots() {
+        return snapshots;
+    }
+
     /** Of its snapshot. */
     public StalenessGuard freshness() {
         return snapshots.freshness();

@@ -63,6 +63,7 @@ final class HealthMonitor extends AbstractBehavior<HealthCommand> {
     private Set<String> drained = Set.of();
     private Snapshot snapshot = Snapshot.EMPTY;
     private Map<String, Report> lastSent = Map.of();
+    private Map<String, HealthStatus> statuses = Map.of();
     private boolean observationsChanged;
     private boolean concluding;
     private long version;
@@ -331,8 +332,41 @@ final class HealthMonitor extends AbstractBehavior<HealthCommand> {
                 updateStatus(endpoint.plan().status(), verdict);
             }
         });
+        closeConnections(verdicts);
+        statuses = verdicts;
         board.verdicts(snapshot, verdicts, live);
         log.update(verdicts, System.nanoTime());
+    }
+
+    /**
+     * Closes the connections of endpoints that have become unhealthy. When an endpoint recovers, it closes those of all unhealthy
+     * ones again: they have received new connections if the upstream was below its panic threshold.
+     */
+    private void closeConnections(Map<String, HealthStatus> next) {
+        Set<EndpointStatus> closing = new HashSet<>();
+        for (UpstreamPlan upstream : snapshot.upstreams().values()) {
+            if (!upstream.model().health().closesConnections()) {
+                continue;
+            }
+            Set<EndpointStatus> down = new HashSet<>();
+            boolean recovered = false;
+            for (EndpointPlan plan : upstream.endpoints()) {
+                String key = HealthView.key(upstream.name(), plan.id());
+                boolean wasDown =
+                        statuses.getOrDefault(key, HealthStatus.HEALTHY).isDown();
+                if (next.getOrDefault(key, HealthStatus.HEALTHY).isDown()) {
+                    (wasDown ? down : closing).add(plan.status());
+                } else {
+                    recovered |= wasDown;
+                }
+            }
+            if (recovered) {
+                closing.addAll(down);
+            }
+        }
+        if (!closing.isEmpty()) {
+            ports.probes().closeConnections(closing);
+        }
     }
 
     /** An operator may have drained an endpoint by its name or by its address. */

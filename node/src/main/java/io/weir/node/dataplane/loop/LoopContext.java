@@ -1,7 +1,10 @@
 package io.weir.node.dataplane.loop;
 
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandler;
 import io.netty.channel.EventLoop;
 import io.weir.node.filter.EndpointPicker;
+import io.weir.node.state.EndpointPlan;
 import io.weir.node.state.EndpointStatus;
 import io.weir.node.state.Snapshots;
 import io.weir.node.state.TrafficRecorder;
@@ -20,6 +23,7 @@ public final class LoopContext {
     private final TrafficRecorder recorder;
     private final LoopTimer timer = new LoopTimer(System.nanoTime());
     private final LoopCounters counters = new LoopCounters();
+    private final EndpointChannels channels = new EndpointChannels();
     private final HeadBuffer headBytes = new HeadBuffer();
     private final DateLine dateLine = new DateLine();
     private final Consumer<EndpointStatus> ejected;
@@ -60,6 +64,19 @@ public final class LoopContext {
 
     public IoTransport transport() {
         return transport;
+    }
+
+    /** Opens a connection for traffic. */
+    public ChannelFuture connect(EndpointPlan endpoint, int timeoutMillis, ChannelHandler handler) {
+        ChannelFuture connecting = transport.connect(events, endpoint, timeoutMillis, handler);
+        if (!connecting.isDone() || connecting.isSuccess()) {
+            channels.add(connecting.channel(), endpoint.status());
+        }
+        return connecting;
+    }
+
+    public EndpointChannels channels() {
+        return channels;
     }
 
     public Snapshots snapshots() {

@@ -71,17 +71,16 @@ final class TcpAttempts {
         }
 
         void begin(@Nullable EndpointTls tls, @Nullable SslContext context) {
-            ChannelFuture connecting = loop.transport()
-                    .connect(loop.events(), target, connectMillis(), new ChannelInitializer<Channel>() {
-                        @Override
-                        protected void initChannel(Channel created) {
-                            if (tls != null && context != null) {
-                                ssl = tls.handler(context, created.alloc());
-                                created.pipeline().addLast(ssl);
-                            }
-                            created.pipeline().addLast(side);
-                        }
-                    });
+            ChannelFuture connecting = loop.connect(target, connectMillis(), new ChannelInitializer<Channel>() {
+                @Override
+                protected void initChannel(Channel created) {
+                    if (tls != null && context != null) {
+                        ssl = tls.handler(context, created.alloc());
+                        created.pipeline().addLast(ssl);
+                    }
+                    created.pipeline().addLast(side);
+                }
+            });
             channel = connecting.channel();
             connecting.addListener(done -> connected(connecting));
         }

@@ -1,6 +1,7 @@
 package io.weir.node.dataplane.upstream;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
@@ -11,6 +12,7 @@ import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
 import io.weir.config.model.Upstream.Health;
 import io.weir.config.model.Upstream.UpstreamProtocol;
+import io.weir.node.dataplane.body.BodyReader;
 import io.weir.node.dataplane.loop.LoopContext;
 import io.weir.node.dataplane.loop.TimerEntry;
 import io.weir.node.dataplane.tls.EndpointTls;
@@ -19,6 +21,9 @@ import io.weir.node.state.EndpointPlan;
 import io.weir.node.state.Probes;
 import io.weir.protocol.http.ParsedResponse;
 import java.nio.charset.StandardCharsets;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -27,11 +32,16 @@ public final class HealthProbe extends ChannelInboundHandlerAdapter {
     private static final int MAX_HEAD_LENGTH = 16 * 1024;
     private static final String NAME = "prober";
 
+    /** Servers may require a length for these (RFC 9110 §8.6). */
+    private static final Set<String> METHODS_WITH_CONTENT = Set.of("POST", "PUT", "PATCH");
+
     private final LoopContext loop;
     private final EndpointPlan endpoint;
     private final Health.Active settings;
     private final Consumer<Probes.Result> then;
+    private final Map<String, String> headers;
     private final byte[] response = new byte[MAX_HEAD_LENGTH];
+    private final BodyReader framing = new BodyReader();
     private final ParsedResponse head = new ParsedResponse();
     private final TimerEntry clock = new TimerEntry() {
         @Override
@@ -43,9 +53,14 @@ public final class HealthProbe extends ChannelInboundHandlerAdapter {
     private boolean done;
     private @Nullable Channel channel;
 
+    /** Set once the head has passed and the body decides. */
+    private @Nullable ProbeBody body;
+
     private HealthProbe(LoopContext loop, EndpointPlan endpoint, Health.Active settings, Consumer<Probes.Result> then) {
         this.loop = loop;
-        this.endpoint = endpoint;
+        EndpointPlan.ProbePlan plan = endpoint.probe();
+        this.endpoint = plan == null ? endpoint : plan.target();
+        this.headers = headers(settings.probe(), settings.probe().headers().set());
         this.settings = settings;
         this.then = then;
     }
@@ -54,6 +69,22 @@ public final class HealthProbe extends ChannelInboundHandlerAdapter {
     public static void probe(
             LoopContext loop, EndpointPlan endpoint, Health.Active settings, Consumer<Probes.Result> then) {
         new HealthProbe(loop, endpoint, settings, then).start();
+    }
+
+    /** The configured headers, and the defaults that they do not replace. */
+    private static Map<String, String> headers(Health.Probe probe, Map<String, String> configured) {
+        Map<String, String> all = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+        all.put("User-Agent", "weir-health");
+        if (probe instanceof Health.Probe.Http http) {
+            all.put("Accept", "*/*");
+            if (METHODS_WITH_CONTENT.contains(http.method())) {
+                all.put("Content-Length", "0");
+            }
+        } else {
+            all.put("Content-Type", "application/grpc");
+        }
+        all.putAll(configured);
+        return all;
     }
 
     private void start() {
@@ -87,7 +118,6 @@ public final class HealthProbe extends ChannelInboundHandlerAdapter {
         });
     }
 
-    /** Probes use the same trust store and client certificate as traffic. */
     private void secure(Channel created) {
         EndpointTls tls = (EndpointTls) endpoint.tls();
         SslContext context = tls == null ? null : tls.current();
@@ -130,12 +160,14 @@ public final class HealthProbe extends ChannelInboundHandlerAdapter {
                             NAME,
                             null,
                             Http2Probe.handler(
-                                    settings.probe(), endpoint.origin().authority(), secure, this::finish));
+                                    settings.probe(), endpoint.origin().authority(), headers, secure, this::finish));
         } else if (settings.probe() instanceof Health.Probe.Http http && endpoint.protocol() != UpstreamProtocol.H2) {
             String host = http.host().orElse(endpoint.origin().authority());
-            String request = "GET " + http.path() + " HTTP/1.1\r\nHost: " + host
-                    + "\r\nUser-Agent: weir-health\r\nAccept: */*\r\nConnection: close\r\n\r\n";
-            byte[] bytes = request.getBytes(StandardCharsets.ISO_8859_1);
+            StringBuilder request =
+                    new StringBuilder(http.method() + " " + http.path() + " HTTP/1.1\r\nHost: " + host + "\r\n");
+            headers.forEach((name, value) -> request.append(name + ": " + value + "\r\n"));
+            byte[] bytes =
+                    request.append("Connection: close\r\n\r\n").toString().getBytes(StandardCharsets.UTF_8);
             open.writeAndFlush(open.alloc().buffer(bytes.length).writeBytes(bytes));
         } else {
             finish(false, "it does not negotiate h2 (ALPN)");
@@ -150,30 +182,61 @@ public final class HealthProbe extends ChannelInboundHandlerAdapter {
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
         ByteBuf in = (ByteBuf) message;
-        int count = Math.min(in.readableBytes(), response.length - length);
-        in.readBytes(response, length, count);
-        in.release();
-        length += count;
-        if (!done) {
-            evaluate();
+        try {
+            if (!done && body == null) {
+                readHead(in);
+            }
+            if (!done && body != null) {
+                readBody(in, body);
+            }
+        } finally {
+            in.release();
         }
     }
 
-    private void evaluate() {
-        int end = head.parseLenient(response, length);
-        if (end == ParsedResponse.BAD || end == ParsedResponse.MORE && length == response.length) {
+    /** Leaves in {@code in} what follows the head. */
+    private void readHead(ByteBuf in) {
+        int count = Math.min(in.readableBytes(), response.length - length);
+        in.getBytes(in.readerIndex(), response, length, count);
+        int end = head.parseLenient(response, length + count);
+        if (end == ParsedResponse.BAD || end == ParsedResponse.MORE && length + count == response.length) {
             finish(false, "the response is not HTTP");
-        } else if (end != ParsedResponse.MORE) {
+        } else if (end == ParsedResponse.MORE) {
+            length += count;
+        } else if (settings.probe() instanceof Health.Probe.Http http) {
+            in.skipBytes(end - length);
+            length = 0;
             int status = head.status();
-            boolean healthy = settings.probe() instanceof Health.Probe.Http http
-                    && status >= http.statusFrom()
-                    && status <= http.statusTo();
-            finish(healthy, healthy ? "" : "status " + status);
+            if (status < 200 && status != 101 && status < http.statusFrom()) {
+                readHead(in); // an interim response
+            } else if (status < http.statusFrom() || status > http.statusTo()) {
+                finish(false, "status " + status);
+            } else if (http.body().isEmpty()) {
+                finish(true, "");
+            } else {
+                framing.beginResponse(head.headers(), status == 204 || status == 304);
+                body = new ProbeBody(http.body(), this::finish);
+            }
+        }
+    }
+
+    private void readBody(ByteBuf in, ProbeBody search) {
+        ByteBuf chunks = Unpooled.buffer(0);
+        int start = in.readerIndex();
+        framing.read(in, chunks);
+        boolean chunked = framing.framing() == BodyReader.Framing.CHUNKED;
+        search.add(chunked ? chunks : in.slice(start, in.readerIndex() - start), framing.ended());
+        chunks.release();
+        if (framing.isMalformed()) {
+            finish(false, "the response is not HTTP");
         }
     }
 
     @Override
     public void channelInactive(ChannelHandlerContext context) {
+        if (body != null && framing.framing() == BodyReader.Framing.CLOSE) {
+            body.add(Unpooled.EMPTY_BUFFER, true);
+        }
         finish(false, "connection closed");
     }
 

@@ -17,6 +17,7 @@ import io.netty.handler.ssl.SslCloseCompletionEvent;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.Future;
+import io.weir.node.dataplane.loop.EndpointChannels;
 import io.weir.node.dataplane.loop.HeadBuffer;
 import io.weir.node.dataplane.loop.IoTransport;
 import io.weir.node.dataplane.loop.LoopContext;
@@ -53,6 +54,7 @@ public final class Http1UpstreamConnection extends ChannelInboundHandlerAdapter 
     private boolean reading = true;
     private boolean endedInOrder;
     private boolean refused;
+    private boolean cutOff;
     private boolean inputEnded;
     private boolean closedHere;
     private boolean bound;
@@ -294,7 +296,7 @@ public final class Http1UpstreamConnection extends ChannelInboundHandlerAdapter 
         if (whose == null) {
             return;
         }
-        if (response.endsWithConnection() && (ssl == null || endedInOrder)) {
+        if (response.endsWithConnection() && !cutOff && (ssl == null || endedInOrder)) {
             whose.onBody(Unpooled.EMPTY_BUFFER, 0, 0, true);
         } else {
             whose.onFailure(refused && !response.isBegun() ? UpstreamFailure.TLS : UpstreamFailure.RESET);
@@ -323,6 +325,7 @@ public final class Http1UpstreamConnection extends ChannelInboundHandlerAdapter 
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+        cutOff |= cause instanceof EndpointChannels.UnhealthyException;
         if (ssl != null && response.sink() != null && !response.isBegun() && !used && TlsFailure.isTls(cause)) {
             refused = true;
             pool.tlsFailed(cause);
@@ -360,8 +363,7 @@ public final class Http1UpstreamConnection extends ChannelInboundHandlerAdapter 
                 Http1UpstreamConnection connection,
                 PendingAcquire wait) {
             Http1Connector opening = new Http1Connector(pool, loop, connection, wait, terms.connectMillis());
-            ChannelFuture connecting =
-                    loop.transport().connect(loop.events(), terms.endpoint(), terms.connectMillis(), connection);
+            ChannelFuture connecting = loop.connect(terms.endpoint(), terms.connectMillis(), connection);
             connection.opened(connecting.channel());
             connecting.addListener(done -> opening.connected(connecting));
         }

@@ -1,6 +1,7 @@
 package io.weir.node.dataplane.upstream;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http2.AbstractHttp2ConnectionHandlerBuilder;
 import io.netty.handler.codec.http2.DefaultHttp2Headers;
@@ -15,6 +16,8 @@ import io.netty.handler.codec.http2.Http2Settings;
 import io.weir.config.model.Upstream.Health;
 import io.weir.protocol.grpc.GrpcFrames;
 import io.weir.protocol.grpc.GrpcHealth;
+import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -25,18 +28,22 @@ final class Http2Probe extends Http2FrameAdapter {
 
     private final Health.Probe probe;
     private final String host;
+    private final Map<String, String> requestHeaders;
     private final boolean secure;
     private final ResultListener then;
     private final GrpcFrames frames = new GrpcFrames(MAX_MESSAGE_LENGTH);
     private boolean serving;
     private boolean headRead;
+    private @Nullable ProbeBody body;
 
     /** Receives the result, possibly more than once. */
     interface ResultListener {
         void onResult(boolean healthy, String reason);
     }
 
-    private Http2Probe(Health.Probe probe, String host, boolean secure, ResultListener then) {
+    private Http2Probe(
+            Health.Probe probe, String host, Map<String, String> requestHeaders, boolean secure, ResultListener then) {
+        this.requestHeaders = requestHeaders;
         this.probe = probe;
         this.host = host;
         this.secure = secure;
@@ -44,8 +51,9 @@ final class Http2Probe extends Http2FrameAdapter {
     }
 
     /** A handler that sends the probe and reads the response once added to a connected pipeline. */
-    static Http2ConnectionHandler handler(Health.Probe probe, String endpoint, boolean secure, ResultListener then) {
-        return new HandlerBuilder(new Http2Probe(probe, host(probe).orElse(endpoint), secure, then)).build();
+    static Http2ConnectionHandler handler(
+            Health.Probe probe, String endpoint, Map<String, String> headers, boolean secure, ResultListener then) {
+        return new HandlerBuilder(new Http2Probe(probe, host(probe).orElse(endpoint), headers, secure, then)).build();
     }
 
     private static Optional<String> host(Health.Probe probe) {
@@ -114,19 +122,18 @@ final class Http2Probe extends Http2FrameAdapter {
 
     /** Sends the request after the preface. */
     private void sendRequest(ChannelHandlerContext context, Http2ConnectionHandler handler) {
-        Http2Headers fields = new DefaultHttp2Headers(false)
-                .scheme(secure ? "https" : "http")
-                .authority(host)
-                .add("user-agent", "weir-health");
+        Http2Headers fields =
+                new DefaultHttp2Headers(false).scheme(secure ? "https" : "http").authority(host);
+        requestHeaders.forEach((name, value) -> fields.add(name.toLowerCase(Locale.ROOT), value));
         if (probe instanceof Health.Probe.Grpc grpc) {
             fields.method("POST").path(GrpcHealth.PATH);
-            fields.add("te", "trailers").add("content-type", "application/grpc");
+            fields.add("te", "trailers");
             handler.encoder().writeHeaders(context, STREAM, fields, 0, false, context.newPromise());
             byte[] request = GrpcHealth.request(grpc.service());
             ByteBuf data = context.alloc().buffer(request.length).writeBytes(request);
             handler.encoder().writeData(context, STREAM, data, 0, true, context.newPromise());
         } else if (probe instanceof Health.Probe.Http http) {
-            fields.method("GET").path(http.path()).add("accept", "*/*");
+            fields.method(http.method()).path(http.path());
             handler.encoder().writeHeaders(context, STREAM, fields, 0, true, context.newPromise());
         }
         handler.flush(context);
@@ -150,7 +157,9 @@ final class Http2Probe extends Http2FrameAdapter {
             headRead = true;
             judge(status);
         }
-        if (ended && probe instanceof Health.Probe.Grpc) {
+        if (ended && body != null) {
+            body.add(Unpooled.EMPTY_BUFFER, true);
+        } else if (ended && probe instanceof Health.Probe.Grpc) {
             judgeCall(headers.get("grpc-status"));
         }
     }
@@ -163,7 +172,11 @@ final class Http2Probe extends Http2FrameAdapter {
     private void judge(int status) {
         if (probe instanceof Health.Probe.Http http) {
             boolean healthy = status >= http.statusFrom() && status <= http.statusTo();
-            then.onResult(healthy, healthy ? "" : "status " + status);
+            if (healthy && !http.body().isEmpty()) {
+                body = new ProbeBody(http.body(), then);
+            } else {
+                then.onResult(healthy, healthy ? "" : "status " + status);
+            }
         } else if (status != 200) {
             then.onResult(false, "status " + status);
         }
@@ -183,7 +196,9 @@ final class Http2Probe extends Http2FrameAdapter {
     @Override
     public int onDataRead(ChannelHandlerContext context, int id, ByteBuf data, int padding, boolean ended) {
         int all = data.readableBytes() + padding;
-        if (probe instanceof Health.Probe.Grpc) {
+        if (body != null) {
+            body.add(data, ended);
+        } else if (probe instanceof Health.Probe.Grpc) {
             byte[] bytes = new byte[Math.min(data.readableBytes(), MAX_MESSAGE_LENGTH + GrpcFrames.PREFIX)];
             data.readBytes(bytes);
             frames.add(bytes, 0, bytes.length);

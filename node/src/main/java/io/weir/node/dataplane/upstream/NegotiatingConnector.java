@@ -56,8 +56,7 @@ final class NegotiatingConnector extends ChannelInboundHandlerAdapter {
 
     /** Reports the outcome to the pool exactly once. */
     void begin() {
-        ChannelFuture connecting =
-                loop.transport().connect(loop.events(), terms.endpoint(), terms.connectMillis(), this);
+        ChannelFuture connecting = loop.connect(terms.endpoint(), terms.connectMillis(), this);
         connecting.addListener(done -> {
             if (!done.isSuccess()) {
                 boolean late = done.cause() instanceof ConnectTimeoutException;

@@ -24,6 +24,11 @@ public record HealthStatus(boolean usable, DrainMode drain, List<Reason> reasons
         reasons = List.copyOf(reasons);
     }
 
+    /** Whether probes found it unhealthy, as opposed to an ejection. */
+    public boolean isDown() {
+        return !usable && reasons.stream().noneMatch(reason -> reason.kind() == Reason.Kind.EJECTED);
+    }
+
     public boolean draining() {
         return drain != DrainMode.NO;
     }

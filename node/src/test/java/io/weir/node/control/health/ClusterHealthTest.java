@@ -198,8 +198,17 @@ class ClusterHealthTest {
         Node(InProcessCluster cluster, int index, int many) {
             this.many = many;
             Snapshots snapshots = new Snapshots();
-            Probes probes = (endpoint, settings, then) ->
-                    then.accept(new Probes.Result(!down.contains(endpoint.id()), "connection refused"));
+            Probes probes = new Probes() {
+                @Override
+                public void probe(EndpointPlan endpoint, Health.Active settings, Consumer<Result> then) {
+                    then.accept(new Result(!down.contains(endpoint.id()), "connection refused"));
+                }
+
+                @Override
+                public void closeConnections(Set<EndpointStatus> endpoints) {
+                    throw new AssertionError("close-connections is not set");
+                }
+            };
             EndpointObservations observations = new EndpointObservations() {
                 @Override
                 public void collect(Consumer<List<EndpointObservation>> sink) {

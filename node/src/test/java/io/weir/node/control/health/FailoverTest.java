@@ -1,0 +1,92 @@
+package io.weir.node.control.health;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.weir.node.state.HostResolver;
+import io.weir.node.testkit.InProcessCluster;
+import io.weir.node.testkit.TestBackend;
+import io.weir.node.testkit.TestGateway;
+import io.weir.node.testkit.WireClient;
+import io.weir.policy.api.testkit.Await;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.nio.file.Path;
+import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The health monitor together with a data plane. */
+final class FailoverTest {
+    private final AtomicReference<String> primary = new AtomicReference<>("127.0.0.1");
+
+    private static ClusterHealth monitor(InProcessCluster cluster, TestGateway gateway) {
+        return ClusterHealth.start(
+                cluster.system(0),
+                "node-1",
+                gateway.snapshots(),
+                gateway.plane(),
+                gateway.plane(),
+                back -> {},
+                HostResolver.NONE);
+    }
+
+    /** Greets with its address and keeps the connection open. */
+    private static TestBackend database(String ip) throws IOException {
+        return TestBackend.on(
+                InetAddress.getByName(ip), connection -> connection.write(ip).waitForTheEnd());
+    }
+
+    /** Patroni's API of both servers, which need the same port. */
+    private TestBackend patroni() throws IOException {
+        return TestBackend.on(InetAddress.getByName("0.0.0.0"), connection -> {
+            connection.request();
+            boolean leads =
+                    connection.socket().getLocalAddress().getHostAddress().equals(primary.get());
+            connection.write("HTTP/1.0 " + (leads ? 200 : 503) + " Status\r\n\r\n");
+        });
+    }
+
+    private static void awaitHealthy(TestGateway gateway, boolean first, boolean second) {
+        Await.until(
+                () -> "healthy: " + first + ", " + second,
+                () -> gateway.endpoint("db", 0).status().usable() == first
+                        && gateway.endpoint("db", 1).status().usable() == second);
+    }
+
+    @Test
+    void connectionsFollowThePrimary(@TempDir Path directory) throws IOException {
+        try (InProcessCluster cluster = InProcessCluster.of(1, directory);
+                TestBackend one = database("127.0.0.1");
+                TestBackend two = database("127.0.0.2");
+                TestBackend api = patroni();
+                TestGateway gateway = TestGateway.start(
+                        """
+                    weir: 1
+                    listeners: [{ name: public, address: "127.0.0.1:0", tcp: { to: db } }]
+                    upstreams:
+                      - name: db
+                        endpoints: ["127.0.0.1:%d", "127.0.0.2:%d"]
+                        balance: first
+                        health: { active: { path: /primary, port: %d, interval: 500ms }, close-connections: true }
+                    """
+                                .formatted(one.port(), two.port(), api.port()))) {
+            monitor(cluster, gateway);
+            awaitHealthy(gateway, true, false);
+            try (WireClient pooled = gateway.client()) {
+                assertThat(pooled.bytes(9)).isEqualTo("127.0.0.1");
+                primary.set("none");
+                assertThat(pooled.isAtItsEnd()).isTrue();
+            }
+            awaitHealthy(gateway, false, false);
+            try (WireClient inPanic = gateway.client()) {
+                assertThat(inPanic.bytes(9)).isEqualTo("127.0.0.1");
+                primary.set("127.0.0.2");
+                assertThat(inPanic.isAtItsEnd()).isTrue();
+            }
+            try (WireClient next = gateway.client()) {
+                assertThat(next.bytes(9)).isEqualTo("127.0.0.2");
+            }
+            Await.until(() -> "the former primary has no connections", () -> one.open() == 0);
+        }
+    }
+}
