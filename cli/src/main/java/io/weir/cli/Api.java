@@ -105,13 +105,20 @@ record Api(Connection connection) {
         }
     }
 
-    /** Passes on the lines of a response as they arrive, until {@code reader} returns false. */
-    void lines(String target, Predicate<String> reader) {
-        try (BufferedReader lines = new BufferedReader(
-                new InputStreamReader(open("GET", target, Map.of(), "").getInputStream(), UTF_8))) {
-            String line = lines.readLine();
-            while (line != null && reader.test(line)) {
-                line = lines.readLine();
+    /**
+     * Passes on the lines of a response as they arrive, until {@code reader} returns false.
+     *
+     * @param head gets the response without its body; false ends it
+     */
+    void lines(String target, Predicate<Response> head, Predicate<String> reader) {
+        try {
+            HttpURLConnection http = open("GET", target, Map.of(), "");
+            try (BufferedReader lines = new BufferedReader(new InputStreamReader(http.getInputStream(), UTF_8))) {
+                boolean wanted = head.test(new Response("", name -> Optional.ofNullable(http.getHeaderField(name))));
+                String line = wanted ? lines.readLine() : null;
+                while (line != null && reader.test(line)) {
+                    line = lines.readLine();
+                }
             }
         } catch (IOException e) {
             throw failed("GET", e);

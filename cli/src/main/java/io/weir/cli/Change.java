@@ -7,10 +7,10 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** A request that changes the configuration, with the options that all of them share. */
 record Change(Invocation call, String method, String target, Map<String, String> headers, String body) {
@@ -20,7 +20,7 @@ record Change(Invocation call, String method, String target, Map<String, String>
     private static final int MAX_ATTEMPTS = 6;
     private static final Duration PAUSE = Duration.ofSeconds(2);
     private static final Pattern REDACTED = Pattern.compile("(?m)^\\+.*(?<!\\bname|\\bto)(: hidden$|\":\"hidden\")");
-    private static final Pattern KEY_HASH = Pattern.compile("sha256\\W+(\\p{XDigit}{64})");
+    private static final int MAX_NAMED = 5;
 
     static Option[] options(Option... more) {
         List<Option> all = new ArrayList<>(List.of(more));
@@ -61,7 +61,7 @@ record Change(Invocation call, String method, String target, Map<String, String>
         }
     }
 
-    /** Skips an empty change, and asks before objects are deleted. {@code headers} must have a precondition, so that the preview holds. */
+    /** Skips an empty change, and asks before objects are deleted or access is given back. {@code headers} must have a precondition, so that the preview holds. */
     int reviewAndApply() {
         if (call.has("dry-run")) {
             return apply();
@@ -73,25 +73,70 @@ record Change(Invocation call, String method, String target, Map<String, String>
         if (REDACTED.matcher(Json.text(preview, "diff")).find()) {
             call.approve("set values to \"hidden\", which replaces secrets in a viewer's copy");
         }
-        List<String> removed = Json.list(preview.path("objects")).stream()
-                .filter(object -> Json.text(object, "change").equals("removed"))
-                .map(Change::nameOf)
-                .toList();
+        List<String> actions = new ArrayList<>();
+        List<String> removed = objects(preview, "removed").toList();
         if (!removed.isEmpty()) {
-            call.approve("delete " + String.join(", ", removed));
-        } else if (!keys(preview, "+").containsAll(keys(preview, "-"))) {
-            call.approve("delete API keys (" + Json.text(preview, "changes") + ")");
+            actions.add("delete " + String.join(", ", removed));
+        }
+        List<String> keys = Json.list(preview.path("removedKeys")).stream()
+                .filter(key -> !removed.contains("consumers/" + Json.text(key, "consumer")))
+                .map(Change::keyName)
+                .toList();
+        if (!keys.isEmpty()) {
+            actions.add("delete API keys (" + some(keys) + ")");
+        }
+        approve(preview, actions);
+        return apply();
+    }
+
+    /** Asks one question for {@code actions} and the access that the change gives back. */
+    private void approve(JsonNode preview, List<String> actions) {
+        List<String> all = new ArrayList<>(actions);
+        if (!preview.path("restoredAccess").isEmpty()) {
+            all.add(some(restoredAccess(preview)));
+        } else if (!preview.has("restoredAccess")
+                && objects(preview, "changed").anyMatch(name -> name.startsWith("consumers/"))) {
+            all.add("change consumers through a node whose release does not report the keys that come and go");
+        }
+        if (!all.isEmpty()) {
+            call.approve(String.join(", and ", all));
+        }
+        if (call.has("yes")) {
+            warnOfRestoredAccess(preview);
+        }
+    }
+
+    /** For the rollback of a pending change, which asks for nothing else. */
+    int applyAfterAccessReview() {
+        if (!call.has("dry-run")) {
+            approve(preview(), List.of());
         }
         return apply();
     }
 
-    private static Set<String> keys(JsonNode preview, String sign) {
-        return Json.text(preview, "diff")
-                .lines()
-                .filter(line -> line.startsWith(sign))
-                .flatMap(line -> KEY_HASH.matcher(line).results())
-                .map(key -> key.group(1))
-                .collect(Collectors.toSet());
+    private static Stream<String> objects(JsonNode report, String change) {
+        return Json.list(report.path("objects")).stream()
+                .filter(object -> Json.text(object, "change").equals(change))
+                .map(Change::nameOf);
+    }
+
+    private static List<String> restoredAccess(JsonNode preview) {
+        return Json.list(preview.path("restoredAccess")).stream()
+                .map(JsonNode::asText)
+                .toList();
+    }
+
+    void warnOfRestoredAccess(JsonNode preview) {
+        restoredAccess(preview).forEach(action -> call.terminal().note("warning: this change will " + action));
+    }
+
+    private static String keyName(JsonNode key) {
+        return Json.text(key, "key") + " of " + Json.text(key, "consumer");
+    }
+
+    private static String some(List<String> items) {
+        return items.stream().limit(MAX_NAMED).collect(Collectors.joining(", "))
+                + (items.size() > MAX_NAMED ? ", and " + (items.size() - MAX_NAMED) + " more" : "");
     }
 
     int apply() {
@@ -102,6 +147,13 @@ record Change(Invocation call, String method, String target, Map<String, String>
                 call.has("dry-run")
                         ? "Dry run: nothing was changed."
                         : "Revision " + Json.text(result, "revision") + " is live.");
+        warnOfRestoredAccess(result);
+        if (!call.has("dry-run")) {
+            Json.list(result.path("removedKeys")).stream()
+                    .limit(MAX_NAMED)
+                    .forEach(key -> terminal.note("A rollback can bring back the API key " + keyName(key)
+                            + ". If it has leaked: weir revoke api-key " + Json.text(key, "sha256")));
+        }
         if (result.hasNonNull("pending") && !call.has("dry-run")) {
             terminal.note("Run weir confirm before " + Json.text(result, "pending/deadline")
                     + ", or the change is rolled back.");

@@ -14,7 +14,7 @@ import java.util.function.ToIntFunction;
  */
 record Command(String name, String operands, String help, ToIntFunction<Invocation> action, Option... own) {
     static final Option OUTPUT = new Option("-o --output json|yaml|wide", "the format; default: text");
-    static final Option YES = new Option("-y --yes", "do not ask before deleting");
+    static final Option YES = new Option("-y --yes", "do not ask for approval");
 
     static final List<Option> CONNECTION = List.of(
             new Option("--server URL", "the admin API of any node (WEIR_SERVER); default: a node on this machine"),

@@ -39,7 +39,8 @@ final class ConfigCommands {
                 new Command(
                         "apply",
                         "FILE...",
-                        "Activates files on all nodes, or on none. Asks before it deletes objects." + FILES,
+                        "Activates files on all nodes, or on none. Asks before it deletes objects or gives access back."
+                                + FILES,
                         call -> ofFiles(call).reviewAndApply(),
                         Change.options(PART, Command.YES)),
                 new Command(
@@ -142,8 +143,10 @@ final class ConfigCommands {
     }
 
     private static int diff(Invocation call) {
-        JsonNode preview = ofFiles(call).preview();
+        Change change = ofFiles(call);
+        JsonNode preview = change.preview();
         Change.printDiff(call, preview);
+        change.warnOfRestoredAccess(preview);
         return Change.differs(preview) ? 1 : 0;
     }
 
@@ -240,7 +243,7 @@ final class ConfigCommands {
                     call.approve("undo the pending change by " + by);
                 }
                 return new Change(call, "DELETE", Api.query(CONFIRM, "base", Json.text(pending, "base")), Map.of(), "")
-                        .apply();
+                        .applyAfterAccessReview();
             }
             revision = beforeLastChange(call, part, Json.text(caller, "name"));
         } else {

@@ -40,13 +40,16 @@ final class CredentialCommands {
                         new Option("--plan NAME", "sets the consumer's plan"),
                         new Option("--group NAME...", "sets the consumer's groups"),
                         new Option("--part NAME", "the part that gets a new consumer"),
+                        Command.YES,
                         Change.MESSAGE,
                         Command.OUTPUT),
                 new Command(
                         "revoke",
                         "api-key|consumer|signature-key|token|session VALUE",
-                        "Rejects a client's credential on all nodes at once. To undo: weir delete revocation ID\n"
-                                + "VALUE is the API key's SHA-256 (or - to read the key), the consumer's name, or an id (jti).",
+                        """
+                        Rejects a client's credential on all nodes at once. To undo: weir delete revocation ID
+                        VALUE is the API key's SHA-256 (or - to read the key), the consumer's name, or an id (jti).
+                        Exit status 1 if no key or consumer matches. Ids of tokens and sessions cannot be checked.""",
                         CredentialCommands::revoke,
                         EXPIRES,
                         Command.OUTPUT),
@@ -127,6 +130,16 @@ final class CredentialCommands {
                         call.withQuery(path, "part"),
                         Map.of("Content-Type", Api.JSON, "If-None-Match", "*"),
                         Json.write(consumer));
+        if ((call.has("plan") || call.has("group")) && !call.has("yes")) {
+            JsonNode preview = change.preview();
+            if (!preview.path("unknownNames").isEmpty()) {
+                call.terminal().note("warning: " + Json.text(preview, "unknownNames"));
+                call.approve("use this name");
+            }
+            if (!preview.path("restoredAccess").isEmpty()) {
+                call.approve(Json.text(preview, "restoredAccess"));
+            }
+        }
         ObjectNode result = ((ObjectNode) change.send())
                 .retain("revision", "warnings", "missing")
                 .put("consumer", name)
@@ -152,7 +165,16 @@ final class CredentialCommands {
                         "/v1/revocations",
                         withExpiry(
                                 call, Json.object().put("kind", call.operand(0)).put("value", value)));
-        return RuntimeCommands.applied(call, result, "revocation " + Json.text(result, "id") + " holds");
+        String revocation = "revocation " + Json.text(result, "id");
+        if (!result.path("unknown").isEmpty()) {
+            return RuntimeCommands.applied(
+                    call, result, "nothing was revoked: " + revocation + " matches nothing, but is stored");
+        }
+        return RuntimeCommands.applied(
+                call,
+                result,
+                (result.has("matches") ? "revoked " + Json.text(result, "matches") + ": " : "") + revocation
+                        + " holds");
     }
 
     private static int newToken(Invocation call) {

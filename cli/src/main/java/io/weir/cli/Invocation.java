@@ -153,7 +153,7 @@ final class Invocation {
         return format().equals("json") || format().equals("yaml");
     }
 
-    /** Prints a result in the chosen format, and what it lacks on stderr. Returns 1 if a node is missing from it, otherwise 0. */
+    /** Prints a result in the chosen format, and what it lacks on stderr. Returns 1 if a node is missing from it or a name is unknown, otherwise 0. */
     int show(JsonNode result, Runnable asText) {
         switch (format()) {
             case "json" -> terminal.printLines(Json.write(result));
@@ -175,8 +175,9 @@ final class Invocation {
         for (JsonNode warning : result.path("warnings")) {
             terminal.note("warning: " + warning.asText());
         }
+        result.path("unknown").forEach(sentence -> terminal.note("weir: " + sentence.asText()));
         if (result.path("missing").isEmpty() && result.path("everywhere").asBoolean(true)) {
-            return 0;
+            return result.path("unknown").isEmpty() ? 0 : 1;
         }
         terminal.note(
                 "warning: no reply from " + (result.has("missing") ? Json.text(result, "missing") : "some nodes"));

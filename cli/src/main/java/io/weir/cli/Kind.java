@@ -81,7 +81,7 @@ enum Kind {
             "upstream address weight zone expires",
             "upstream",
             "address"),
-    REVOCATIONS("revocation", "revocations?limit=1000", "revocations", "id kind at expires by | value", "id"),
+    REVOCATIONS("revocation", "revocations?limit=1000", "revocations", "id kind matches at expires by | value", "id"),
     TOKENS("token", "tokens", "tokens", "id name role part expires LAST-USED=lastUsed | created by", "id"),
     MAINTENANCE("maintenance", "maintenance", "policies", "policy enabled source", "policy"),
     CACHES(

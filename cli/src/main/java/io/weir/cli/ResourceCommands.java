@@ -207,7 +207,15 @@ final class ResourceCommands {
         if (call.has("dry-run") || call.has("confirm") || call.has("message")) {
             throw call.usage(what + " is not in the configuration: --dry-run, --confirm and --message do not apply");
         }
-        call.approve("delete " + what);
+        if (kind == Kind.REVOCATIONS && !call.has("yes")) {
+            JsonNode revocation = one(call, kind, name);
+            String subject = revocation.has("matches")
+                    ? Json.text(revocation, "matches")
+                    : Json.text(revocation, "kind") + " " + Json.text(revocation, "value");
+            call.approve("delete " + what + ", and make the " + subject + " valid again");
+        } else {
+            call.approve("delete " + what);
+        }
         return call.show(call.api().send("DELETE", target), what + " is deleted");
     }
 }

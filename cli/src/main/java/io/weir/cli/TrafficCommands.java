@@ -4,6 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.weir.cli.Command.Option;
 import java.math.BigDecimal;
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.StringJoiner;
@@ -16,7 +18,7 @@ final class TrafficCommands {
     private static final Option UPSTREAM = new Option("--upstream NAME", "only this upstream");
     private static final Option STATUS = new Option("--status STATUS", "only this class of statuses, such as 5xx");
     private static final Option FROM = new Option("--from TIME", "a time, a date, or how long ago, such as 24h");
-    private static final Option TO = new Option("--to TIME", "the end of the period; default: now");
+    private static final Option TO = new Option("--to TIME", "the end of the period, exclusive; default: now");
     private static final Option SORT =
             new Option("--sort requests|errors|bytes|p99", "the order; p99 puts the slowest first");
     private static final Option TOP = new Option("-n --top N", "only the first N");
@@ -114,6 +116,7 @@ final class TrafficCommands {
     private static int logs(Invocation call) {
         Terminal terminal = call.terminal();
         AtomicBoolean incomplete = new AtomicBoolean();
+        AtomicBoolean unknown = new AtomicBoolean();
         call.api()
                 .lines(
                         call.withQuery(
@@ -127,6 +130,10 @@ final class TrafficCommands {
                                 "method",
                                 "path",
                                 "limit"),
+                        head -> {
+                            unknown.set(call.warn(gaps(head)) != 0);
+                            return !unknown.get();
+                        },
                         line -> {
                             JsonNode row = Json.parse(line);
                             if (row.has("lost") || row.has("missing")) {
@@ -144,6 +151,9 @@ final class TrafficCommands {
                             }
                             return terminal.flush();
                         });
+        if (unknown.get()) {
+            return 1;
+        }
         if (call.has("follow") && terminal.flush()) {
             throw new CliException("the stream has ended: the node is stopping, or the token is no longer valid");
         }
@@ -190,6 +200,7 @@ final class TrafficCommands {
                 }
                 new Table(keys(by) + "REQ/S=rate " + FIGURES).print(call, sample.path("rows"));
             });
+            live &= sample.path("unknown").isEmpty();
         } while (live && call.terminal().flush());
         return status;
     }
@@ -211,10 +222,7 @@ final class TrafficCommands {
         if (call.format().equals("csv")) {
             Api.Response csv = call.api().send("GET", target + "&format=csv", Map.of(), "");
             call.terminal().printLines(csv.body());
-            ObjectNode gaps = Json.object();
-            csv.header("Weir-Missing")
-                    .ifPresent(nodes -> gaps.putArray("missing").add(nodes));
-            return call.warn(gaps);
+            return call.warn(gaps(csv));
         }
         JsonNode report = call.api().get(target);
         return call.show(report, () -> {
@@ -224,6 +232,17 @@ final class TrafficCommands {
                     .note(Json.text(report, "total/requests") + " requests from " + Json.text(report, "from") + " to "
                             + Json.text(report, "to"));
         });
+    }
+
+    /** The fields {@code missing} and {@code unknown} of a response that has them in headers. */
+    private static JsonNode gaps(Api.Response response) {
+        ObjectNode gaps = Json.object();
+        response.header("Weir-Missing")
+                .ifPresent(nodes -> gaps.putArray("missing").add(nodes));
+        response.header("Weir-Unknown")
+                .ifPresent(text ->
+                        URLDecoder.decode(text, StandardCharsets.UTF_8).lines().forEach(gaps.putArray("unknown")::add));
+        return gaps;
     }
 
     private static String keys(String by) {

@@ -123,7 +123,7 @@ class CliTest {
                 "revoke api-key hunter2; SHA-256",
                 "key new a --expires soon; not a time",
                 "delete route ..; not a name",
-                "delete revocation x; --yes",
+                "delete node x; --yes",
                 "delete revocation x -y --dry-run; do not apply",
                 "explain curl -F a=b /; -F is not supported",
                 "explain GET; one URL"
@@ -184,10 +184,10 @@ class CliTest {
     @Test
     void deletesOnlyAfterYes() {
         typed = "\n";
-        assertThat(run("delete revocation x").status).isEqualTo(2);
+        assertThat(run("delete node x").status).isEqualTo(2);
         assertThat(requests).isEmpty();
         typed = "y\n";
-        assertThat(run("delete revocation x").status).isZero();
+        assertThat(run("delete node x").status).isZero();
         assertThat(requests).hasSize(1);
     }
 
@@ -293,5 +293,32 @@ class CliTest {
 
         assertThat(run("rollback").err).contains("does not have the revision before 3");
         assertThat(requests).allMatch(request -> request.startsWith("GET"));
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = ';',
+            value = {"revoke consumer c8", "usage --consumer c8", "errors --consumer c8", "top --consumer c8"})
+    void failsForAnUnknownName(String line) {
+        responses = target -> "{'unknown': ['There is no consumer c8']}";
+
+        Result result = run(line);
+        assertThat(result.status).isEqualTo(1);
+        assertThat(result.err).contains("There is no consumer c8");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = ';',
+            value = {"rollback 3", "rollback", "apply a.yaml", "delete revocation x"})
+    void asksBeforeAccessIsGivenBack(String line) throws IOException {
+        Files.writeString(folder.resolve("a.yaml"), "weir: 1");
+        responses = target ->
+                "{'diff': '+a', 'pending': {'parts': ['main']}, 'restoredAccess': ['make the key valid again'],"
+                        + " 'revocations': [{'id': 'x', 'matches': ['key']}]}";
+
+        assertThat(run(line).err).contains("add --yes to", "make the key valid again");
+        assertThat(requests).allMatch(request -> request.startsWith("GET") || request.contains("dry-run"));
+        assertThat(run(line + " --yes").status).isZero();
     }
 }

@@ -12,9 +12,11 @@ import io.weir.config.model.Route;
 import io.weir.config.model.Upstream;
 import io.weir.protocol.admin.ConfigReport;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Function;
 
 /** Compares two configurations resource by resource, in linear time. */
@@ -39,6 +41,18 @@ public final class ConfigDiff {
                     new ResourceChange(ResourceChange.Kind.DEFAULTS, "authorize", ResourceChange.ChangeType.CHANGED));
         }
         return List.copyOf(diff.changes);
+    }
+
+    /** The API keys that no consumer has any longer. */
+    public static List<ConfigReport.RemovedKey> removedKeys(GatewayConfig before, GatewayConfig after) {
+        ChangedRange<Consumer> changed = ChangedRange.of(before.consumers(), after.consumers());
+        Set<String> kept = new HashSet<>();
+        changed.after().forEach(consumer -> consumer.apiKeys().forEach(key -> kept.add(key.sha256())));
+        return changed.before().stream()
+                .flatMap(consumer -> consumer.apiKeys().stream()
+                        .filter(key -> !kept.contains(key.sha256()))
+                        .map(key -> new ConfigReport.RemovedKey(consumer.name(), key.label(), key.sha256())))
+                .toList();
     }
 
     private <T> void compare(ResourceChange.Kind kind, List<T> before, List<T> after, Function<T, String> nameOf) {

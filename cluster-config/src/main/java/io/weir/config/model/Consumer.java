@@ -50,6 +50,11 @@ public record Consumer(
             scopes = List.copyOf(scopes);
         }
 
+        /** For messages: the name in quotes, or else the start of the hash. */
+        public String label() {
+            return name.map(text -> '"' + text + '"').orElseGet(() -> sha256.substring(0, 8));
+        }
+
         /** A key that never expires. */
         public static ApiKey of(String sha256) {
             return new ApiKey(sha256, Optional.empty(), Optional.empty(), Optional.empty(), List.of());

@@ -96,7 +96,7 @@ final class AlertConditionReader {
             }
         }
         String kinds = signal == Signal.LIMITED
-                ? "rate-limit policy"
+                ? (subject.contains("/") ? "plan of a rate-limit policy" : "rate-limit policy")
                 : possible.stream().map(EnumNames::of).collect(Collectors.joining(" or "));
         fields.mistake(
                 "when",
@@ -121,6 +121,10 @@ final class AlertConditionReader {
             case POLICY ->
                 lists.policies.items.stream()
                         .filter(Policy.RateLimit.class::isInstance)
+                        .map(Policy.RateLimit.class::cast)
+                        .flatMap(limit -> Stream.concat(
+                                Stream.of(limit),
+                                limit.plans().keySet().stream().map(limit::ofPlan)))
                         .map(Policy::name);
             case CERTIFICATE -> lists.certificates.items.stream().map(Certificate::name);
         };

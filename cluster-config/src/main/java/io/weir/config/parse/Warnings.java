@@ -61,6 +61,7 @@ public final class Warnings {
         all.addAll(bounded(ofVariables(document)));
         all.addAll(bounded(ofCredentials(document)));
         all.addAll(bounded(ofStickyCookies(document)));
+        all.addAll(bounded(UnknownNames.warnings(document)));
         return all;
     }
 

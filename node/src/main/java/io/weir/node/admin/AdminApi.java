@@ -42,7 +42,7 @@ final class AdminApi {
         UpstreamResource upstreams = new UpstreamResource(ports.config(), ports.health());
         MaintenanceResource maintenance = new MaintenanceResource(ports.config(), ports.maintenance());
         KeyedResource keyed = new KeyedResource(ports);
-        RevocationResource revocations = new RevocationResource(system, ports.revocations());
+        RevocationResource revocations = new RevocationResource(system, ports);
         CacheResource cache = new CacheResource(ports.purges(), blocking);
         TokenResource tokens = new TokenResource(system, ports.tokens(), ports.cluster());
         CertificateResource certificates = new CertificateResource(system, ports.certificates(), ports.config());

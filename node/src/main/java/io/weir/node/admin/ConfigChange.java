@@ -1,6 +1,7 @@
 package io.weir.node.admin;
 
 import io.weir.config.change.ConfigDiff.ResourceChange;
+import io.weir.config.model.GatewayConfig;
 import io.weir.config.parse.Parts;
 import io.weir.config.parse.Parts.Pending;
 import io.weir.node.state.ConfigService.Outcome;
@@ -23,7 +24,9 @@ record ConfigChange(ChangeOptions options, Optional<Target> target, UnaryOperato
             List<ResourceChange> changes,
             String diff,
             List<String> warnings,
-            Optional<Pending> pending) {}
+            Optional<Pending> pending,
+            GatewayConfig before,
+            GatewayConfig after) {}
 
     /** A revision has one author and one message, and the result of one change must not depend on another that may still fail. */
     boolean canShareRevisionWith(ConfigChange other) {

@@ -4,18 +4,22 @@ import io.weir.config.change.AffectedRoutes;
 import io.weir.config.change.ConfigDiff;
 import io.weir.config.change.ConfigDiff.ResourceChange;
 import io.weir.config.change.ErrorRate;
+import io.weir.config.change.RestoredAccess;
 import io.weir.config.model.GatewayConfig;
 import io.weir.config.parse.ConfigReader;
 import io.weir.config.parse.Configuration;
 import io.weir.config.parse.ParseResult.InvalidTextException;
 import io.weir.config.parse.Parts;
 import io.weir.config.parse.Parts.Pending;
+import io.weir.config.parse.UnknownNames;
 import io.weir.config.parse.Warnings;
 import io.weir.node.admin.AdminRequest.AdminCaller;
 import io.weir.node.admin.ConfigChange.Applied;
 import io.weir.node.state.ConfigService;
 import io.weir.node.state.ConfigService.Live;
 import io.weir.node.state.ConfigService.Outcome;
+import io.weir.node.state.RevocationService;
+import io.weir.node.state.Revocations.Kind;
 import io.weir.node.state.UsageService;
 import io.weir.protocol.admin.ConfigReport;
 import io.weir.protocol.admin.UsageReport;
@@ -29,10 +33,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
 /**
@@ -313,16 +320,50 @@ final class ConfigChanges {
                     changes.stream().filter(change::covers).toList(),
                     one.diff,
                     warnings,
-                    change.options().confirm().flatMap(time -> pending)));
+                    change.options().confirm().flatMap(time -> pending),
+                    base.document(),
+                    next.document()));
         }
     }
 
-    private static HttpResponse response(
-            AdminRequest call, ChangeOptions options, Applied applied, List<String> missing) {
+    /** Reads the earlier revisions, if the change grants anything. Blocks. */
+    private List<String> restoredAccess(Applied applied) {
+        RestoredAccess access = new RestoredAccess(
+                applied.before(),
+                applied.after(),
+                new RestoredAccess.Revoked(revoked(Kind.CONSUMER), revoked(Kind.API_KEY), revoked(Kind.SIGNATURE_KEY)),
+                Instant.now());
+        if (access.needsHistory()) {
+            for (ConfigService.Revision earlier :
+                    config.history().toCompletableFuture().join()) {
+                if (access.needsHistory()) {
+                    config.revision(earlier.id())
+                            .toCompletableFuture()
+                            .join()
+                            .filter(access::mayBeIn)
+                            .flatMap(text -> config.read(text, Parts.MAIN).document())
+                            .ifPresent(access::compareWith);
+                }
+            }
+        }
+        return access.actions();
+    }
+
+    private Predicate<String> revoked(Kind kind) {
+        RevocationService revocations = ports.revocations();
+        return value -> revocations.find(revocations.idOf(kind, value)).isPresent();
+    }
+
+    private HttpResponse response(AdminRequest call, ChangeOptions options, Applied applied, List<String> missing) {
         List<String> lines =
                 applied.changes().stream().map(ResourceChange::toString).toList();
         call.attempt().changed(lines);
         long revision = applied.accepted().revision();
+        // The revision may also have the changes of other requests.
+        Set<String> own = applied.changes().stream()
+                .filter(change -> change.kind() == ResourceChange.Kind.CONSUMER)
+                .map(ResourceChange::name)
+                .collect(Collectors.toSet());
         HttpResponse response = AdminResponses.json(
                 200,
                 new ConfigReport(
@@ -334,7 +375,12 @@ final class ConfigChanges {
                         missing,
                         applied.changes().stream().map(ResourceChange::report).toList(),
                         applied.diff(),
-                        applied.pending().map(ConfigChanges::report).orElse(null)));
+                        applied.pending().map(ConfigChanges::report).orElse(null),
+                        ConfigDiff.removedKeys(applied.before(), applied.after()).stream()
+                                .filter(key -> own.contains(key.consumer()))
+                                .toList(),
+                        options.dryRun() ? restoredAccess(applied) : null,
+                        options.dryRun() ? UnknownNames.introduced(applied.before(), applied.after()) : null));
         return options.dryRun()
                 ? response
                 : response.addHeader(AdminResponses.header("ETag", ChangeOptions.entityTag(revision)));

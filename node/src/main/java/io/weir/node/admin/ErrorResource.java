@@ -34,7 +34,12 @@ public final class ErrorResource extends AdminExtension {
 
     @Override
     void register(AdminRoutes routes, AdminServices ports, ActorSystem<?> system) {
-        routes.add("GET", "/v1/errors", AdminRole.VIEWER, "the error groups of all nodes", this::list)
+        routes.add(
+                        "GET",
+                        "/v1/errors",
+                        AdminRole.VIEWER,
+                        "the error groups of all nodes",
+                        call -> list(call, new NameCheck(ports)))
                 .add("GET", "/v1/errors/{id}", AdminRole.VIEWER, "an error group with its samples", this::find)
                 .add(
                         "POST",
@@ -59,7 +64,7 @@ public final class ErrorResource extends AdminExtension {
                 .add("POST", "/v1/alerts/{name}/test", AdminRole.OPERATOR, "send a test notification", this::test);
     }
 
-    private CompletionStage<HttpResponse> list(AdminRequest call) {
+    private CompletionStage<HttpResponse> list(AdminRequest call, NameCheck names) {
         call.allowQuery("state", "status", "route", "upstream", "consumer", "from", "to", "limit");
         Instant now = clock.instant();
         Instant from = call.query("from")
@@ -81,6 +86,10 @@ public final class ErrorResource extends AdminExtension {
                         from,
                         to,
                         call.number("limit", 1, 1000, 100)))
+                .thenCompose(report -> names.ofFilters(
+                                call, report.total() > 0, call.query("from").isPresent() ? from : now)
+                        .thenApply(unknown ->
+                                new ErrorsReport(report.groups(), report.total(), report.missing(), unknown)))
                 .thenCompose(AdminResponses::ok);
     }
 

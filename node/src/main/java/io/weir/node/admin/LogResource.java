@@ -13,6 +13,7 @@ import io.weir.node.state.RecentRequests;
 import io.weir.node.state.RecentRequests.Cursor;
 import io.weir.protocol.http.value.Unicode;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -72,10 +73,10 @@ public final class LogResource extends AdminExtension {
                 "/v1/logs",
                 AdminRole.VIEWER,
                 "recent requests of all nodes, or a stream of new ones",
-                call -> get(call, system.executionContext()));
+                call -> get(call, new NameCheck(ports), system.executionContext()));
     }
 
-    private CompletionStage<HttpResponse> get(AdminRequest call, Executor executor) {
+    private CompletionStage<HttpResponse> get(AdminRequest call, NameCheck names, Executor executor) {
         call.allowQuery("follow", "route", "consumer", "upstream", "method", "path", "status", "slower", "limit");
         boolean follow = call.flag("follow");
         int limit = call.number("limit", 0, RecentRequests.CAPACITY, follow ? 0 : DEFAULT_LIMIT);
@@ -90,13 +91,17 @@ public final class LogResource extends AdminExtension {
         }
         ContentType type = tail.events ? EVENTS : NDJSON;
         return calls.callAll(LogReader.TOPIC, new Query(tail.conditions, null, limit), TIMEOUT)
-                .thenApply(replies -> {
+                .thenCompose(replies -> {
                     String first = tail.begin(replies, limit);
-                    return follow
+                    HttpResponse response = follow
                             ? AdminResponses.text(200, type, "")
                                     .withEntity(HttpEntities.createChunked(type, tail.follow(first)))
                                     .addHeader(AdminResponses.header("X-Accel-Buffering", "no"))
                             : AdminResponses.text(200, type, first);
+                    boolean found = replies.byNode().values().stream()
+                            .anyMatch(reply -> !reply.lines().isEmpty());
+                    return names.ofFilters(call, found, Instant.now())
+                            .thenApply(unknown -> NameCheck.withHeader(response, unknown));
                 });
     }
 

@@ -1,19 +1,29 @@
 package io.weir.node.admin;
 
+import io.weir.config.model.Consumer;
 import io.weir.config.model.EnumNames;
+import io.weir.node.state.ConfigService;
 import io.weir.node.state.ReplicationResult;
 import io.weir.node.state.RevocationService;
 import io.weir.node.state.RevocationService.Revocation;
 import io.weir.node.state.Revocations.Kind;
+import io.weir.node.state.UsageService;
 import io.weir.protocol.admin.RevocationsReport;
 import io.weir.protocol.http.value.Unicode;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiConsumer;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
@@ -36,10 +46,14 @@ final class RevocationResource {
 
     private final ActorSystem<?> system;
     private final RevocationService desk;
+    private final ConfigService config;
+    private final NameCheck names;
 
-    RevocationResource(ActorSystem<?> system, RevocationService desk) {
+    RevocationResource(ActorSystem<?> system, AdminServices ports) {
         this.system = system;
-        this.desk = desk;
+        this.desk = ports.revocations();
+        this.config = ports.config();
+        this.names = new NameCheck(ports);
     }
 
     CompletionStage<HttpResponse> list(AdminRequest call) {
@@ -47,8 +61,11 @@ final class RevocationResource {
         Optional<Kind> kind = call.query("kind").map(word -> kind(word));
         String after = call.query("after").orElse("");
         int max = call.number("limit", 1, MAX_LISTED, USUALLY_LISTED);
-        List<RevocationsReport.Revocation> listed = desk.list(kind, after, max).stream()
-                .map(RevocationResource::report)
+        List<Revocation> page = desk.list(kind, after, max);
+        Map<Target, List<String>> matches =
+                matches(page.stream().map(Target::of).collect(Collectors.toSet()));
+        List<RevocationsReport.Revocation> listed = page.stream()
+                .map(one -> report(one, matches.getOrDefault(Target.of(one), List.of())))
                 .toList();
         return AdminResponses.ok(new RevocationsReport(desk.count(), listed));
     }
@@ -70,8 +87,71 @@ final class RevocationResource {
             }
             call.attempt().changed(List.of("revocation of " + EnumNames.of(kind) + " " + value + ": added"));
             return desk.revoke(kind, value, expires, call.caller().name())
-                    .thenApply(spread -> response(desk.idOf(kind, value), "added", spread));
+                    .thenCompose(spread -> revoked(new Target(kind, value), spread));
         });
+    }
+
+    private record Target(Kind kind, String value) {
+        static Target of(Revocation revocation) {
+            return new Target(revocation.kind(), revocation.value());
+        }
+    }
+
+    /** A revocation that matches nothing is kept, because the credential may be configured later, or return with a rollback. */
+    private CompletionStage<HttpResponse> revoked(Target target, ReplicationResult spread) {
+        String id = desk.idOf(target.kind, target.value);
+        int status = status(id, "added", spread);
+        List<String> configured = matches(Set.of(target)).getOrDefault(target, List.of());
+        return unknown(target, configured).thenApply(unknown -> {
+            boolean undeclared = target.kind == Kind.CONSUMER && unknown.isEmpty();
+            List<String> matches = undeclared ? List.of("consumer " + target.value) : configured;
+            return AdminResponses.json(
+                    status,
+                    new RevocationsReport.Revoked(
+                            id,
+                            spread.applied(),
+                            spread.missing(),
+                            Instant.now().toString(),
+                            target.kind == Kind.TOKEN || target.kind == Kind.SESSION ? null : matches,
+                            unknown.stream().toList()));
+        });
+    }
+
+    private CompletionStage<Optional<String>> unknown(Target target, List<String> matches) {
+        Optional<String> sentence =
+                switch (target.kind) {
+                    case API_KEY -> Optional.of("No consumer has an API key with this SHA-256");
+                    case SIGNATURE_KEY ->
+                        Optional.of("No consumer has a signature key with the id \"" + target.value + "\"");
+                    case CONSUMER, TOKEN, SESSION -> Optional.empty();
+                };
+        return target.kind == Kind.CONSUMER
+                // The revocation is in force, so a failure to read usage must not fail the request.
+                ? names.of(UsageService.Dimension.CONSUMER, target.value, Instant.now())
+                        .exceptionally(failure -> Optional.of("The consumer is not configured"))
+                : CompletableFuture.completedFuture(sentence.filter(text -> matches.isEmpty()));
+    }
+
+    /** The configured credentials that each target applies to. */
+    private Map<Target, List<String>> matches(Set<Target> targets) {
+        Map<Target, List<String>> found = new HashMap<>();
+        BiConsumer<Target, Supplier<String>> check = (target, text) -> {
+            if (targets.contains(target)) {
+                found.computeIfAbsent(target, any -> new ArrayList<>()).add(text.get());
+            }
+        };
+        for (Consumer consumer : config.live().document().consumers()) {
+            String name = consumer.name();
+            check.accept(new Target(Kind.CONSUMER, name), () -> "consumer " + name);
+            consumer.apiKeys()
+                    .forEach(key -> check.accept(
+                            new Target(Kind.API_KEY, key.sha256()), () -> "API key " + key.label() + " of " + name));
+            consumer.signatureKeys()
+                    .forEach(key -> check.accept(
+                            new Target(Kind.SIGNATURE_KEY, key.id()),
+                            () -> "signature key " + key.id() + " of " + name));
+        }
+        return found;
     }
 
     CompletionStage<HttpResponse> restore(AdminRequest call) {
@@ -81,10 +161,17 @@ final class RevocationResource {
             throw AdminException.notFound("id", "There is no such revocation.", "an id of GET /v1/revocations");
         }
         call.attempt().changed(List.of("revocation " + id + ": removed"));
-        return desk.restore(id).thenApply(spread -> response(id, "removed", spread));
+        return desk.restore(id)
+                .thenApply(spread -> AdminResponses.json(
+                        status(id, "removed", spread),
+                        new RevocationsReport.Applied(
+                                id,
+                                spread.applied(),
+                                spread.missing(),
+                                Instant.now().toString())));
     }
 
-    private static HttpResponse response(String id, String what, ReplicationResult spread) {
+    private static int status(String id, String what, ReplicationResult spread) {
         if (!spread.stored()) {
             throw AdminException.notStored();
         }
@@ -95,10 +182,7 @@ final class RevocationResource {
                 spread.everywhere()
                         ? " on all nodes"
                         : "; not yet confirmed by " + String.join(", ", spread.missing()));
-        return AdminResponses.json(
-                spread.everywhere() ? 200 : 202,
-                new RevocationsReport.Applied(
-                        id, spread.applied(), spread.missing(), Instant.now().toString()));
+        return spread.everywhere() ? 200 : 202;
     }
 
     private static Kind kind(String word) {
@@ -129,13 +213,14 @@ final class RevocationResource {
         return kind == Kind.TOKEN || kind == Kind.SESSION ? Optional.of(now.plus(DEFAULT_LIFETIME)) : Optional.empty();
     }
 
-    private static RevocationsReport.Revocation report(Revocation revocation) {
+    private static RevocationsReport.Revocation report(Revocation revocation, List<String> matches) {
         return new RevocationsReport.Revocation(
                 revocation.id(),
                 EnumNames.of(revocation.kind()),
                 revocation.value(),
                 revocation.at().toString(),
                 revocation.expires().map(Instant::toString).orElse(""),
-                revocation.by());
+                revocation.by(),
+                matches);
     }
 }

@@ -63,16 +63,22 @@ public final class UsageResource extends AdminExtension {
 
     @Override
     void register(AdminRoutes routes, AdminServices ports, ActorSystem<?> system) {
+        NameCheck names = new NameCheck(ports);
         routes.add(
                         "GET",
                         "/v1/usage",
                         AdminRole.VIEWER,
                         "requests, errors, bytes and latency of all nodes in a period",
-                        this::report)
-                .add("GET", "/v1/usage/live", AdminRole.VIEWER, "the same for the next seconds", this::live);
+                        call -> report(call, names))
+                .add(
+                        "GET",
+                        "/v1/usage/live",
+                        AdminRole.VIEWER,
+                        "the same for the next seconds",
+                        call -> live(call, names));
     }
 
-    private CompletionStage<HttpResponse> report(AdminRequest call) {
+    private CompletionStage<HttpResponse> report(AdminRequest call, NameCheck names) {
         Selection selection = selection(call, STORED, "from", "to", "step", "compare", "format");
         Instant now = clock.instant();
         Instant to = call.query("to").map(text -> time("to", text, now)).orElse(now);
@@ -87,8 +93,15 @@ public final class UsageResource extends AdminExtension {
                 .map(text -> word("format", text, List.of(Format.values())))
                 .orElse(call.header("Accept").orElse("").startsWith("text/csv") ? Format.CSV : Format.JSON);
         return usage.report(query)
-                .thenApply(report ->
-                        format == Format.JSON ? AdminResponses.json(200, report) : csvResponse(query, report));
+                .thenCompose(report -> checked(call, names, report))
+                .thenApply(report -> format == Format.JSON
+                        ? AdminResponses.json(200, report)
+                        : NameCheck.withHeader(csvResponse(query, report), report.unknown()));
+    }
+
+    private static CompletionStage<UsageReport> checked(AdminRequest call, NameCheck names, UsageReport report) {
+        return names.ofFilters(call, !report.rows().isEmpty(), Instant.parse(report.from()))
+                .thenApply(report::withUnknown);
     }
 
     private void checkKept(UsageService.Query query, Step step) {
@@ -102,9 +115,10 @@ public final class UsageResource extends AdminExtension {
         }
     }
 
-    private CompletionStage<HttpResponse> live(AdminRequest call) {
+    private CompletionStage<HttpResponse> live(AdminRequest call, NameCheck names) {
         Selection selection = selection(call, LIVE, "seconds");
         return usage.live(selection, Duration.ofSeconds(call.number("seconds", 1, 10, 1)))
+                .thenCompose(report -> checked(call, names, report))
                 .thenApply(report -> AdminResponses.json(200, report));
     }
 

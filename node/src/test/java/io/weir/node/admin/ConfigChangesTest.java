@@ -356,4 +356,63 @@ class ConfigChangesTest {
         expect(409, "PUT /consumers/a?confirm=5m", "{}");
         expect(201, "PUT /consumers/a", "{}");
     }
+
+    @Test
+    @Order(1)
+    void reportsKeysThatAreRemovedOrComeBack() {
+        String hash = "5e".repeat(32);
+        String consumer = "{api-keys: [{name: leaked, sha256: " + hash + "}]}";
+        assertThat(expect(201, "PUT /consumers/c09?dry-run=true", consumer).path("restoredAccess"))
+                .isEmpty();
+        String withKey =
+                expect(201, "PUT /consumers/c09", consumer).path("revision").asText();
+        assertThat(revoke("api-key", hash).path("matches").toString()).contains("leaked", "of c09");
+        assertThat(revoke("api-key", "6e".repeat(32)).path("unknown").toString())
+                .contains("No consumer has");
+        assertThat(revoke("consumer", "c9").path("unknown").toString()).contains("did you mean c09");
+        assertThat(revoke("signature-key", "k").path("unknown")).hasSize(1);
+        assertThat(revoke("token", "j").path("unknown")).isEmpty();
+        JsonNode listed = expect(200, "GET /v1/revocations", "").path("revocations");
+        assertThat(listed).hasSize(5);
+        assertThat(listed.findValues("matches")).hasSize(1);
+
+        assertThat(expect(200, "PUT /consumers/c09", "{plan: a}")
+                        .at("/removedKeys/0/sha256")
+                        .asText())
+                .isEqualTo(hash);
+        String restore = "POST /revisions/" + withKey + "/restore?dry-run=true";
+        assertThat(expect(200, restore, "").path("restoredAccess"))
+                .as("it is revoked")
+                .isEmpty();
+        listed.findValuesAsText("id").forEach(id -> expect(200, "DELETE /v1/revocations/" + id, ""));
+        assertThat(expect(200, restore, "").at("/restoredAccess/0").asText())
+                .isEqualTo("make the API key \"leaked\" of c09 valid again");
+    }
+
+    private JsonNode revoke(String kind, String value) {
+        String body = "{\"kind\": \"" + kind + "\", \"value\": \"" + value + "\"}";
+        return expect(200, "POST /v1/revocations", body, "Content-Type", "application/json");
+    }
+
+    @Test
+    @Order(1)
+    void filtersThatNameNothingAreReported() {
+        for (String report : List.of("/v1/usage", "/v1/errors")) {
+            assertThat(expect(200, "GET " + report + "?route=all&upstream=orders", "")
+                            .path("unknown"))
+                    .isEmpty();
+            assertThat(expect(200, "GET " + report + "?upstream=ordres", "")
+                            .at("/unknown/0")
+                            .asText())
+                    .isEqualTo("There is no upstream \"ordres\"; did you mean orders?");
+        }
+        for (String report : List.of("/v1/usage?format=csv&", "/v1/logs?")) {
+            assertThat(send(0, "GET " + report + "consumer=c3", "").headers().firstValue("Weir-Unknown"))
+                    .contains("There%20is%20no%20consumer%20%22c3%22");
+        }
+        members.get(1).usage.forLoop().accept(TestUsage.request("deleted", "from-token", 200, 1));
+        assertThat(expect(200, "GET /v1/errors?route=deleted&consumer=from-token", "")
+                        .path("unknown"))
+                .isEmpty();
+    }
 }

@@ -112,6 +112,8 @@ class OpenApiTest {
             Map.entry("Session", SessionsView.Session.class),
             Map.entry("Revocations", RevocationsReport.class),
             Map.entry("Revocation", RevocationsReport.Revocation.class),
+            Map.entry("Revoked", RevocationsReport.Revoked.class),
+            Map.entry("RemovedKey", ConfigReport.RemovedKey.class),
             Map.entry("Applied", RevocationsReport.Applied.class),
             Map.entry("Caches", CachesReport.class),
             Map.entry("Cache", CachesReport.Cache.class),

@@ -149,7 +149,7 @@ class StatusResourceTest {
                 List.of(),
                 List.of(),
                 status == 404);
-        assertThat(Findings.ofErrors(new ErrorsReport(List.of(group), 1, List.of()), NOW).stream()
+        assertThat(Findings.ofErrors(new ErrorsReport(List.of(group), 1, List.of(), List.of()), NOW).stream()
                         .map(Finding::text)
                         .findAny())
                 .isEqualTo(Optional.ofNullable(expected));

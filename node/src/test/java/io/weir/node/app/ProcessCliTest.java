@@ -294,7 +294,7 @@ class ProcessCliTest {
     @Test
     void revokesAKey() throws IOException {
         JsonNode issued = json("key new leaky --part consumers");
-        change("revoke api-key " + issued.path("sha256").asText());
+        assertThat(change("revoke api-key " + issued.path("sha256").asText())).contains("revoked API key", "of leaky");
         awaitStatus("/private", issued.path("key").asText(), 401);
         change("delete revocation --yes " + weir("get revocations -o name").strip());
         awaitStatus("/private", issued.path("key").asText(), 200);
@@ -483,5 +483,9 @@ class ProcessCliTest {
         assertThat(run(2, "rollback").err).contains("came between");
         weir("key new other");
         assertThat(run(2, "rollback").err).contains("--yes to delete API keys");
+        String withKey = json("get revisions").at("/0/id").asText();
+        assertThat(run(0, "rollback --yes").err).contains("weir revoke api-key");
+        assertThat(run(2, "rollback " + withKey).err).contains("of other valid again");
+        assertThat(run(1, "logs -f --route helo").err).contains("did you mean hello");
     }
 }

@@ -15,6 +15,8 @@ import org.jspecify.annotations.Nullable;
  * @param objects the same as {@code changes}, for programs
  * @param diff of the texts, in unified format
  * @param pending only if this change has to be confirmed
+ * @param restoredAccess only in a dry run: access that an earlier revision granted, and that this change gives back
+ * @param unknownNames only in a dry run: new plans and groups of consumers that no policy names
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record ConfigReport(
@@ -26,12 +28,18 @@ public record ConfigReport(
         List<String> missing,
         List<ObjectChange> objects,
         String diff,
-        @Nullable Pending pending) {
+        @Nullable Pending pending,
+        List<RemovedKey> removedKeys,
+        @Nullable List<String> restoredAccess,
+        @Nullable List<String> unknownNames) {
     public ConfigReport {
         missing = List.copyOf(missing);
         warnings = List.copyOf(warnings);
         changes = List.copyOf(changes);
     }
+
+    /** @param key its name in quotes, or the start of its hash */
+    public record RemovedKey(String consumer, String key, String sha256) {}
 
     /** @param change "added", "changed" or "removed" */
     public record ObjectChange(String section, String name, String change) {}

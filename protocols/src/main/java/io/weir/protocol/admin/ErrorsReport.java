@@ -10,8 +10,9 @@ import java.util.Map;
  *
  * @param total the matching groups, before {@code limit}
  * @param missing the nodes whose last seconds may be absent
+ * @param unknown a sentence for each filter that names nothing
  */
-public record ErrorsReport(List<Group> groups, int total, List<String> missing) {
+public record ErrorsReport(List<Group> groups, int total, List<String> missing, List<String> unknown) {
     /**
      * @param type a problem type such as {@code no-route}, {@code upstream-response} or {@code reset}
      * @param status 0 for a reset

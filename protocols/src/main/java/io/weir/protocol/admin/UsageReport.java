@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param moreRows how many rows {@code top} has left out
  * @param merged requests that were counted as {@code (other)} in a dimension that this report uses
  * @param missing nodes whose last seconds may be absent
+ * @param unknown a sentence for each filter that names nothing
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record UsageReport(
@@ -22,7 +23,12 @@ public record UsageReport(
         List<Row> rows,
         int moreRows,
         long merged,
-        List<String> missing) {
+        List<String> missing,
+        List<String> unknown) {
+
+    public UsageReport withUnknown(List<String> names) {
+        return new UsageReport(from, to, total, previous, rows, moreRows, merged, missing, names);
+    }
 
     /** @param errors responses from 500 on */
     public record Figures(

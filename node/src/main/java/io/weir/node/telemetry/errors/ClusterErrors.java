@@ -137,7 +137,8 @@ public final class ClusterErrors implements ErrorService, AutoCloseable {
                                     .map(group -> group.report(now))
                                     .toList(),
                             found.size(),
-                            missing);
+                            missing,
+                            List.of());
                 }));
     }
 
@@ -164,14 +165,16 @@ public final class ClusterErrors implements ErrorService, AutoCloseable {
 
     /** The requests that a rate limit or quota has denied, from this node's copy.
      *
-     * @param policy empty for all */
+     * @param policy with all its plans; {@code POLICY/PLAN} for one; empty for all */
     public CompletionStage<Long> limited(String policy, Duration window) {
         long now = clock.millis();
         return worker.call(() -> collect()
                 .groups()
                 .filter(group -> Set.of("rate-limited", "quota-exceeded")
                         .contains(group.key().type()))
-                .filter(group -> policy.isEmpty() || policy.equals(group.key().cause()))
+                .filter(group -> policy.isEmpty()
+                        || policy.equals(group.key().cause())
+                        || group.key().cause().startsWith(policy + "/"))
                 .mapToLong(group -> group.count(ErrorGroup.Tally::minutes, now - window.toMillis(), now))
                 .sum());
     }

@@ -119,7 +119,8 @@ final class UsageGroups {
                 rows,
                 all.size() - rows.size(),
                 merged,
-                missing);
+                missing,
+                List.of());
     }
 
     private static Group shifted(Group group, long seconds) {

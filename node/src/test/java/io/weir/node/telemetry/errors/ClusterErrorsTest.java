@@ -220,4 +220,18 @@ class ClusterErrorsTest {
                         .isEmpty()))
                 .containsExactly("later");
     }
+
+    @Test
+    void aLimitIncludesItsPlans() {
+        for (String policy : List.of("plan", "plan/free", "plan/gold", "planned")) {
+            ExchangeRecord denied = TestUsage.request("orders", "acme", 429, 1);
+            denied.problemType = "rate-limited";
+            denied.deniedBy(policy);
+            a.forLoop().accept(denied);
+        }
+        assertThat(Stream.of("plan", "plan/free").map(name -> a.limited(name, Duration.ofMinutes(1))
+                        .toCompletableFuture()
+                        .join()))
+                .containsExactly(3L, 1L);
+    }
 }

@@ -16,20 +16,27 @@ const consumerLink = (consumer) => html`<a href=${link('usage', { consumer })}>$
 /** The key is made here; the node only gets its hash. */
 function NewConsumer({ onClose }) {
   const [key, setKey] = useState();
+  const [doubts, setDoubts] = useState([]);
   const create = async ({ name, plan, groups }) => {
     if (!crypto.subtle) throw new Error('Keys can only be made over HTTPS or on localhost. Use weir key new.');
     const secret = hex(crypto.getRandomValues(new Uint8Array(32)));
     const sha256 = hex(await crypto.subtle.digest('SHA-256', new TextEncoder().encode(secret)));
     const json = { plan: plan.trim() || undefined, groups: groups.match(/[^\s,]+/g) ?? undefined, 'api-keys': [{ sha256 }] };
-    await send('PUT', path`config/consumers/${name.trim()}`, { json, headers: { 'If-None-Match': '*' } });
+    const put = (query) => send('PUT', path`config/consumers/${name.trim()}`, { query, json, headers: { 'If-None-Match': '*' } });
+    const { unknownNames = [], restoredAccess = [] } = await put({ 'dry-run': true });
+    const found = [...unknownNames, ...restoredAccess.map((action) => `this will ${action}`)];
+    setDoubts(found);
+    if (found.some((text) => !doubts.includes(text))) return;
+    await put({});
     setKey(secret);
   };
   return html`<${Dialog} title="New consumer" onClose=${onClose}>${key
     ? html`<p class="notice good" role="status">The consumer exists on all nodes. Copy its API key now: it is not shown again.</p><pre>${key}</pre>`
-    : html`<${Form} button="Create with a key" onSubmit=${create}>
+    : html`<${Form} button=${doubts.length ? 'Create anyway' : 'Create with a key'} onSubmit=${create}>
       <${Input} label="Name" name="name" maxlength="200" required autofocus />
       <${Input} label="Plan (optional)" name="plan" />
       <${Input} label="Groups, separated by commas (optional)" name="groups" />
+      ${doubts.map((text) => html`<p class="notice warning" role="alert">Not created yet: ${text}</p>`)}
     <//>`}
   <//>`;
 }

@@ -56,7 +56,8 @@ function Groups({ query, status }) {
     </div>
     <${Card} title=${result.data ? format.plural(result.data.total, 'group') : 'Groups'}
       aside=${html`<${Tabs} label="State" name="state" value=${state} options=${STATES} />`}>
-      <${Loaded} result=${result}>${({ groups, total }) => html`
+      <${Loaded} result=${result}>${({ groups, total, unknown }) => html`
+        ${unknown?.map((text) => html`<p class="more">${text}</p>`)}
         <${Table} label="Error groups" columns=${GROUP_COLUMNS} rows=${groups} rowKey=${(group) => group.id} empty="No errors match this selection." />
         ${groups.length < total && html`<p class="more">
           The latest ${format.count(groups.length)} are shown. ${groups.length < MAX_GROUPS && html`<a href=${linkWith({ limit: MAX_GROUPS })}>Show more</a>`}

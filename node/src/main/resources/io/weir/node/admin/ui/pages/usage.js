@@ -98,6 +98,7 @@ function View({ query }) {
     </div>
     <${Failure} error=${csv.error} />
     <${Loaded} result=${series}>${(report) => html`
+      ${report.unknown?.map((text) => html`<p class="notice warning">${text}</p>`)}
       <${Totals} report=${report} />
       <${TrafficCharts} report=${report} step=${step} />
       <${Card} title="Breakdown" aside=${html`<${Tabs} label="Group by" name="by" value=${by} options=${DIMENSIONS} />`}>
