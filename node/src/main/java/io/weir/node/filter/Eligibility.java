@@ -17,10 +17,11 @@ final class Eligibility {
         EndpointPlan[] endpoints = upstream.endpoints();
         int serving = 0;
         int usable = 0;
+        boolean skipsNew = skipsNew(endpoints);
         boolean tiered = upstream.model().balance().kind() == Upstream.Balance.Kind.FIRST;
         for (EndpointPlan endpoint : endpoints) {
             tiered |= endpoint.origin().priority() != endpoints[0].origin().priority();
-            if (isServing(endpoint)) {
+            if (isServing(endpoint) && !(skipsNew && endpoint.isNew())) {
                 serving++;
                 usable += endpoint.status().usable() ? 1 : 0;
             }
@@ -30,12 +31,24 @@ final class Eligibility {
                         < (long) serving * upstream.model().health().panicPercent();
     }
 
+    /** Endpoints without a passed probe get no traffic, and do not count towards panic, while another is healthy. */
+    private static boolean skipsNew(EndpointPlan[] endpoints) {
+        for (EndpointPlan endpoint : endpoints) {
+            if (!endpoint.isNew() && isServing(endpoint) && endpoint.status().usable()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     private static boolean isServing(EndpointPlan endpoint) {
         return endpoint.weight() > 0 && !endpoint.status().draining();
     }
 
-    private static boolean isAvailable(EndpointPlan[] endpoints, int index, long excluded, boolean panic) {
+    private static boolean isAvailable(
+            EndpointPlan[] endpoints, int index, long excluded, boolean panic, boolean skipsNew) {
         return !isExcluded(excluded, index)
+                && !(skipsNew && endpoints[index].isNew())
                 && isServing(endpoints[index])
                 && (panic || endpoints[index].status().usable());
     }
@@ -45,10 +58,10 @@ final class Eligibility {
     }
 
     /** The first priority with an available endpoint. */
-    private static int priority(EndpointPlan[] endpoints, long excluded, boolean panic) {
+    private static int priority(EndpointPlan[] endpoints, long excluded, boolean panic, boolean skipsNew) {
         int first = Integer.MAX_VALUE;
         for (int i = 0; i < endpoints.length && first > 0; i++) {
-            if (isAvailable(endpoints, i, excluded, panic)) {
+            if (isAvailable(endpoints, i, excluded, panic, skipsNew)) {
                 first = Math.min(first, endpoints[i].origin().priority());
             }
         }
@@ -61,13 +74,14 @@ final class Eligibility {
      * @param zone preferred while at least half of its weight is available; empty: none
      */
     static void weigh(EndpointPlan[] endpoints, long excluded, boolean panic, String zone, int[] weights) {
-        int priority = priority(endpoints, excluded, panic);
+        boolean skipsNew = skipsNew(endpoints);
+        int priority = priority(endpoints, excluded, panic, skipsNew);
         long inZone = 0;
         long availableInZone = 0;
         for (int i = 0; i < endpoints.length; i++) {
             EndpointPlan.Origin origin = endpoints[i].origin();
-            boolean due = origin.priority() == priority;
-            weights[i] = due && isAvailable(endpoints, i, excluded, panic) ? endpoints[i].weight() : 0;
+            boolean due = origin.priority() == priority && !(skipsNew && endpoints[i].isNew());
+            weights[i] = due && isAvailable(endpoints, i, excluded, panic, skipsNew) ? endpoints[i].weight() : 0;
             if (due && !zone.isEmpty() && zone.equals(origin.zone())) {
                 inZone += endpoints[i].weight();
                 availableInZone += weights[i];
@@ -80,14 +94,18 @@ final class Eligibility {
         }
     }
 
-    /** The endpoint of a session, if it is healthy and no endpoint of an earlier priority is. */
+    /**
+     * The endpoint of a session, if it is healthy and no endpoint of an earlier priority is. It may be new to this node: the node
+     * that began the session can have seen a probe pass earlier.
+     */
     static @Nullable EndpointPlan ofSession(EndpointPlan[] endpoints, String id, long excluded, boolean panic) {
         for (int i = 0; i < endpoints.length; i++) {
             EndpointPlan endpoint = endpoints[i];
             if (endpoint.isCalled(id)) {
+                boolean skipsNew = skipsNew(endpoints);
                 boolean serves = !isExcluded(excluded, i)
-                        && (panic || endpoint.status().usable())
-                        && endpoint.origin().priority() <= priority(endpoints, excluded, panic);
+                        && (endpoint.status().usable() || panic && !(skipsNew && endpoint.isNew()))
+                        && endpoint.origin().priority() <= priority(endpoints, excluded, panic, skipsNew);
                 return serves ? endpoint : null;
             }
         }

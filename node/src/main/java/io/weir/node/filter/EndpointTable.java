@@ -68,6 +68,12 @@ final class EndpointTable implements Supplier<EndpointPlan[]> {
                 expand(entries.get(i), now.get(i)).forEach(plan -> byId.putIfAbsent(plan.id(), plan));
             }
             added.forEach(endpoint -> register(endpoint, byId));
+            for (EndpointPlan before : endpoints) {
+                EndpointPlan after = byId.get(before.id());
+                if (after != null && !after.address().equals(before.address())) {
+                    after.status().setHasPassed(false); // before any request sees the new address
+                }
+            }
             endpoints = byId.values().toArray(EndpointPlan[]::new);
         }
         return endpoints;

@@ -70,6 +70,11 @@ public record EndpointPlan(
         this(upstream, id, address, weight, status, UpstreamProtocol.HTTP_1_1, null);
     }
 
+    /** Whether it has active checks, and no probe has passed yet. */
+    public boolean isNew() {
+        return probe != null && !status.hasPassed();
+    }
+
     public boolean isUnresolved() {
         return address instanceof InetSocketAddress inet && inet.isUnresolved();
     }

@@ -12,6 +12,7 @@ public final class EndpointStatus {
     private final String endpoint;
     private final int slot;
     private volatile boolean usable = true;
+    private volatile boolean hasPassed;
     private volatile boolean draining;
     private volatile boolean movesSessions;
     private volatile int remoteInFlight;
@@ -39,6 +40,15 @@ public final class EndpointStatus {
     /** Whether the cluster considers it healthy and not ejected. */
     public boolean usable() {
         return usable;
+    }
+
+    /** Whether a probe has passed since it was added, or it has served without active checks. */
+    public boolean hasPassed() {
+        return hasPassed;
+    }
+
+    public void setHasPassed(boolean value) {
+        hasPassed = value;
     }
 
     /** Takes no new clients; those that are bound to it stay, unless it {@link #movesSessions}. */

@@ -65,4 +65,28 @@ final class EligibilityTest {
         }
         return plan;
     }
+
+    /** {@code +} healthy, {@code -} down, {@code n} new, {@code x} new and down. */
+    @ParameterizedTest(name = "{0}: new traffic to {1}, sessions stay at {2}")
+    @CsvSource({
+        "+nn, 100, 111",
+        "+xx, 100, 100",
+        "nnn, 111, 111",
+        "-nn, 011, 011",
+        "xxx, 111, 111",
+        "+--x, 1110, 1110",
+    })
+    void newEndpointsWaitWhileAnotherIsHealthy(String states, String picked, String sessions) {
+        int[] weights = states.chars().map(state -> 1).toArray();
+        UpstreamPlan plan = TestUpstream.weights(weights.clone()).probed().plan();
+        for (int i = 0; i < weights.length; i++) {
+            plan.endpoints()[i].status().setUsable("+n".indexOf(states.charAt(i)) >= 0);
+            plan.endpoints()[i].status().setHasPassed("+-".indexOf(states.charAt(i)) >= 0);
+        }
+        Eligibility.weigh(plan.endpoints(), 0, Eligibility.panic(plan), "", weights);
+        for (int i = 0; i < weights.length; i++) {
+            assertThat(weights[i]).isEqualTo(picked.charAt(i) - '0');
+            assertThat(Eligibility.keepsSession(plan, TestUpstream.id(i + 1))).isEqualTo(sessions.charAt(i) == '1');
+        }
+    }
 }

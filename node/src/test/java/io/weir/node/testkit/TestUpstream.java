@@ -25,6 +25,7 @@ public final class TestUpstream {
     private Balance balance = Balance.ROUND_ROBIN;
     private Optional<Sticky> sticky = Optional.empty();
     private int panicPercent = 50;
+    private boolean probed;
 
     private TestUpstream(int[] weights) {
         this.weights = weights;
@@ -41,6 +42,12 @@ public final class TestUpstream {
 
     public TestUpstream sticky(Sticky sessions) {
         sticky = Optional.of(sessions);
+        return this;
+    }
+
+    /** The endpoints are new until their status says otherwise. */
+    public TestUpstream probed() {
+        probed = true;
         return this;
     }
 
@@ -63,8 +70,18 @@ public final class TestUpstream {
             endpoints.add(endpoint);
             InetSocketAddress address =
                     InetSocketAddress.createUnresolved(endpoint.address().host(), 80);
-            plans[i] = new EndpointPlan(
+            EndpointPlan plan = new EndpointPlan(
                     "orders", endpoint.id(), address, weights[i], statuses.of("orders", endpoint.id()));
+            plans[i] = new EndpointPlan(
+                    plan.upstream(),
+                    plan.id(),
+                    address,
+                    weights[i],
+                    plan.status(),
+                    plan.protocol(),
+                    null,
+                    plan.origin(),
+                    probed ? new EndpointPlan.ProbePlan(plan) : null);
         }
         Upstream model = new Upstream(
                 "orders",

@@ -5,6 +5,7 @@ import io.weir.node.state.EndpointStatus;
 import io.weir.node.state.Probes;
 import io.weir.node.state.Snapshot;
 import io.weir.protocol.cluster.HealthMessage;
+import java.net.SocketAddress;
 import java.util.List;
 import java.util.Set;
 import org.apache.pekko.actor.typed.receptionist.Receptionist;
@@ -29,7 +30,7 @@ sealed interface HealthCommand {
     /** The endpoint reached the consecutive-failure threshold for ejection. */
     record Failing(EndpointStatus endpoint) implements HealthCommand {}
 
-    record ProbeEnded(String key, Probes.Result result) implements HealthCommand {}
+    record ProbeEnded(String key, SocketAddress address, Probes.Result result) implements HealthCommand {}
 
     record DrainsChanged(Set<String> drained) implements HealthCommand {}
 

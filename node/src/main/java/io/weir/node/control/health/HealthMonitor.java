@@ -16,7 +16,9 @@ import io.weir.protocol.cluster.HealthMessage.NodeHealth;
 import io.weir.protocol.cluster.HealthMessage.NodeHealthPart;
 import io.weir.protocol.cluster.HealthMessage.NodeLoad;
 import io.weir.protocol.cluster.HealthMessage.Report;
+import java.net.SocketAddress;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -63,7 +65,7 @@ final class HealthMonitor extends AbstractBehavior<HealthCommand> {
     private Set<String> drained = Set.of();
     private Snapshot snapshot = Snapshot.EMPTY;
     private Map<String, Report> lastSent = Map.of();
-    private Map<String, HealthStatus> statuses = Map.of();
+
     private boolean observationsChanged;
     private boolean concluding;
     private long version;
@@ -142,18 +144,19 @@ final class HealthMonitor extends AbstractBehavior<HealthCommand> {
                     endpoint.stopProbing();
                 }
             } else if (endpoint.beginProbe(nowNanos)) {
+                SocketAddress address = endpoint.plan().address();
                 ports.probes()
                         .probe(
                                 endpoint.plan(),
                                 active,
-                                result -> me.tell(new HealthCommand.ProbeEnded(endpoint.key(), result)));
+                                result -> me.tell(new HealthCommand.ProbeEnded(endpoint.key(), address, result)));
             }
         }
     }
 
     private void probed(HealthCommand.ProbeEnded ended) {
         WatchedEndpoint endpoint = watched.get(ended.key());
-        if (endpoint != null) {
+        if (endpoint != null && endpoint.plan().address().equals(ended.address())) {
             Probes.Result result = ended.result();
             changing(endpoint, () -> endpoint.probed(result.healthy(), result.reason()));
         }
@@ -252,18 +255,48 @@ final class HealthMonitor extends AbstractBehavior<HealthCommand> {
         snapshot = next;
         Set<String> current = new HashSet<>();
         long now = System.nanoTime();
+        List<WatchedEndpoint> added = new ArrayList<>();
         for (UpstreamPlan upstream : next.upstreams().values()) {
             for (EndpointPlan plan : upstream.endpoints()) {
                 Health settings = upstream.model().health();
                 String key = HealthView.key(plan.upstream(), plan.id());
                 current.add(key);
-                watched.computeIfAbsent(key, k -> new WatchedEndpoint(plan, settings, now))
-                        .replace(plan, settings);
+                watched.computeIfAbsent(key, k -> {
+                            WatchedEndpoint endpoint = new WatchedEndpoint(plan, settings, now);
+                            added.add(endpoint);
+                            return endpoint;
+                        })
+                        .replace(plan, settings, now);
             }
         }
-        watched.keySet().retainAll(current);
+        removeAllBut(current, added);
+        startDueProbes(now);
         observationsChanged = true;
         changed();
+    }
+
+    /** An endpoint whose id changes, because its name gains or loses a second address, keeps its status. */
+    private void removeAllBut(Set<String> current, List<WatchedEndpoint> added) {
+        Map<String, HealthStatus> byAddress = new HashMap<>();
+        watched.forEach((key, endpoint) -> {
+            if (!current.contains(key)) {
+                byAddress.put(addressKey(endpoint.plan()), endpoint.status());
+                endpoint.plan().status().setHasPassed(false); // in case it is added again
+            }
+        });
+        watched.keySet().retainAll(current);
+        added.forEach(
+                endpoint -> endpoint.setStatus(byAddress.getOrDefault(addressKey(endpoint.plan()), HealthStatus.NEW)));
+    }
+
+    private static String addressKey(EndpointPlan plan) {
+        return HealthView.key(
+                plan.upstream(), plan.isUnresolved() ? plan.id() : plan.origin().addressText());
+    }
+
+    private HealthStatus lastStatus(String upstream, String id) {
+        WatchedEndpoint endpoint = watched.get(HealthView.key(upstream, id));
+        return endpoint == null ? HealthStatus.NEW : endpoint.status();
     }
 
     private void broadcastIfChanged() {
@@ -323,7 +356,7 @@ final class HealthMonitor extends AbstractBehavior<HealthCommand> {
                             .distinct()
                             .count()
                     > 1;
-            view.verdicts(upstream.name(), endpoints, probers, tiered)
+            view.verdicts(upstream.name(), endpoints, probers, tiered, id -> lastStatus(upstream.name(), id))
                     .forEach((endpoint, verdict) -> verdicts.put(HealthView.key(upstream.name(), endpoint), verdict));
         }
         watched.forEach((key, endpoint) -> {
@@ -333,7 +366,7 @@ final class HealthMonitor extends AbstractBehavior<HealthCommand> {
             }
         });
         closeConnections(verdicts);
-        statuses = verdicts;
+        watched.forEach((key, endpoint) -> endpoint.setStatus(verdicts.getOrDefault(key, endpoint.status())));
         board.verdicts(snapshot, verdicts, live);
         log.update(verdicts, System.nanoTime());
     }
@@ -352,8 +385,7 @@ final class HealthMonitor extends AbstractBehavior<HealthCommand> {
             boolean recovered = false;
             for (EndpointPlan plan : upstream.endpoints()) {
                 String key = HealthView.key(upstream.name(), plan.id());
-                boolean wasDown =
-                        statuses.getOrDefault(key, HealthStatus.HEALTHY).isDown();
+                boolean wasDown = lastStatus(upstream.name(), plan.id()).isDown();
                 if (next.getOrDefault(key, HealthStatus.HEALTHY).isDown()) {
                     (wasDown ? down : closing).add(plan.status());
                 } else {
@@ -395,6 +427,7 @@ final class HealthMonitor extends AbstractBehavior<HealthCommand> {
             ports.returning().accept(status);
         }
         status.setUsable(verdict.usable());
+        status.setHasPassed(verdict.hasPassed());
         status.setDraining(verdict.draining());
         status.setMovesSessions(moves);
     }

@@ -117,7 +117,7 @@ final class HealthResults {
 
     private EndpointHealth health(Judged now, UpstreamPlan upstream, EndpointPlan plan) {
         String key = HealthView.key(upstream.name(), plan.id());
-        HealthStatus verdict = now.verdicts().getOrDefault(key, HealthStatus.HEALTHY);
+        HealthStatus verdict = now.verdicts().getOrDefault(key, plan.isNew() ? HealthStatus.NEW : HealthStatus.HEALTHY);
         int probers =
                 upstream.model().health().active().map(Health.Active::probers).orElse(0);
         List<String> names = HealthView.chooseProbers(key, now.live(), probers).stream()

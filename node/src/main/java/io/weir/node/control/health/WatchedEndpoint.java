@@ -1,6 +1,7 @@
 package io.weir.node.control.health;
 
 import io.weir.config.model.Upstream.Health;
+import io.weir.node.decide.health.HealthStatus;
 import io.weir.node.decide.health.HealthView;
 import io.weir.node.decide.health.ProbeHistory;
 import io.weir.node.state.EndpointPlan;
@@ -16,6 +17,7 @@ final class WatchedEndpoint {
     private EndpointPlan plan;
     private Health settings;
     private ProbeHistory history = ProbeHistory.UNKNOWN;
+    private HealthStatus status = HealthStatus.NEW;
     private boolean probing;
     private long nextProbeNanos;
     private boolean ejected;
@@ -28,7 +30,6 @@ final class WatchedEndpoint {
     private int chosenProbers;
     private boolean chosen;
 
-    /** @param firstProbeNanos spreads the first probes of many endpoints */
     WatchedEndpoint(EndpointPlan plan, Health settings, long firstProbeNanos) {
         this.key = HealthView.key(plan.upstream(), plan.id());
         this.plan = plan;
@@ -44,13 +45,25 @@ final class WatchedEndpoint {
         return plan;
     }
 
+    /** What the cluster has last concluded. */
+    HealthStatus status() {
+        return status;
+    }
+
+    void setStatus(HealthStatus value) {
+        status = value;
+    }
+
     Optional<Health.Active> active() {
         return settings.active();
     }
 
     /** Applies a new configuration revision, or a new address, which starts without a history. */
-    void replace(EndpointPlan newPlan, Health newSettings) {
+    void replace(EndpointPlan newPlan, Health newSettings, long nowNanos) {
         if (!plan.address().equals(newPlan.address())) {
+            status = HealthStatus.NEW;
+            probing = false;
+            nextProbeNanos = nowNanos;
             history = ProbeHistory.UNKNOWN;
             ejected = false;
         }

@@ -8,17 +8,26 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
 /**
- * An endpoint's cluster-wide health status. It is down if more than half of its live probers report so; a missing
- * report counts as up. It is also out while any node ejects it, up to half of the upstream's endpoints.
+ * An endpoint's cluster-wide health status. It is down if more than half of its live probers report so; while none of
+ * them reports it up, it stays as it was. It is also out while any node ejects it, up to half of the upstream's endpoints.
  *
  * @param usable whether it takes traffic, unless drained
  * @param reasons empty if healthy
+ * @param hasPassed whether this node has seen a probe pass since the endpoint was added; true without active checks
  */
-public record HealthStatus(boolean usable, DrainMode drain, List<Reason> reasons) {
+public record HealthStatus(boolean usable, DrainMode drain, List<Reason> reasons, boolean hasPassed) {
     public static final HealthStatus HEALTHY = new HealthStatus(true, DrainMode.NO, List.of());
+
+    /** Of an endpoint that has just been added. */
+    public static final HealthStatus NEW = new HealthStatus(true, DrainMode.NO, List.of(Reason.NEW), false);
+
+    public HealthStatus(boolean usable, DrainMode drain, List<Reason> reasons) {
+        this(usable, drain, reasons, true);
+    }
 
     public HealthStatus {
         reasons = List.copyOf(reasons);
@@ -35,11 +44,15 @@ public record HealthStatus(boolean usable, DrainMode drain, List<Reason> reasons
 
     /** The status of each endpoint of one upstream, sorted by name. */
     public static Map<String, HealthStatus> ofUpstream(Collection<EndpointView> endpoints) {
-        return ofUpstream(endpoints, false);
+        return ofUpstream(endpoints, false, endpoint -> HEALTHY);
     }
 
-    /** @param tiered there are several priorities: all but one may be ejected, or a backup might never be reached */
-    static Map<String, HealthStatus> ofUpstream(Collection<EndpointView> endpoints, boolean tiered) {
+    /**
+     * @param previous the last status of each endpoint
+     * @param tiered there are several priorities: all but one may be ejected, or a backup might never be reached
+     */
+    static Map<String, HealthStatus> ofUpstream(
+            Collection<EndpointView> endpoints, boolean tiered, Function<String, HealthStatus> previous) {
         // Sort by name, not time left: clocks differ, and all nodes must eject the same endpoints.
         List<EndpointView> ordered = endpoints.stream()
                 .sorted(Comparator.comparing(EndpointView::endpoint))
@@ -48,7 +61,20 @@ public record HealthStatus(boolean usable, DrainMode drain, List<Reason> reasons
         Map<String, HealthStatus> verdicts = new TreeMap<>();
         for (EndpointView endpoint : ordered) {
             List<Reason> reasons = new ArrayList<>();
+            HealthStatus before = previous.apply(endpoint.endpoint());
+            boolean passes = passes(endpoint);
             boolean usable = !isDown(endpoint, reasons);
+            if (usable && !passes && before.isDown()) { // its probers have changed and are not done yet
+                usable = false;
+                reasons.clear();
+                before.reasons.stream()
+                        .filter(reason -> reason.kind() == Reason.Kind.DOWN)
+                        .forEach(reasons::add);
+            }
+            boolean hasPassed = before.hasPassed || usable && passes;
+            if (usable && !hasPassed) {
+                reasons.add(Reason.NEW);
+            }
             if (usable && isEjected(endpoint, reasons)) {
                 if (mayEject > 0) {
                     mayEject--;
@@ -62,9 +88,16 @@ public record HealthStatus(boolean usable, DrainMode drain, List<Reason> reasons
                 case SESSIONS_STAY -> reasons.add(Reason.DRAINED);
                 case SESSIONS_MOVE -> reasons.add(Reason.DRAINED_WITH_SESSIONS);
             }
-            verdicts.put(endpoint.endpoint(), new HealthStatus(usable, endpoint.drain(), reasons));
+            verdicts.put(endpoint.endpoint(), new HealthStatus(usable, endpoint.drain(), reasons, hasPassed));
         }
         return verdicts;
+    }
+
+    private static boolean passes(EndpointView endpoint) {
+        return endpoint.probers().isEmpty()
+                || endpoint.reports().stream()
+                        .anyMatch(report -> report.state() == ProbeHistory.State.UP
+                                && endpoint.probers().contains(report.node()));
     }
 
     private static boolean isDown(EndpointView endpoint, List<Reason> reasons) {
@@ -101,12 +134,14 @@ public record HealthStatus(boolean usable, DrainMode drain, List<Reason> reasons
     public record Reason(Kind kind, String member, String detail) {
         /** The effect on the endpoint. */
         public enum Kind {
+            NEW,
             DOWN,
             EJECTED,
             NOT_EJECTED,
             DRAINED
         }
 
+        static final Reason NEW = new Reason(Kind.NEW, "", "no probe has passed yet");
         static final Reason HALF_IS_EJECTED =
                 new Reason(Kind.NOT_EJECTED, "", "half of the upstream is already ejected");
         static final Reason DRAINED = new Reason(Kind.DRAINED, "", "by an operator");
@@ -115,6 +150,7 @@ public record HealthStatus(boolean usable, DrainMode drain, List<Reason> reasons
         /** @param names of members */
         public String text(UnaryOperator<String> names) {
             return switch (kind) {
+                case NEW -> "new: " + detail;
                 case DOWN -> "down for " + names.apply(member) + ": " + detail;
                 case EJECTED -> "ejected by " + names.apply(member) + ": " + detail;
                 case NOT_EJECTED -> "not ejected: " + detail;

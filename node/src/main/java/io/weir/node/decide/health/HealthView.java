@@ -11,6 +11,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 
 /**
  * A node's view of all endpoints and the resulting health statuses. Pure: the same observations, members and drains
@@ -38,11 +39,19 @@ public record HealthView(Map<String, NodeHealth> observed, Set<String> live, Set
      * @param probers members that probe each endpoint; 0 without active checks
      */
     public Map<String, HealthStatus> verdicts(String upstream, List<String> endpoints, int probers) {
-        return verdicts(upstream, endpoints, probers, false);
+        return verdicts(upstream, endpoints, probers, false, endpoint -> HealthStatus.HEALTHY);
     }
 
-    /** @param tiered whether the endpoints have several priorities */
-    public Map<String, HealthStatus> verdicts(String upstream, List<String> endpoints, int probers, boolean tiered) {
+    /**
+     * @param tiered whether the endpoints have several priorities
+     * @param previous the last status of each endpoint
+     */
+    public Map<String, HealthStatus> verdicts(
+            String upstream,
+            List<String> endpoints,
+            int probers,
+            boolean tiered,
+            Function<String, HealthStatus> previous) {
         List<EndpointView> views = new ArrayList<>();
         for (String endpoint : endpoints) {
             String key = key(upstream, endpoint);
@@ -62,7 +71,7 @@ public record HealthView(Map<String, NodeHealth> observed, Set<String> live, Set
             }
             views.add(new EndpointView(endpoint, chooseProbers(key, live, probers), reports, ejections, drain(key)));
         }
-        return HealthStatus.ofUpstream(views, tiered);
+        return HealthStatus.ofUpstream(views, tiered, previous);
     }
 
     private DrainMode drain(String key) {

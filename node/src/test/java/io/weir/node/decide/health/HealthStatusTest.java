@@ -39,13 +39,7 @@ final class HealthStatusTest {
     void itIsDownWhenMoreThanHalfOfItsProbersSaySo(String states, int probers, boolean usable, String reason) {
         List<ProbeReport> reports = new ArrayList<>();
         for (int i = 0; i < states.length(); i++) {
-            ProbeHistory.State state =
-                    switch (states.charAt(i)) {
-                        case 'D' -> ProbeHistory.State.DOWN;
-                        case 'U' -> ProbeHistory.State.UP;
-                        default -> ProbeHistory.State.UNKNOWN;
-                    };
-            reports.add(new ProbeReport(NODES.get(i), state, "refused"));
+            reports.add(new ProbeReport(NODES.get(i), state(states.charAt(i)), "refused"));
         }
         EndpointView view = new EndpointView("e", NODES.subList(0, probers), reports, List.of(), DrainMode.NO);
         assertThat(of(view).usable()).as(reason).isEqualTo(usable);
@@ -169,7 +163,50 @@ final class HealthStatusTest {
         return copy;
     }
 
+    private static ProbeHistory.State state(char letter) {
+        return switch (letter) {
+            case 'D' -> ProbeHistory.State.DOWN;
+            case 'U' -> ProbeHistory.State.UP;
+            default -> ProbeHistory.State.UNKNOWN;
+        };
+    }
+
     private static HealthStatus of(EndpointView view) {
         return Objects.requireNonNull(HealthStatus.ofUpstream(List.of(view)).get(view.endpoint()));
+    }
+
+    @ParameterizedTest(name = "{0}, then {1}: {2}")
+    @CsvSource({
+        "new,     ???, new",
+        "new,     D??, new",
+        "new,     U??, healthy",
+        "new,     DD?, new and down",
+        "new,     DDU, new and down",
+        "healthy, ???, healthy",
+        "healthy, DD?, down",
+        "down,    ???, down",
+        "down,    D??, down",
+        "down,    U??, healthy",
+    })
+    void itStaysAsItWasUntilAProberReportsItUp(String before, String states, String after) {
+        HealthStatus previous =
+                switch (before) {
+                    case "new" -> HealthStatus.NEW;
+                    case "down" ->
+                        new HealthStatus(false, DrainMode.NO, List.of(new Reason(Reason.Kind.DOWN, "z", "refused")));
+                    default -> HealthStatus.HEALTHY;
+                };
+        List<ProbeReport> reports = new ArrayList<>();
+        for (int i = 0; i < 3; i++) {
+            reports.add(new ProbeReport(NODES.get(i), state(states.charAt(i)), "refused"));
+        }
+        EndpointView view = new EndpointView("e", NODES.subList(0, 3), reports, List.of(), DrainMode.NO);
+
+        HealthStatus status = Objects.requireNonNull(
+                HealthStatus.ofUpstream(List.of(view), false, id -> previous).get("e"));
+
+        assertThat(status.hasPassed()).isEqualTo(!after.startsWith("new"));
+        assertThat(status.usable()).isEqualTo(!after.endsWith("down"));
+        assertThat(status.reasons().isEmpty()).isEqualTo(after.equals("healthy"));
     }
 }
