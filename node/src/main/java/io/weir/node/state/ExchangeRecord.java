@@ -72,6 +72,9 @@ public class ExchangeRecord implements FilterContext.Log {
     /** The response head arrived from the endpoint. */
     public long upstreamHeadNanos;
 
+    /** Whether the backend's response is a stream: an event stream, or a body of unknown length that has not ended with its head. */
+    public boolean streamed;
+
     public long endNanos;
     /** Body bytes from the client. */
     public long bytesIn;
@@ -103,9 +106,9 @@ public class ExchangeRecord implements FilterContext.Log {
                 && (reset == Reset.UPSTREAM_CLOSED || reset == Reset.UPSTREAM_TIMEOUT || reset == Reset.GATEWAY);
     }
 
-    /** The latency of a WebSocket is that of its handshake. Undefined if {@link #startNanos} is 0. */
+    /** The latency of a WebSocket or a stream ends with its head. Undefined if {@link #startNanos} is 0. */
     public long latencyNanos() {
-        return (status == 101 ? upstreamHeadNanos : endNanos) - startNanos;
+        return (status == 101 || streamed ? upstreamHeadNanos : endNanos) - startNanos;
     }
 
     /** Keeps the first cause, because the later ones follow from it. */
@@ -134,6 +137,7 @@ public class ExchangeRecord implements FilterContext.Log {
         startNanos = 0;
         upstreamStartNanos = 0;
         upstreamHeadNanos = 0;
+        streamed = false;
         bytesOut = 0;
         problem = null;
         reset = null;

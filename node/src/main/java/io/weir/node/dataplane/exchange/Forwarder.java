@@ -341,6 +341,7 @@ final class Forwarder implements ConnectionRequester, ResponseSink {
             length(head);
         }
         exchange.record.status = head.status();
+        exchange.record.streamed = !ended && (head.headers().contentLength() < 0 || EventStream.is(head));
         exchange.record.bytesOut = length;
         exchange.client().sendHead(head, framing, in, start, length, ended);
         if (watch != null) {

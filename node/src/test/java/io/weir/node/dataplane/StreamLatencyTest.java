@@ -1,0 +1,41 @@
+package io.weir.node.dataplane;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.weir.node.testkit.Documents;
+import io.weir.node.testkit.TestBackend;
+import io.weir.node.testkit.TestGateway;
+import io.weir.node.testkit.WireClient;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class StreamLatencyTest {
+    @ParameterizedTest
+    @CsvSource({
+        "text/event-stream, Connection: close, head",
+        "text/event-stream, Content-Length: 2, head",
+        "application/x-ndjson, Connection: close, head",
+        "application/json, Content-Length: 2, end"
+    })
+    void theLatencyOfAStreamEndsWithItsHead(String type, String framing, String expected) throws Exception {
+        CompletableFuture<Void> headSeen = new CompletableFuture<>();
+        CompletableFuture<String> measured = new CompletableFuture<>();
+        try (TestBackend backend = TestBackend.playing(connection -> {
+                    connection.request();
+                    connection.write("HTTP/1.1 200 OK\r\nContent-Type: " + type + "\r\n" + framing + "\r\n\r\na");
+                    headSeen.join();
+                    connection.write("b").socket().close();
+                });
+                TestGateway gateway = TestGateway.single(Documents.to(backend).toString());
+                WireClient client = gateway.client()) {
+            gateway.observe(record -> measured.complete(
+                    record.startNanos + record.latencyNanos() == record.upstreamHeadNanos ? "head" : "end"));
+            client.send("GET / HTTP/1.1\r\nHost: a\r\n\r\n").head();
+            headSeen.complete(null);
+
+            assertThat(measured.get(1, TimeUnit.MINUTES)).isEqualTo(expected);
+        }
+    }
+}
