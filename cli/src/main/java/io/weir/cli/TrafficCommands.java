@@ -19,6 +19,8 @@ final class TrafficCommands {
     private static final Option STATUS = new Option("--status STATUS", "only this class of statuses, such as 5xx");
     private static final Option FROM = new Option("--from TIME", "a time, a date, or how long ago, such as 24h");
     private static final Option TO = new Option("--to TIME", "the end of the period, exclusive; default: now");
+    private static final Option ZONE = new Option(
+            "--zone ZONE", "of dates and days, such as Europe/Berlin; default: the offset of --from, or UTC");
     private static final Option SORT =
             new Option("--sort requests|errors|bytes|p99", "the order; p99 puts the slowest first");
     private static final Option TOP = new Option("-n --top N", "only the first N");
@@ -38,6 +40,7 @@ final class TrafficCommands {
             STATUS,
             FROM,
             TO,
+            ZONE,
             LIMIT,
             Command.OUTPUT
         };
@@ -80,6 +83,7 @@ final class TrafficCommands {
                                 "route (default), consumer, api, version, upstream, method, status; with commas"),
                         FROM,
                         TO,
+                        ZONE,
                         new Option("--step minute|hour|day", "a row for each period"),
                         SORT,
                         TOP,
@@ -211,6 +215,7 @@ final class TrafficCommands {
                 Api.query("/v1/usage", "by", by),
                 "from",
                 "to",
+                "zone",
                 "step",
                 "sort",
                 "top",
@@ -259,9 +264,14 @@ final class TrafficCommands {
                         "status",
                         "from",
                         "to",
+                        "zone",
                         "limit"));
         return call.show(report, () -> {
-            Kind.ERRORS.table().print(call, report.path("groups"));
+            Table table = call.has("from") || call.has("to")
+                    ? new Table(
+                            "id state IN-PERIOD=countInPeriod TOTAL=count status type route last cause | upstream endpoint first")
+                    : Kind.ERRORS.table();
+            table.print(call, report.path("groups"));
             if (report.path("total").asInt() > report.path("groups").size()) {
                 call.terminal().note("There are " + Json.text(report, "total") + " groups; --limit shows more.");
             }

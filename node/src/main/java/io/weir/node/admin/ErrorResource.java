@@ -65,13 +65,13 @@ public final class ErrorResource extends AdminExtension {
     }
 
     private CompletionStage<HttpResponse> list(AdminRequest call, NameCheck names) {
-        call.allowQuery("state", "status", "route", "upstream", "consumer", "from", "to", "limit");
+        call.allowQuery("state", "status", "route", "upstream", "consumer", "from", "to", "limit", "zone");
         Instant now = clock.instant();
         Instant from = call.query("from")
-                .map(text -> UsageResource.time("from", text, now))
+                .map(text -> UsageResource.time("from", text, now, UsageResource.zone(call)))
                 .orElse(Instant.EPOCH);
         Instant to = call.query("to")
-                .map(text -> UsageResource.time("to", text, now))
+                .map(text -> UsageResource.time("to", text, now, UsageResource.zone(call)))
                 .orElse(Instant.ofEpochMilli(Long.MAX_VALUE));
         if (from.isAfter(to)) {
             throw AdminException.badRequest("from", "The period is empty.", "a time before " + to);

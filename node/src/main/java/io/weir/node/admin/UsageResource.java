@@ -16,7 +16,10 @@ import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.time.LocalDate;
 import java.time.OffsetDateTime;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
@@ -79,15 +82,24 @@ public final class UsageResource extends AdminExtension {
     }
 
     private CompletionStage<HttpResponse> report(AdminRequest call, NameCheck names) {
-        Selection selection = selection(call, STORED, "from", "to", "step", "compare", "format");
+        Selection selection = selection(call, STORED, "from", "to", "step", "compare", "format", "zone");
         Instant now = clock.instant();
-        Instant to = call.query("to").map(text -> time("to", text, now)).orElse(now);
-        Instant from = call.query("from").map(text -> time("from", text, now)).orElse(to.minus(Duration.ofHours(1)));
+        Optional<Step> step = call.query("step").map(text -> word("step", text, List.of(Step.values())));
+        String first = call.query("from").orElse("");
+        String last = call.query("to").orElse("now");
+        ZoneId zone = zone(call);
+        Instant to = time("to", last, now, zone);
+        Instant from = call.query("from").isPresent() ? time("from", first, now, zone) : to.minus(Duration.ofHours(1));
         if (!from.isBefore(to)) {
             throw AdminException.badRequest("from", "The period is empty.", "a time before " + to);
         }
-        Optional<Step> step = call.query("step").map(text -> word("step", text, List.of(Step.values())));
-        UsageService.Query query = new UsageService.Query(from, to, selection, step, call.flag("compare"));
+        // A time such as 24h is not meant to the minute, so it selects whole steps. The present includes the unfinished
+        // one.
+        Step whole = step.orElse(Step.MINUTE);
+        from = isDate(first) || (first.isEmpty() && isDate(last)) ? from : whole.start(from, zone);
+        to = isDate(last) ? to : to.equals(now) ? whole.next(to, zone) : whole.start(to, zone);
+        UsageService.Query query =
+                new UsageService.Query(usage.round(from), usage.round(to), selection, step, call.flag("compare"), zone);
         step.filter(wanted -> wanted != Step.DAY).ifPresent(wanted -> checkKept(query, wanted));
         Format format = call.query("format")
                 .map(text -> word("format", text, List.of(Format.values())))
@@ -102,6 +114,31 @@ public final class UsageResource extends AdminExtension {
     private static CompletionStage<UsageReport> checked(AdminRequest call, NameCheck names, UsageReport report) {
         return names.ofFilters(call, !report.rows().isEmpty(), Instant.parse(report.from()))
                 .thenApply(report::withUnknown);
+    }
+
+    /** Whether the text is a date, with or without a time. */
+    private static boolean isDate(String text) {
+        return text.matches("\\d{4}-.*");
+    }
+
+    /** The parameter {@code zone}, or else the offset of {@code from}, or of {@code to}. */
+    static ZoneId zone(AdminRequest call) {
+        Optional<String> zone = call.query("zone").map(text -> text.replace(' ', '+'));
+        try {
+            return zone.map(ZoneId::of)
+                    .or(() -> call.query("from").or(() -> call.query("to")).flatMap(UsageResource::offset))
+                    .orElse(ZoneOffset.UTC);
+        } catch (DateTimeException e) {
+            throw AdminException.invalidValue("zone", zone.orElse(""), "a time zone such as Europe/Berlin or +06:00");
+        }
+    }
+
+    private static Optional<ZoneId> offset(String time) {
+        try {
+            return Optional.of(OffsetDateTime.parse(time.replace(' ', '+')).getOffset());
+        } catch (DateTimeException e) {
+            return Optional.empty();
+        }
     }
 
     private void checkKept(UsageService.Query query, Step step) {
@@ -158,8 +195,8 @@ public final class UsageResource extends AdminExtension {
                         field, text, words.stream().map(EnumNames::of).collect(Collectors.joining(", "))));
     }
 
-    /** Reads a time, a date (UTC), or how long ago. */
-    static Instant time(String field, String text, Instant now) {
+    /** Reads a time, a date in {@code zone}, or how long ago. */
+    static Instant time(String field, String text, Instant now, ZoneId zone) {
         try {
             Optional<Duration> ago = text.equals("now")
                     ? Optional.of(Duration.ZERO)
@@ -167,9 +204,10 @@ public final class UsageResource extends AdminExtension {
                             ? Optional.of(Duration.parse("P" + text).abs())
                             : Units.duration(text.replaceFirst("^-", ""));
             // A plus sign that was not percent-encoded arrives as a space.
-            Instant time = ago.map(now::minus).orElseGet(() -> OffsetDateTime.parse(
-                            text.contains("T") ? text.replace(' ', '+') : text + "T00:00Z")
-                    .toInstant());
+            Instant time = ago.map(now::minus)
+                    .orElseGet(() -> text.contains("T")
+                            ? OffsetDateTime.parse(text.replace(' ', '+')).toInstant()
+                            : LocalDate.parse(text).atStartOfDay(zone).toInstant());
             if (!time.isBefore(Instant.EPOCH) && time.isBefore(LATEST)) {
                 return time;
             }

@@ -3,6 +3,9 @@ package io.weir.node.state;
 import io.weir.protocol.admin.UsageReport;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.LocalDate;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -51,6 +54,23 @@ public interface UsageService {
         public long ceiling(long epochSecond) {
             return floor(epochSecond + seconds - 1);
         }
+
+        /** The start of the step that has this time. Only days depend on the zone. */
+        public Instant start(Instant time, ZoneId zone) {
+            return this == DAY
+                    ? LocalDate.ofInstant(time, zone).atStartOfDay(zone).toInstant()
+                    : Instant.ofEpochSecond(floor(time.getEpochSecond()));
+        }
+
+        /** The start of the step after it. */
+        public Instant next(Instant time, ZoneId zone) {
+            return this == DAY
+                    ? LocalDate.ofInstant(time, zone)
+                            .plusDays(1)
+                            .atStartOfDay(zone)
+                            .toInstant()
+                    : start(time, zone).plusSeconds(seconds);
+        }
     }
 
     /** @param top the number of keys to return */
@@ -64,8 +84,17 @@ public interface UsageService {
         }
     }
 
-    /** @param compare also count the period before */
-    record Query(Instant from, Instant to, Selection selection, Optional<Step> step, boolean compare) {}
+    /**
+     * The period is widened to the resolution that is kept. Reports that must not overlap {@link #round} it first.
+     *
+     * @param compare also count the period before
+     * @param zone in which the steps of a day begin
+     */
+    record Query(Instant from, Instant to, Selection selection, Optional<Step> step, boolean compare, ZoneId zone) {
+        public Query(Instant from, Instant to, Selection selection, Optional<Step> step, boolean compare) {
+            this(from, to, selection, step, compare, ZoneOffset.UTC);
+        }
+    }
 
     /** Includes every request that had ended before the call, and has stored them on all nodes that are not missing. */
     CompletionStage<UsageReport> report(Query query);
@@ -83,4 +112,16 @@ public interface UsageService {
 
     /** The oldest time that is kept in this resolution. */
     Instant keptSince(Step step);
+
+    /**
+     * Where the counts can be divided for this time: at its minute, or at the nearest hour or UTC day if only these are kept. Both
+     * ends of a period are rounded alike, so that neighbouring periods count no request twice.
+     */
+    default Instant round(Instant time) {
+        Step kept = !time.isBefore(keptSince(Step.MINUTE))
+                ? Step.MINUTE
+                : time.isBefore(keptSince(Step.HOUR)) ? Step.DAY : Step.HOUR;
+        return Instant.ofEpochSecond(
+                kept.floor(time.getEpochSecond() + (kept == Step.MINUTE ? 0 : (kept.seconds - 1) / 2)));
+    }
 }

@@ -148,7 +148,8 @@ class StatusResourceTest {
                 List.of(new ErrorsReport.Affected("acme", 3)),
                 List.of(),
                 List.of(),
-                status == 404);
+                status == 404,
+                null);
         assertThat(Findings.ofErrors(new ErrorsReport(List.of(group), 1, List.of(), List.of()), NOW).stream()
                         .map(Finding::text)
                         .findAny())

@@ -66,7 +66,7 @@ class UsageResourceTest {
                 "by=route&consumer=acme&status=4xx | shop/v2=1",
                 "by=consumer&compare=true | acme=2<1 beta=1<0 gone=0<1",
                 "step=minute&compare=true | 2026-12-01T11:30:00Z=3<2",
-                "step=day | 2026-12-01T00:00:00Z=5"
+                "step=day | 2026-12-01T00:00:00+01:00=3"
             })
     void groupsFiltersAndCompares(String query, String expected) throws Exception {
         UsageReport report =
@@ -104,11 +104,40 @@ class UsageResourceTest {
                 "top=0",
                 "route=a&route=b",
                 "step=minute&from=2026-11-01&to=2026-11-02",
+                "zone=Mars",
                 "format=xml"
             })
     void mistakesNameTheParameter(String query) throws Exception {
         HttpResponse<String> response = admin.get("/v1/usage?" + query);
         assertThat(response.statusCode()).isEqualTo(400);
         assertThat(AdminClient.json(response).path("field").asText()).isEqualTo(query.substring(0, query.indexOf('=')));
+    }
+
+    /** The requests are at 10:30 and 11:30 UTC on 1 December. At +13:00, midnight is between them. */
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "0 | from=2026-12-01T00:00:00%2B13:00&to=2026-12-02T00:00:00%2B13:00&step=day | 2026-12-01T00:00:00+13:00=2",
+                "0 | from=2026-12-02T00:00:00%2B13:00&to=2026-12-03T00:00:00%2B13:00&step=day | 2026-12-02T00:00:00+13:00=3",
+                "0 | from=2026-12-01T10:00:00Z&to=2026-12-01T10:30:20Z | ''",
+                "0 | from=2026-12-01T10:30:20Z&to=2026-12-01T11:15:00Z&step=hour | 2026-12-01T10:00:00Z=2",
+                "0 | from=2026-12-01T11:15:00Z&step=hour | 2026-12-01T11:00:00Z=3",
+                "9 | from=2026-12-01&to=9999-01-01&zone=Pacific/Auckland&step=day | 2026-12-01T00:00:00+13:00=2 2026-12-02T00:00:00+13:00=3",
+                "9 | from=2026-12-01&to=2026-12-02&zone=Asia/Kolkata&step=day | 2026-12-01T00:00:00+05:30=5",
+                "200 | from=2026-11-30&to=2026-12-01&zone=%2B06:00&step=day | ''",
+                "200 | from=2026-12-01&to=2026-12-02&zone=%2B06:00&step=day | 2026-12-01T00:00:00+06:00=5",
+                "200 | from=2026-12-01&to=2026-12-02&zone=-06:00&step=day | 2026-12-01T00:00:00-06:00=5",
+                "200 | from=2026-12-02&to=2026-12-03&zone=%2B06:00 | ''"
+            })
+    void neighbouringReportsCountEachRequestOnce(int daysLater, String query, String expected) throws Exception {
+        now = now.plusSeconds(daysLater * 86_400L);
+        UsageReport report =
+                new ObjectMapper().readValue(admin.get("/v1/usage?" + query).body(), UsageReport.class);
+
+        assertThat(report.rows().stream()
+                        .map(row -> row.time() + "=" + row.figures().requests())
+                        .collect(Collectors.joining(" ")))
+                .isEqualTo(expected);
     }
 }

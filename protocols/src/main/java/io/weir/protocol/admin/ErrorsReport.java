@@ -1,7 +1,9 @@
 package io.weir.protocol.admin;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * {@code GET /v1/errors?state=&route=&consumer=&upstream=&status=&from=&to=&limit=}: failures before rejections (4xx), then the
@@ -22,7 +24,9 @@ public record ErrorsReport(List<Group> groups, int total, List<String> missing, 
      * @param minutes the counts of the last 60 minutes, the current one last
      * @param hours the counts of the last 48 hours, the current one last
      * @param byClient a rejection (4xx), or a reset that the client caused
+     * @param countInPeriod in a list: the errors between {@code from} and {@code to}; null if they cannot be told apart any longer
      */
+    @JsonInclude(JsonInclude.Include.NON_NULL)
     public record Group(
             String id,
             String type,
@@ -41,7 +45,8 @@ public record ErrorsReport(List<Group> groups, int total, List<String> missing, 
             List<Affected> consumers,
             List<Long> minutes,
             List<Long> hours,
-            boolean byClient) {}
+            boolean byClient,
+            @Nullable Long countInPeriod) {}
 
     public record Affected(String consumer, long count) {}
 

@@ -134,7 +134,12 @@ public final class ClusterErrors implements ErrorService, AutoCloseable {
                     return new ErrorsReport(
                             found.stream()
                                     .limit(query.limit())
-                                    .map(group -> group.report(now))
+                                    .map(group -> group.report(
+                                            now,
+                                            group.countBetween(
+                                                    query.from().toEpochMilli(),
+                                                    query.to().toEpochMilli(),
+                                                    now)))
                                     .toList(),
                             found.size(),
                             missing,

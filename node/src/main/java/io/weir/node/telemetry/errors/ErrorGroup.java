@@ -219,22 +219,34 @@ record ErrorGroup(
     private boolean affects(String consumer, Instant from, Instant to) {
         return tallies.values().stream()
                         .flatMap(tally -> Stream.ofNullable(tally.consumers().get(consumer)))
-                        .anyMatch(share -> share.last() >= from.toEpochMilli() && share.first() <= to.toEpochMilli())
+                        .anyMatch(share -> share.last() >= from.toEpochMilli() && share.first() < to.toEpochMilli())
                 || samples.stream()
                         .filter(sample -> sample.consumer().equals(consumer))
                         .map(sample -> Instant.parse(sample.time()))
-                        .anyMatch(time -> !time.isBefore(from) && !time.isAfter(to));
+                        .anyMatch(time -> !time.isBefore(from) && time.isBefore(to));
     }
 
-    /** As precise as the finest trend that reaches back to {@code from}. */
     private boolean occurred(long from, long to, long now) {
-        if (last.time() < from || first.time() > to) {
-            return false;
+        return countBetween(from, to, now).map(count -> count > 0).orElse(last.time() >= from && first.time() < to);
+    }
+
+    /** Both ends are rounded alike, so that neighbouring periods count no error twice. Empty if one is older than the trends. */
+    Optional<Long> countBetween(long from, long to, long now) {
+        return countSince(from, now).flatMap(all -> countSince(to, now).map(later -> all - later));
+    }
+
+    /** As precise as the finest trend that reaches back to {@code time}. */
+    private Optional<Long> countSince(long time, long now) {
+        if (time > last.time()) {
+            return Optional.of(0L);
         }
-        if (first.time() >= from || last.time() <= to || now - from > TimeUnit.HOURS.toMillis(47)) {
-            return true;
+        if (time <= first.time()) {
+            return Optional.of(tallies.values().stream().mapToLong(Tally::count).sum());
         }
-        return count(now - from > TimeUnit.MINUTES.toMillis(59) ? Tally::hours : Tally::minutes, from, to) > 0;
+        return now - time > TimeUnit.HOURS.toMillis(47)
+                ? Optional.empty()
+                : Optional.of(count(
+                        now - time > TimeUnit.MINUTES.toMillis(59) ? Tally::hours : Tally::minutes, time, last.time()));
     }
 
     /** The errors in all intervals that the period touches. */
@@ -257,7 +269,8 @@ record ErrorGroup(
                 .toList();
     }
 
-    ErrorsReport.Group report(long now) {
+    /** @param inPeriod of the query, if it is known */
+    ErrorsReport.Group report(long now, Optional<Long> inPeriod) {
         Map<String, Long> consumers = new TreeMap<>();
         tallies.values().forEach(tally -> tally.consumers()
                 .forEach((name, share) -> consumers.merge(name, share.count(), Long::sum)));
@@ -282,12 +295,13 @@ record ErrorGroup(
                         .toList(),
                 trend(Tally::minutes, now),
                 trend(Tally::hours, now),
-                key.byClient());
+                key.byClient(),
+                inPeriod.orElse(null));
     }
 
     ErrorsReport.Detail detail(long now, List<String> missing) {
         return new ErrorsReport.Detail(
-                report(now),
+                report(now, Optional.empty()),
                 samples,
                 notes.stream()
                         .map(note -> new ErrorsReport.Activity(

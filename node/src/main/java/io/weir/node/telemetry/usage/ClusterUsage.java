@@ -10,6 +10,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
@@ -17,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /** Runs the counting, storing and copying of usage, and answers queries. */
@@ -27,6 +30,9 @@ public final class ClusterUsage implements UsageService, AutoCloseable {
 
     /** A request is on another node's disk after two of these. */
     private static final Duration COPY = Duration.ofSeconds(3);
+
+    /** For time zones, and clocks of other nodes that are ahead. */
+    private static final Duration MARGIN = Duration.ofDays(1);
 
     private static final Duration COMPACT = Duration.ofMinutes(1);
 
@@ -102,43 +108,63 @@ public final class ClusterUsage implements UsageService, AutoCloseable {
     }
 
     private UsageReport read(Query query, List<String> missing) throws IOException {
-        long from = floor(query, query.from().getEpochSecond());
+        long first = query.from().getEpochSecond();
         long last = query.to().minusNanos(1).getEpochSecond();
-        long to = resolution(query, last).ceiling(last + 1);
+        Instant from = Instant.ofEpochSecond(store.resolutionAt(first).floor(first));
+        Instant to = Instant.ofEpochSecond(store.resolutionAt(last).ceiling(last + 1));
         Optional<UsageGroups.Earlier> earlier = Optional.empty();
         if (query.compare()) {
-            long start = floor(query, from - (to - from));
-            earlier = Optional.of(new UsageGroups.Earlier(
-                    groups(query, start, from), Instant.ofEpochSecond(start), Instant.ofEpochSecond(from), to - from));
+            UnaryOperator<Instant> back = periodBefore(from, to, query.zone());
+            earlier =
+                    Optional.of(new UsageGroups.Earlier(groups(query, from, to, back), round(back.apply(from)), from));
         }
-        return groups(query, from, to)
-                .report(
-                        Instant.ofEpochSecond(from),
-                        Instant.ofEpochSecond(to),
-                        query.step().isPresent(),
-                        earlier,
-                        missing);
+        ZoneId labels = query.step().equals(Optional.of(Step.DAY)) ? query.zone() : ZoneOffset.UTC;
+        return groups(query, from, to, time -> time)
+                .report(from, to, query.step().map(step -> labels), earlier, missing);
     }
 
-    private Step resolution(Query query, long second) {
-        return query.step().orElse(store.resolutionAt(second));
+    /** Whole days are shifted in the calendar, because a change of daylight saving time gives them different lengths. */
+    private static UnaryOperator<Instant> periodBefore(Instant from, Instant to, ZoneId zone) {
+        if (Step.DAY.start(from, zone).equals(from) && Step.DAY.start(to, zone).equals(to)) {
+            long days = ChronoUnit.DAYS.between(from.atZone(zone), to.atZone(zone));
+            return time -> time.atZone(zone).minusDays(days).toInstant();
+        }
+        return time -> time.minus(Duration.between(from, to));
     }
 
-    private long floor(Query query, long second) {
-        return resolution(query, second).floor(second);
-    }
-
-    private UsageGroups groups(Query query, long from, long to) throws IOException {
+    /** @param shift from a time of the report to the time that is counted for it */
+    private UsageGroups groups(Query query, Instant from, Instant to, UnaryOperator<Instant> shift) throws IOException {
         UsageGroups groups = new UsageGroups(query.selection());
-        for (UsageStore.Segment segment : store.covering(from, to, query.step().orElse(Step.DAY))) {
-            Optional<UsageStore.Content> content = store.get(segment);
-            if (content.isPresent()) {
-                groups.add(
-                        query.step().map(step -> step.floor(segment.start())).orElse(UsageGroups.NO_TIME),
-                        content.get().bytes());
-            }
+        if (query.step().isEmpty()) {
+            add(groups, UsageGroups.NO_TIME, shift.apply(from), shift.apply(to));
+            return groups;
+        }
+        Step step = query.step().get();
+        // Only the steps that can have counts are visited, however long the period is.
+        Duration ahead = Duration.between(shift.apply(from), from);
+        Instant oldest = keptSince(Step.DAY).minus(MARGIN).plus(ahead);
+        Instant end = earliest(to, clock.instant().plus(MARGIN).plus(ahead));
+        for (Instant start = from.isBefore(oldest) ? oldest : from; start.isBefore(end); ) {
+            Instant label = step.start(start, query.zone());
+            Instant next = step.next(start, query.zone());
+            add(groups, label.getEpochSecond(), shift.apply(start), shift.apply(earliest(next, to)));
+            start = next;
         }
         return groups;
+    }
+
+    private static Instant earliest(Instant one, Instant other) {
+        return one.isBefore(other) ? one : other;
+    }
+
+    private void add(UsageGroups groups, long label, Instant from, Instant to) throws IOException {
+        for (UsageStore.Segment segment :
+                store.covering(round(from).getEpochSecond(), round(to).getEpochSecond(), Step.DAY)) {
+            Optional<UsageStore.Content> content = store.get(segment);
+            if (content.isPresent()) {
+                groups.add(label, content.get().bytes());
+            }
+        }
     }
 
     @Override
@@ -159,7 +185,8 @@ public final class ClusterUsage implements UsageService, AutoCloseable {
                     for (byte[] table : replies.byNode().values()) {
                         groups.add(UsageGroups.NO_TIME, table);
                     }
-                    return groups.report(from, from.plus(length), false, Optional.empty(), replies.missing());
+                    return groups.report(
+                            from, from.plus(length), Optional.empty(), Optional.empty(), replies.missing());
                 }));
     }
 

@@ -10,6 +10,8 @@ import io.weir.protocol.admin.UsageReport.Figures;
 import io.weir.protocol.admin.UsageReport.Row;
 import java.io.IOException;
 import java.time.Instant;
+import java.time.ZoneId;
+import java.time.format.DateTimeFormatter;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -85,29 +87,29 @@ final class UsageGroups {
         }
     }
 
-    /** The counts of an earlier period, {@code shift} seconds before. */
-    record Earlier(UsageGroups groups, Instant from, Instant to, long shift) {}
+    /** The counts of an earlier period, with the times of the steps that they are compared with. */
+    record Earlier(UsageGroups groups, Instant from, Instant to) {}
 
-    UsageReport report(Instant from, Instant to, boolean steps, Optional<Earlier> earlier, List<String> missing) {
+    /** @param zone in which the times of steps are written; empty for a report without steps */
+    UsageReport report(
+            Instant from, Instant to, Optional<ZoneId> zone, Optional<Earlier> earlier, List<String> missing) {
         // A key that has fallen silent is what a comparison is looked at for.
-        earlier.ifPresent(before -> before.groups
-                .groups
-                .keySet()
-                .forEach(group -> groups.putIfAbsent(shifted(group, before.shift), NOTHING)));
+        earlier.ifPresent(before -> before.groups.groups.keySet().forEach(group -> groups.putIfAbsent(group, NOTHING)));
         Map<List<String>, Integer> ranks = ranks();
         List<Group> all = groups.keySet().stream()
-                .filter(group -> (group.time != NO_TIME) == steps)
+                .filter(group -> (group.time != NO_TIME) == zone.isPresent())
                 .toList();
         List<Row> rows = all.stream()
                 .filter(group -> ranks.containsKey(group.values))
                 .sorted(Comparator.comparingLong(Group::time)
                         .thenComparing(group -> ranks.getOrDefault(group.values, 0)))
                 .map(group -> new Row(
-                        steps ? Instant.ofEpochSecond(group.time).toString() : null,
+                        zone.map(id -> Instant.ofEpochSecond(group.time).atZone(id))
+                                .map(DateTimeFormatter.ISO_OFFSET_DATE_TIME::format)
+                                .orElse(null),
                         key(group),
                         figures(group),
-                        earlier.map(before -> before.groups.figures(shifted(group, -before.shift)))
-                                .orElse(null)))
+                        earlier.map(before -> before.groups.figures(group)).orElse(null)))
                 .toList();
         return new UsageReport(
                 from.toString(),
@@ -121,10 +123,6 @@ final class UsageGroups {
                 merged,
                 missing,
                 List.of());
-    }
-
-    private static Group shifted(Group group, long seconds) {
-        return group.time == NO_TIME ? group : new Group(group.time + seconds, group.values);
     }
 
     private Figures figures(Group group) {

@@ -234,4 +234,24 @@ class ClusterErrorsTest {
                         .join()))
                 .containsExactly(3L, 1L);
     }
+
+    @Test
+    void neighbouringPeriodsCountEachErrorOnce() {
+        Instant start = Instant.ofEpochMilli(now.get());
+        for (int minute = 0; minute < 3; minute++) {
+            fail(a, "acme", 1);
+            groups(a);
+            now.addAndGet(60_000);
+        }
+        List<Instant> ends = List.of(start.minusSeconds(60), start, start.plusSeconds(61), start.plusSeconds(600));
+        assertThat(Stream.of(0, 1, 2).map(i -> a
+                        .list(new ErrorService.Query(Set.of(), Set.of(), "", "", "", ends.get(i), ends.get(i + 1), 10))
+                        .toCompletableFuture()
+                        .join()
+                        .groups()
+                        .stream()
+                        .map(Group::countInPeriod)
+                        .toList()))
+                .containsExactly(List.of(), List.of(1L), List.of(2L));
+    }
 }
