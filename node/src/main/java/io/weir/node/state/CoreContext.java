@@ -40,6 +40,11 @@ public interface CoreContext extends FilterContext {
     /** Adds to the timeout of the wait that the calling filter is about to begin. */
     void extendWait(long nanos);
 
+    /** For calls to other servers that are made for this request. Allocates. */
+    default CallContext callContext() {
+        return CallContext.NONE;
+    }
+
     /** Whether the policy is switched on now. */
     boolean isOn(Policy.Maintenance policy);
 

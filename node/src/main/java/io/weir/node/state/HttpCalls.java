@@ -32,6 +32,10 @@ public interface HttpCalls {
             trust = List.copyOf(trust);
         }
 
+        public Call withFields(Map<String, String> others) {
+            return new Call(method, uri, others, body, timeout, maxBytes, trust);
+        }
+
         public static Call get(URI uri, Duration timeout, int maxBytes, List<X509Certificate> trust) {
             return new Call("GET", uri, Map.of(), new byte[0], timeout, maxBytes, trust);
         }

@@ -36,6 +36,7 @@ public final class RequestTrace {
     private final String[] eventNames = new String[MAX_EVENTS];
     private final long[] eventNanos = new long[MAX_EVENTS];
     private final List<Attempt> attempts = new ArrayList<>(1);
+    private final List<CallContext> calls = new ArrayList<>(0);
     private int eventCount;
     private int attemptCount;
     private String phase = "";
@@ -80,6 +81,7 @@ public final class RequestTrace {
         }
         hasTrustedParent = continued && trusted;
         spanId = random.getAsLong();
+        calls.clear();
         eventCount = 0;
         attemptCount = 0;
         phase = "";
@@ -147,14 +149,32 @@ public final class RequestTrace {
         return header;
     }
 
-    /** The final decision. A failed attempt counts even if a retry or the cache hid it from the client. */
+    /** The final decision. A failed attempt or call counts even if a retry or the cache hid it from the client. */
     public boolean isKept(boolean failed, long nanos) {
         if (sampled) {
             return true;
         }
         boolean attemptFailed = attemptCount > 0
                 && (attempts.get(0).status >= 500 || !attempts.get(0).error.isEmpty());
+        for (int i = 0; i < calls.size(); i++) {
+            for (CallContext.Span span : calls.get(i).spans()) {
+                attemptFailed |= span.status >= 500 || span.status == 0 && span.endNanos != 0;
+            }
+        }
         return sampling.atEnd(failed || attemptFailed || attemptCount > 1, nanos);
+    }
+
+    boolean isSampled() {
+        return sampled;
+    }
+
+    void add(CallContext context) {
+        calls.add(context);
+    }
+
+    /** The calls to other servers than backends. */
+    public List<CallContext.Span> calls() {
+        return calls.stream().flatMap(context -> context.spans().stream()).toList();
     }
 
     public List<Event> events() {

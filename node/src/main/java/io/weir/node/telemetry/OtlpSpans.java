@@ -14,6 +14,7 @@ import io.opentelemetry.sdk.trace.data.EventData;
 import io.opentelemetry.sdk.trace.data.LinkData;
 import io.opentelemetry.sdk.trace.data.SpanData;
 import io.opentelemetry.sdk.trace.data.StatusData;
+import io.weir.node.state.CallContext;
 import io.weir.node.state.EndpointPlan;
 import io.weir.node.state.RecentRequests;
 import io.weir.node.state.RequestTrace;
@@ -21,6 +22,7 @@ import io.weir.node.telemetry.RequestRecorder.EndedTrace;
 import io.weir.protocol.grpc.GrpcCode;
 import io.weir.protocol.http.Method;
 import java.net.InetSocketAddress;
+import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -56,6 +58,7 @@ final class OtlpSpans {
     void addTo(List<SpanData> spans) {
         SpanContext server = context(request.spanId());
         spans.add(server(server));
+        trace.calls().forEach(call -> spans.add(call(server, call)));
         for (int i = 0; i < trace.attempts().size(); i++) {
             spans.add(client(server, i));
         }
@@ -140,6 +143,33 @@ final class OtlpSpans {
                 (last ? trace.endNanos() : attempt.endNanos) + clockOffset,
                 to.build(),
                 events,
+                resource);
+    }
+
+    private SpanData call(SpanContext server, CallContext.Span call) {
+        long end = call.endNanos;
+        URI uri = call.uri;
+        String host = String.valueOf(uri.getHost());
+        AttributesBuilder to = common(call.method, call.status, call.error);
+        put(
+                to,
+                "url.full",
+                uri.getScheme() + "://" + host + (uri.getPort() < 0 ? "" : ":" + uri.getPort()) + uri.getRawPath());
+        put(to, "server.address", host);
+        put(
+                to,
+                "server.port",
+                uri.getPort() >= 0 ? uri.getPort() : "https".equalsIgnoreCase(uri.getScheme()) ? 443 : 80);
+        return new Span(
+                name(call.method),
+                SpanKind.CLIENT,
+                context(SpanId.fromLong(call.id)),
+                server,
+                status(call.error),
+                call.startNanos + clockOffset,
+                (end == 0 ? Math.max(call.startNanos, trace.endNanos()) : end) + clockOffset,
+                to.build(),
+                List.of(),
                 resource);
     }
 

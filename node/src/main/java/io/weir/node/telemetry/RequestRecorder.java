@@ -1,6 +1,7 @@
 package io.weir.node.telemetry;
 
 import io.weir.config.formation.OtlpSettings;
+import io.weir.node.state.CallContext;
 import io.weir.node.state.ExchangeRecord;
 import io.weir.node.state.RequestTrace;
 import io.weir.protocol.grpc.GrpcCode;
@@ -52,7 +53,8 @@ final class RequestRecorder {
             long startNanos,
             long endNanos,
             List<RequestTrace.Event> events,
-            List<RequestTrace.Attempt> attempts) {}
+            List<RequestTrace.Attempt> attempts,
+            List<CallContext.Span> calls) {}
 
     RequestRecorder(RequestRing.Writer ring, @Nullable BatchQueue<EndedTrace> traces, OtlpSettings.Sampling sampling) {
         this.ring = ring;
@@ -96,7 +98,8 @@ final class RequestRecorder {
                 exchange.startNanos,
                 exchange.endNanos,
                 trace.events(),
-                trace.takeAttempts());
+                trace.takeAttempts(),
+                trace.calls());
     }
 
     private static int port(RequestHead head, boolean secure) {

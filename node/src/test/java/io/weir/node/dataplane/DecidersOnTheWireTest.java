@@ -276,4 +276,26 @@ class DecidersOnTheWireTest {
             assertThat(client.get("/").status()).as("gone").isEqualTo(status);
         }
     }
+
+    @Test
+    void callsCarryTheRequestIdAndTheClientsTrace() {
+        String parent = "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01";
+        try (TestBackend decider = TestBackend.answering(request -> answer(200));
+                TestGateway gateway = gateway(decider(decider, ""));
+                WireClient client = gateway.client()) {
+            client.get("/", "traceparent: " + parent + "\r\ntracestate: a=1\r\nX-Request-Id: r1\r\n");
+            assertThat(decider.request().field("traceparent")).contains(parent);
+            assertThat(decider.request().field("tracestate")).contains("a=1");
+            assertThat(decider.request().field("X-Request-Id")).contains("r1");
+            assertThat(client.get("/", "traceparent: \u00e9\r\ntracestate: \u00e9\r\n")
+                            .status())
+                    .isEqualTo(200);
+            assertThat(decider.request().field("traceparent")).isEmpty();
+        }
+        try (TestGateway gateway = gateway(introspection(""));
+                WireClient client = gateway.client()) {
+            client.get("/", "Authorization: Bearer t\r\nX-Request-Id: r2\r\n");
+            assertThat(issuer.requestId(TestIssuer.INTROSPECT)).isEqualTo("r2");
+        }
+    }
 }

@@ -8,6 +8,8 @@ import io.opentelemetry.proto.trace.v1.Span;
 import io.opentelemetry.proto.trace.v1.Status.StatusCode;
 import io.weir.config.formation.NodeSettings;
 import io.weir.config.formation.NodeSettingsReader;
+import io.weir.node.outbound.OutboundCalls;
+import io.weir.node.state.Revocations;
 import io.weir.node.state.TrafficRecorder;
 import io.weir.node.testkit.FakePorts;
 import io.weir.node.testkit.TestBackend;
@@ -359,5 +361,43 @@ class TracingTest {
         assertThat(loaded)
                 .anyMatch(name -> name.startsWith("kamon."))
                 .noneMatch(name -> name.contains("opentelemetry"));
+    }
+
+    @Test
+    void aCallForARequestIsPartOfItsTrace() throws Exception {
+        Telemetry telemetry = Telemetry.start(settings(), "1.2.3");
+        open.push(telemetry);
+        TestBackend decider = TestBackend.saying("yes");
+        open.push(decider);
+        TestGateway gateway = TestGateway.reporting(
+                telemetry,
+                FakePorts.NO_LIMITS,
+                FakePorts.asking(new OutboundCalls(), ref -> new byte[0], Revocations.NONE, Runnable::run),
+                """
+                weir: 1
+                listeners: [{ name: public, address: "127.0.0.1:0" }]
+                policies:
+                  - { name: id, request-id: { header: X-Correlation-Id } }
+                  - name: in
+                    authenticate: { any-of: [{ forward-auth: { url: "http://%s/check?key=secret", copy-request-headers: [TraceState] } }] }
+                upstreams: [{ name: good, endpoints: ["%s"] }]
+                routes: [{ name: all, match: { path: /** }, policies: [id, in], to: good }]
+                """
+                        .formatted(decider.address(), good.address()));
+        open.push(gateway);
+        new Node(telemetry, gateway).get("public", "/", "tracestate: other=1\r\n");
+
+        List<Span> spans = spans(3);
+        Span call = spans.get(1);
+        assertThat(call.getParentSpanId()).isEqualTo(spans.get(0).getSpanId());
+        assertThat(map(call.getAttributesList()))
+                .containsEntry("url.full", "http://" + decider.address() + "/check")
+                .containsEntry("http.response.status_code", "200");
+        assertThat(decider.request().field("traceparent"))
+                .contains("00-" + hex(spans.get(2).getTraceId()) + "-" + hex(call.getSpanId()) + "-01");
+        assertThat(decider.request().field("tracestate")).isEmpty();
+        assertThat(decider.request().field("X-Correlation-Id"))
+                .isPresent()
+                .isEqualTo(good.request().field("X-Correlation-Id"));
     }
 }

@@ -230,13 +230,21 @@ public final class TestGateway implements AutoCloseable {
 
     /** With one loop that reports to {@code recorders} only. */
     public static TestGateway reporting(TrafficRecorder.Factory recorders, Limiters limiters, String document) {
+        return reporting(recorders, limiters, UnaryOperator.identity(), document);
+    }
+
+    public static TestGateway reporting(
+            TrafficRecorder.Factory recorders,
+            Limiters limiters,
+            UnaryOperator<CompilerPorts> change,
+            String document) {
         return start(
                 new TestGateway(
                         Transport.AUTO,
                         1,
                         limiters,
                         tls(Certificates.NONE),
-                        UnaryOperator.identity(),
+                        change,
                         new Snapshots(),
                         HostResolver.NONE,
                         recorders),

@@ -63,6 +63,7 @@ public final class TestIssuer implements AutoCloseable {
     });
     private final List<TestKey> published = new CopyOnWriteArrayList<>();
     private final Map<String, AtomicInteger> asked = new ConcurrentHashMap<>();
+    private final Map<String, String> requestIds = new ConcurrentHashMap<>();
     private final Map<String, String> documents = new ConcurrentHashMap<>();
     private final Map<String, String> opaque = new ConcurrentHashMap<>();
     private final TestLogins logins = new TestLogins(this);
@@ -98,6 +99,11 @@ public final class TestIssuer implements AutoCloseable {
     /** How often a path was asked for. */
     public int asked(String path) {
         return asked.computeIfAbsent(path, any -> new AtomicInteger()).get();
+    }
+
+    /** Of the last request for the path. */
+    public String requestId(String path) {
+        return requestIds.getOrDefault(path, "");
     }
 
     public void mood(Mood next) {
@@ -149,6 +155,7 @@ public final class TestIssuer implements AutoCloseable {
             String path = exchange.getRequestURI().getPath();
             String body = new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
             asked.computeIfAbsent(path, any -> new AtomicInteger()).incrementAndGet();
+            requestIds.put(path, String.valueOf(exchange.getRequestHeaders().getFirst("X-Request-Id")));
             switch (mood) {
                 case ERROR_500 -> send(exchange, 500, "{}");
                 case GARBAGE -> send(exchange, 200, "<html>what?</html>");

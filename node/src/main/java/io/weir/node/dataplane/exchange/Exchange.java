@@ -15,6 +15,7 @@ import io.weir.node.dataplane.loop.HeadBuffer;
 import io.weir.node.dataplane.loop.LoopContext;
 import io.weir.node.dataplane.tls.TlsConnection;
 import io.weir.node.decide.route.LocationRewriter;
+import io.weir.node.state.CallContext;
 import io.weir.node.state.CoreContext;
 import io.weir.node.state.EndpointPlan;
 import io.weir.node.state.ExchangeRecord;
@@ -845,6 +846,11 @@ public final class Exchange implements CoreContext, FilterContext.Background {
     @Override
     public String requestId() {
         return new String(requestId.bytes(), 0, requestId.length(), StandardCharsets.ISO_8859_1);
+    }
+
+    @Override
+    public CallContext callContext() {
+        return CallContext.of(head(), requestId.header(), requestId(), record.trace);
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.weir.config.model.Credential;
 import io.weir.node.filter.auth.Authenticator.AuthenticatorContext;
 import io.weir.node.filter.auth.Authenticator.CredentialStripper;
 import io.weir.node.filter.auth.token.IdentityProviders.TrustedCalls;
+import io.weir.node.state.CoreContext;
 import io.weir.node.state.HttpCalls;
 import io.weir.policy.api.DenialReason;
 import io.weir.policy.api.FilterContext;
@@ -72,14 +73,18 @@ final class ForwardAuthenticator implements Authenticator {
 
     private CompletionStage<HttpCalls.Reply> ask(FilterContext exchange) {
         try {
-            return calls.send(new HttpCalls.Call(
-                    "GET",
-                    policy.url(),
-                    question.fields(exchange),
-                    new byte[0],
-                    policy.timeout(),
-                    MAX_BYTES,
-                    List.of()));
+            return CoreContext.of(exchange)
+                    .callContext()
+                    .send(
+                            calls::send,
+                            new HttpCalls.Call(
+                                    "GET",
+                                    policy.url(),
+                                    question.fields(exchange),
+                                    new byte[0],
+                                    policy.timeout(),
+                                    MAX_BYTES,
+                                    List.of()));
         } catch (RuntimeException e) {
             return CompletableFuture.failedFuture(e); // the workers are overloaded
         }

@@ -6,6 +6,7 @@ import io.weir.node.filter.auth.OidcAuthenticator.LoginCookies;
 import io.weir.node.filter.auth.token.LoginFlow;
 import io.weir.node.filter.auth.token.LoginFlow.LoginResult;
 import io.weir.node.filter.auth.token.SessionToken;
+import io.weir.node.state.CoreContext;
 import io.weir.node.state.ReplayDetector;
 import io.weir.policy.api.DenialReason;
 import io.weir.policy.api.Filter.Outcome;
@@ -207,8 +208,12 @@ final class LoginEndpoints {
     }
 
     private Outcome end(FilterContext exchange, LoginFlow.CallbackParameters brought, String ticket) {
-        LoginResult ended =
-                logins.end(brought, ticket, exchange.loop(), outcome -> exchange.resume(arrived(exchange, outcome)));
+        LoginResult ended = logins.end(
+                brought,
+                ticket,
+                CoreContext.of(exchange).callContext(),
+                exchange.loop(),
+                outcome -> exchange.resume(arrived(exchange, outcome)));
         return ended == null ? Outcome.WAIT : arrived(exchange, ended);
     }
 

@@ -6,6 +6,7 @@ import io.weir.node.filter.auth.Authenticator.CredentialStripper;
 import io.weir.node.filter.auth.token.LoginFlow;
 import io.weir.node.filter.auth.token.SessionToken;
 import io.weir.node.filter.auth.token.Sessions;
+import io.weir.node.state.CoreContext;
 import io.weir.node.state.Revocations;
 import io.weir.policy.api.ConsumerPlan;
 import io.weir.policy.api.FilterContext;
@@ -70,6 +71,7 @@ final class OidcAuthenticator implements Authenticator {
             logins.refresh(
                     session,
                     parts.ports().replays(),
+                    CoreContext.of(exchange).callContext(),
                     exchange.loop(),
                     value -> later.onResult(refreshed(exchange, session, value)),
                     () -> {

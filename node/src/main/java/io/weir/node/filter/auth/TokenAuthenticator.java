@@ -75,10 +75,10 @@ final class TokenAuthenticator implements Authenticator {
         if (known != null) {
             return result(known);
         }
-        TokenValidator.Outcome outcome = judge.verify(
+        TokenValidator.Outcome outcome = judge.verifyFor(
+                exchange,
                 hash.clone(),
                 Arrays.copyOfRange(buffer, start, end),
-                exchange.loop(),
                 decided -> later.onResult(result(decided)));
         return outcome == null ? Result.PENDING : result(outcome);
     }

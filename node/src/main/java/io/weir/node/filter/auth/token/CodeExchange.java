@@ -5,6 +5,7 @@ import io.weir.node.filter.auth.token.KeySource.ProviderMetadata;
 import io.weir.node.filter.auth.token.LoginFlow.LoginResult;
 import io.weir.node.filter.auth.token.Sessions.SessionClaims;
 import io.weir.node.filter.auth.token.TokenValidator.Outcome;
+import io.weir.node.state.CallContext;
 import io.weir.node.state.HttpCalls;
 import io.weir.policy.api.support.Claims;
 import io.weir.protocol.hash.Sha256;
@@ -40,7 +41,13 @@ final class CodeExchange {
     }
 
     /** {@code then} is run on {@code loop}, once. */
-    void begin(ProviderMetadata provider, String code, LoginTicket ticket, Executor loop, Consumer<LoginResult> then) {
+    void begin(
+            ProviderMetadata provider,
+            String code,
+            LoginTicket ticket,
+            CallContext context,
+            Executor loop,
+            Consumer<LoginResult> then) {
         Map<String, String> form = Map.of(
                 "grant_type",
                 "authorization_code",
@@ -50,7 +57,8 @@ final class CodeExchange {
                 ticket.callback(),
                 "code_verifier",
                 ticket.verifier());
-        calls.post(
+        calls.within(context)
+                .post(
                         provider.token().orElseThrow(),
                         form,
                         provider.client(policy),

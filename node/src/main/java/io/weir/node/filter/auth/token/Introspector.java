@@ -4,8 +4,11 @@ import io.weir.config.model.Credential;
 import io.weir.node.decide.auth.TokenRules;
 import io.weir.node.decide.auth.TokenRules.TokenVerdict;
 import io.weir.node.filter.auth.token.IdentityProviders.FetchCounters;
+import io.weir.node.state.CallContext;
+import io.weir.node.state.CoreContext;
 import io.weir.node.state.HttpCalls;
 import io.weir.policy.api.DenialReason;
+import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.support.Claims;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -76,6 +79,16 @@ final class Introspector implements TokenValidator {
 
     @Override
     public @Nullable Outcome verify(byte[] hash, byte[] token, Executor loop, Consumer<Outcome> then) {
+        return verify(hash, token, loop, CallContext.NONE, then);
+    }
+
+    @Override
+    public @Nullable Outcome verifyFor(FilterContext exchange, byte[] hash, byte[] token, Consumer<Outcome> then) {
+        return verify(hash, token, exchange.loop(), CoreContext.of(exchange).callContext(), then);
+    }
+
+    private @Nullable Outcome verify(
+            byte[] hash, byte[] token, Executor loop, CallContext context, Consumer<Outcome> then) {
         if (token.length > MAX_LENGTH || token.length == 0) {
             return new Outcome.Bad(DenialReason.TOKEN_MALFORMED);
         }
@@ -97,15 +110,16 @@ final class Introspector implements TokenValidator {
             return Outcome.UNKNOWN;
         }
         if (first[0]) {
-            introspect(hash, token);
+            introspect(hash, token, context);
         }
         return null;
     }
 
-    private void introspect(byte[] hash, byte[] token) {
+    private void introspect(byte[] hash, byte[] token, CallContext context) {
         activeCalls.incrementAndGet();
         try {
-            calls.post(
+            calls.within(context)
+                    .post(
                             policy.endpoint(),
                             Map.of(
                                     "token",

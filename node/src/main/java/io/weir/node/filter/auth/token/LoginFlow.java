@@ -5,6 +5,7 @@ import io.weir.config.model.Credential;
 import io.weir.node.filter.auth.token.KeySource.ProviderMetadata;
 import io.weir.node.filter.auth.token.LoginTicket.LoginStates;
 import io.weir.node.filter.auth.token.SessionRefresh.RefreshResult;
+import io.weir.node.state.CallContext;
 import io.weir.node.state.ReplayDetector;
 import io.weir.node.state.Revocations.SessionRevoker;
 import io.weir.node.state.Sealer;
@@ -141,10 +142,11 @@ public final class LoginFlow {
     public void refresh(
             SessionToken session,
             ReplayDetector replays,
+            CallContext context,
             Executor loop,
             Consumer<@Nullable String> then,
             Runnable repeat) {
-        refresh.refresh(session, replays, loop, refreshed -> {
+        refresh.refresh(session, replays, context, loop, refreshed -> {
             if (refreshed instanceof RefreshResult.Elsewhere && sessions.isOutdated(session)) {
                 CompletableFuture.delayedExecutor(REPEAT_AFTER_MILLIS, TimeUnit.MILLISECONDS, loop)
                         .execute(repeat);
@@ -303,7 +305,7 @@ public final class LoginFlow {
      * @param then runs once on {@code loop} if this returns null
      */
     public @Nullable LoginResult end(
-            CallbackParameters brought, String cookie, Executor loop, Consumer<LoginResult> then) {
+            CallbackParameters brought, String cookie, CallContext context, Executor loop, Consumer<LoginResult> then) {
         LoginTicket ticket = LoginTicket.open(sealing, name(brought.state), brought.state, cookie);
         boolean issuers = brought.issuer.isEmpty() || brought.issuer.equals(policy.issuer());
         if (ticket == null || !issuers || brought.code.isEmpty()) {
@@ -319,7 +321,7 @@ public final class LoginFlow {
             return LoginResult.UNKNOWN;
         }
         try {
-            redemption.begin(provider.get(), brought.code, ticket, loop, ended -> {
+            redemption.begin(provider.get(), brought.code, ticket, context, loop, ended -> {
                 ending.decrementAndGet();
                 then.accept(ended);
             });

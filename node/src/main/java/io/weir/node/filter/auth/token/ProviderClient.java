@@ -2,6 +2,7 @@ package io.weir.node.filter.auth.token;
 
 import io.weir.config.model.Credential;
 import io.weir.config.model.SecretRef;
+import io.weir.node.state.CallContext;
 import io.weir.node.state.HttpCalls;
 import io.weir.node.state.Secrets;
 import io.weir.node.state.TlsContexts;
@@ -42,6 +43,11 @@ final class ProviderClient {
         this.calls = calls;
         this.secrets = secrets;
         this.workers = workers;
+    }
+
+    /** The same client for the calls of one request. */
+    ProviderClient within(CallContext context) {
+        return new ProviderClient(call -> context.send(calls, call), secrets, workers);
     }
 
     /** Returns the response whatever its status. */

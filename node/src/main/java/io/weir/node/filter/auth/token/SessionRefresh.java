@@ -7,6 +7,7 @@ import io.weir.node.filter.auth.token.KeySource.ProviderMetadata;
 import io.weir.node.filter.auth.token.Sessions.ProviderSessions;
 import io.weir.node.filter.auth.token.Sessions.SessionClaims;
 import io.weir.node.filter.auth.token.TokenValidator.Outcome;
+import io.weir.node.state.CallContext;
 import io.weir.node.state.HttpCalls;
 import io.weir.node.state.ReplayDetector;
 import io.weir.node.state.ReplayDetector.Seen;
@@ -106,7 +107,12 @@ final class SessionRefresh {
     }
 
     /** {@code then} is run on {@code loop}, once, never within this call. */
-    void refresh(SessionToken session, ReplayDetector replays, Executor loop, Consumer<RefreshResult> then) {
+    void refresh(
+            SessionToken session,
+            ReplayDetector replays,
+            CallContext context,
+            Executor loop,
+            Consumer<RefreshResult> then) {
         String generation = session.id() + " " + session.checked();
         CompletableFuture<RefreshResult> mine = new CompletableFuture<>();
         CompletableFuture<RefreshResult> others = recent.asMap().putIfAbsent(generation, mine);
@@ -118,7 +124,7 @@ final class SessionRefresh {
         }
         Runnable elect = () -> replays.check(mark(generation), loop, seen -> {
             if (seen == Seen.FIRST && clock.nanos() - quietUntil >= 0) {
-                ask(session, loop, mine);
+                ask(session, calls.within(context), loop, mine);
             } else {
                 mine.complete(seen == Seen.AGAIN ? RefreshResult.ELSEWHERE : RefreshResult.UNKNOWN);
             }
@@ -143,20 +149,21 @@ final class SessionRefresh {
         return new ReplayDetector.Mark(hash.getLong(), hash.getLong(), now, 0, now + 2 * REMEMBERED_SECONDS);
     }
 
-    private void ask(SessionToken session, Executor loop, CompletableFuture<RefreshResult> then) {
+    private void ask(
+            SessionToken session, ProviderClient client, Executor loop, CompletableFuture<RefreshResult> then) {
         Optional<ProviderMetadata> metadata = provider.get();
         Optional<URI> endpoint = metadata.flatMap(ProviderMetadata::token);
         if (endpoint.isEmpty()) {
             then.complete(RefreshResult.UNKNOWN);
             return;
         }
-        calls.post(
+        client.post(
                         endpoint.get(),
                         Map.of("grant_type", "refresh_token", "refresh_token", session.refreshToken()),
                         metadata.orElseThrow().client(policy),
                         policy.keys().trust(),
                         TIMEOUT)
-                .thenCompose(reply -> refreshed(session, reply, loop))
+                .thenCompose(reply -> refreshed(session, reply, client, loop))
                 .whenComplete((result, failure) -> {
                     RefreshResult refreshed = failure == null ? result : failed(failure);
                     if (refreshed instanceof RefreshResult.SessionEnded) {
@@ -175,13 +182,14 @@ final class SessionRefresh {
         return RefreshResult.UNKNOWN;
     }
 
-    private CompletionStage<RefreshResult> refreshed(SessionToken session, HttpCalls.Reply reply, Executor loop) {
+    private CompletionStage<RefreshResult> refreshed(
+            SessionToken session, HttpCalls.Reply reply, ProviderClient client, Executor loop) {
         Map<String, Object> response = StrictJson.object(reply.body());
         if (response == null) {
             return CompletableFuture.failedFuture(new IOException("the token response is invalid"));
         }
         SessionToken.Grant grant = sessions.granted(response, session.refreshToken());
-        return claims(response, loop).thenApply(claims -> {
+        return claims(response, client, loop).thenApply(claims -> {
             if (claims == null) {
                 return renewed(session, session.claims(), grant);
             }
@@ -206,7 +214,8 @@ final class SessionRefresh {
     }
 
     /** The claims of the new ID token, or else from user info; null if there are no new claims. */
-    private CompletionStage<@Nullable Map<String, Object>> claims(Map<String, Object> response, Executor loop) {
+    private CompletionStage<@Nullable Map<String, Object>> claims(
+            Map<String, Object> response, ProviderClient client, Executor loop) {
         Optional<URI> userInfo = provider.get().flatMap(ProviderMetadata::userInfo);
         if (response.get("id_token") instanceof String idToken) {
             return verified(idToken.getBytes(StandardCharsets.ISO_8859_1), loop);
@@ -222,7 +231,7 @@ final class SessionRefresh {
                 TIMEOUT,
                 MAX_BYTES,
                 List.of());
-        return calls.send(call, policy.keys().trust()).thenApply(reply -> {
+        return client.send(call, policy.keys().trust()).thenApply(reply -> {
             Map<String, Object> claims = reply.status() == 200 ? StrictJson.object(reply.body()) : null;
             if (claims == null) {
                 throw new CompletionException(new IOException(userInfo.get() + " returned " + reply.status()));

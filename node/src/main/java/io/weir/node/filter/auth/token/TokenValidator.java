@@ -1,6 +1,7 @@
 package io.weir.node.filter.auth.token;
 
 import io.weir.policy.api.DenialReason;
+import io.weir.policy.api.FilterContext;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -45,4 +46,9 @@ public interface TokenValidator {
      */
     @Nullable
     Outcome verify(byte[] hash, byte[] token, Executor loop, Consumer<Outcome> then);
+
+    /** As {@link #verify}, on the loop of a request. A call to the issuer belongs to that request. */
+    default @Nullable Outcome verifyFor(FilterContext exchange, byte[] hash, byte[] token, Consumer<Outcome> then) {
+        return verify(hash, token, exchange.loop(), then);
+    }
 }

@@ -291,4 +291,18 @@ class RefreshedSessionsTest {
             assertThat(browser.script(url(gateway, "/")).statusCode()).isEqualTo(401);
         }
     }
+
+    @Test
+    void callsToTheIssuerCarryTheIdOfTheirRequest() {
+        issuer.logins().refreshTokens(false);
+        try (TestGateway gateway = gateway()) {
+            browser.visit(url(gateway, "/"));
+            assertThat(issuer.requestId("/token")).as("code exchange").matches("\\p{XDigit}{32}");
+            ahead.addAndGet(610);
+            groups(gateway);
+            assertThat(backend.request().field("X-Request-Id"))
+                    .contains(issuer.requestId("/token"))
+                    .contains(issuer.requestId("/me"));
+        }
+    }
 }
