@@ -9,9 +9,10 @@ import java.util.TreeMap;
  * spellings of its path.
  *
  * @param distinct whether backends distinguish each aspect; a missing aspect is not configured here
+ * @param asSent whether backends get the client's spelling of the path in place of its normal form
  */
-public record PathHandling(Map<Aspect, Boolean> distinct) {
-    public static final PathHandling NONE = new PathHandling(Map.of());
+public record PathHandling(Map<Aspect, Boolean> distinct, boolean asSent) {
+    public static final PathHandling NONE = new PathHandling(Map.of(), false);
 
     /** A difference between paths that a backend may ignore. */
     public enum Aspect {

@@ -182,6 +182,16 @@ public record Route(
             return bare(replacement);
         }
 
+        /** {@link #apply} for a path whose first segments may spell the prefix with other escapes. */
+        public String applyToSpelling(String path) {
+            String bare = barePrefix();
+            int rest = 0;
+            for (int slash = bare.indexOf('/'); slash >= 0 && rest >= 0; slash = bare.indexOf('/', slash + 1)) {
+                rest = path.indexOf('/', rest + 1);
+            }
+            return apply(rest < 0 ? bare : bare + path.substring(rest));
+        }
+
         private static String bare(String path) {
             return path.endsWith("/") ? path.substring(0, path.length() - 1) : path;
         }

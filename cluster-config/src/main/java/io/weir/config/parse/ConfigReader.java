@@ -137,7 +137,7 @@ public final class ConfigReader {
         Defaults defaults = new Defaults(
                 fields.value("authorize", ValueParsers.either("deny", "allow"), "allow or deny")
                         .orElse(false),
-                PathHandlingReader.read(fields));
+                PathHandlingReader.read(fields, false));
         fields.reserved("timeouts", "limits", "policies", "retry").end();
         return defaults;
     }

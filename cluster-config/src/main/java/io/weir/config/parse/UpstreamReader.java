@@ -82,7 +82,7 @@ final class UpstreamReader {
                         .orElse(UpstreamLimits.DEFAULT),
                 UpstreamTlsReader.read(fields),
                 ProxyProtocolReader.sends(fields, health),
-                PathHandlingReader.read(fields),
+                PathHandlingReader.read(fields, true),
                 fields.value("host", UpstreamReader::host, "client, endpoint or a host name, optionally with a port"));
         fields.reserved("zone", "metadata", "slow-start", "priorities", "discovery", "mirror", "hedge")
                 .reserved("outlier", "circuit-breaker", "adaptive-concurrency", "subset")
@@ -411,7 +411,7 @@ final class UpstreamReader {
             }
         }
 
-        static PathHandling read(MappingReader owner) {
+        static PathHandling read(MappingReader owner, boolean ofUpstream) {
             return owner.child("paths", "a mapping such as { case: sensitive }")
                     .map(fields -> {
                         Map<Aspect, Boolean> distinct = new EnumMap<>(Aspect.class);
@@ -420,8 +420,14 @@ final class UpstreamReader {
                             fields.value(EnumNames.of(aspect), words::parse, words.same() + " or " + words.distinct())
                                     .ifPresent(value -> distinct.put(aspect, value));
                         }
+                        boolean asSent = ofUpstream
+                                && fields.value(
+                                                "forward",
+                                                ValueParsers.either("as-sent", "normalized"),
+                                                "normalized or as-sent")
+                                        .orElse(false);
                         fields.end();
-                        return new PathHandling(distinct);
+                        return new PathHandling(distinct, asSent);
                     })
                     .orElse(PathHandling.NONE);
         }

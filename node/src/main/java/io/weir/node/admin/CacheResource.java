@@ -184,7 +184,7 @@ final class CacheResource {
         byte[] lines = ("GET " + path + query + " HTTP/1.1\r\nHost: " + url.getRawAuthority() + "\r\n\r\n")
                 .getBytes(StandardCharsets.US_ASCII);
         ParsedRequest head = new ParsedRequest(lines.length);
-        if (!new RequestParser(head).parseWhole(lines)) {
+        if (!RequestParser.acceptingHiddenParents(head).parseWhole(lines)) {
             return Optional.empty();
         }
         String host = head.text(head.hostStart(), head.authorityEnd());

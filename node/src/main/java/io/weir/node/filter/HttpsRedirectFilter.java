@@ -32,17 +32,18 @@ final class HttpsRedirectFilter implements Filter {
         if (head.hostStart() == head.hostEnd()) {
             exchange.deny(NO_HOST);
         } else {
-            exchange.response().addHeader("Location", location(head));
+            exchange.response().addHeader("Location", location(exchange));
             exchange.response().send(status, "", NOTHING);
         }
         return Outcome.RESPONDED;
     }
 
-    private String location(RequestHead head) {
+    private String location(FilterContext exchange) {
+        RequestHead head = exchange.head();
         StringBuilder place = new StringBuilder("https://")
                 .append(head.text(head.hostStart(), head.hostEnd()))
                 .append(port)
-                .append(head.forwardedPath());
+                .append(exchange.match().isForwardedAsSent() ? head.sentPath() : head.forwardedPath());
         if (head.queryEnd() > head.queryStart()) {
             place.append('?').append(head.text(head.queryStart(), head.queryEnd()));
         }

@@ -5,6 +5,7 @@ import io.weir.config.model.FieldEdits;
 import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.PathHandling;
 import io.weir.config.model.Policy;
+import io.weir.config.model.RewritePolicy;
 import io.weir.config.model.Route;
 import io.weir.config.model.Route.Action;
 import io.weir.config.model.Route.Match;
@@ -15,6 +16,7 @@ import io.weir.node.decide.route.GuardedRoute.Guards;
 import io.weir.node.decide.route.PathGuards;
 import io.weir.node.decide.route.RouteTable;
 import io.weir.node.decide.route.RouteTable.RouteSpec;
+import io.weir.node.decide.route.SentPathGuards;
 import io.weir.node.decide.route.VersionSelector;
 import io.weir.node.filter.adapt.AdaptedVersion;
 import io.weir.node.filter.adapt.VersionNameFilter;
@@ -60,6 +62,9 @@ final class RouteCompiler {
     /** Indexed like {@link #plans}. */
     private final List<GuardedRoute> guarded = new ArrayList<>();
 
+    /** See {@link SentPathGuards#SentPathGuards}. */
+    private final Map<Integer, Boolean> asSent = new HashMap<>();
+
     private final Map<Guarding, GuardedRoute> guardings = new HashMap<>();
     private final Map<GuardedRoute, GuardedRoute> guardedAlike = new HashMap<>();
     private final Map<Action, WeightedTargets> targets = new HashMap<>();
@@ -88,6 +93,7 @@ final class RouteCompiler {
                 : Lookup.of(specs, RouteTable.of(specs), guarded);
         return new CompiledRouting(
                 lookup,
+                new SentPathGuards(lookup.specs, lookup.guarded, asSent),
                 plans,
                 ambiguousPath(),
                 chain.listenerPages(),
@@ -99,7 +105,7 @@ final class RouteCompiler {
     private RoutePlan ambiguousPath() {
         Problem problem = Problem.of(400, "ambiguous-path", "Ambiguous path")
                 .withDetail(
-                        "Send the path in its canonical form: without encoded slashes or parameters, in the route's letter case.");
+                        "Send the path in its canonical form: without dot segments, encoded slashes or parameters, in the route's letter case.");
         return new RoutePlan(
                 plans.size(),
                 "ambiguous-path",
@@ -125,6 +131,21 @@ final class RouteCompiler {
         }));
     }
 
+    /** Records whether the next route forwards paths as sent. A policy that builds a new path takes precedence. */
+    private void noteAsSent(List<String> names, Action action) {
+        if (!(action instanceof Action.Forward forward)
+                || !forward.targets().stream()
+                        .allMatch(target -> upstream(target).model().paths().asSent())) {
+            return;
+        }
+        List<Policy> policies = chain.policies(names);
+        if (policies.stream()
+                .noneMatch(policy -> policy instanceof RewritePolicy rewrite
+                        && rewrite.request().path().isPresent())) {
+            asSent.put(plans.size(), SentPathGuards.decidesByPath(policies));
+        }
+    }
+
     private GuardedRoute guarded(Set<String> guards, Set<String> opens, Action action) {
         if (action instanceof Action.Forward forward) {
             return GuardedRoute.forwarding(guards, opens, ignored(forward));
@@ -141,6 +162,7 @@ final class RouteCompiler {
     private void add(Route route) {
         guard.check();
         guard(route.policies(), route.action());
+        noteAsSent(route.policies(), route.action());
         specs.add(RouteSpec.of(route.match(), plans.size()));
         WeightedTargets targets = targets(route.action());
         FieldEdits response = chain.response(route.policies(), route.response());
@@ -191,10 +213,12 @@ final class RouteCompiler {
             if (api.versioning().by() == Api.By.PATH) {
                 specs.add(RouteSpec.of(match(api, pathPattern(api, version)), plans.size()));
             }
-            guard(
-                    Stream.concat(api.policies().stream(), version.policies().stream())
-                            .toList(),
-                    version.to());
+            List<String> policies = Stream.concat(api.policies().stream(), version.policies().stream())
+                    .toList();
+            guard(policies, version.to());
+            if (version.adapt().isEmpty()) {
+                noteAsSent(policies, version.to());
+            }
             plans.add(plan(api, version));
         }
         Match everything = match(api, DeprecationHeaders.basePath(api) + "/**");
@@ -402,12 +426,14 @@ final class RouteCompiler {
         private final Lookup lookup;
         private final RouteTable table;
         private final PathGuards guards;
+        private final SentPathGuards sentPaths;
         private final RoutePlan[] plans;
         private final RoutePlan ambiguousPath;
         private final @Nullable ErrorPagesFilter listenerPages;
 
         private CompiledRouting(
                 Lookup lookup,
+                SentPathGuards sentPaths,
                 List<RoutePlan> plans,
                 RoutePlan ambiguousPath,
                 @Nullable ErrorPagesFilter listenerPages,
@@ -418,6 +444,7 @@ final class RouteCompiler {
             this.lookup = lookup;
             this.table = lookup.table;
             this.guards = lookup.guards;
+            this.sentPaths = sentPaths;
             this.plans = plans.toArray(RoutePlan[]::new);
             this.ambiguousPath = ambiguousPath;
             this.listenerPages = listenerPages;
@@ -453,7 +480,16 @@ final class RouteCompiler {
                 return null;
             }
             int route = guards.check(written, head, match);
-            return route == PathGuards.AMBIGUOUS ? ambiguousPath : plans[route];
+            if (route == PathGuards.AMBIGUOUS) {
+                return ambiguousPath;
+            }
+            if (sentPaths.appliesTo(route, head)) {
+                if (!sentPaths.isSafe(route, head)) {
+                    return ambiguousPath;
+                }
+                match.forwardAsSent();
+            }
+            return plans[route];
         }
 
         /** The route of the request that a preflight announces, if that route handles preflights. */

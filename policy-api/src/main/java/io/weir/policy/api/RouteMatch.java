@@ -13,6 +13,7 @@ public final class RouteMatch implements Captures {
     private int rest;
     private Map<String, String> groups = Map.of();
     private int allowedMethods;
+    private boolean asSent;
 
     @Override
     public void clear() {
@@ -20,6 +21,17 @@ public final class RouteMatch implements Captures {
         rest = -1;
         groups = Map.of();
         allowedMethods = 0;
+        asSent = false;
+    }
+
+    /** Called by the router once it has found the client's spelling of the path safe to forward. */
+    public void forwardAsSent() {
+        asSent = true;
+    }
+
+    /** Whether the backend gets the head's {@code sentPath()} in place of its {@code forwardedPath()}. */
+    public boolean isForwardedAsSent() {
+        return asSent;
     }
 
     @Override

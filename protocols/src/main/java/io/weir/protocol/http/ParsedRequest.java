@@ -19,6 +19,7 @@ public final class ParsedRequest implements RequestHead {
     int queryStart;
     int queryEnd;
     boolean http10;
+    boolean hidesParent;
     /** The path before it was normalised, where that changes anything; kept for reuse. */
     private byte[] sentPath = new byte[0];
 
@@ -49,6 +50,7 @@ public final class ParsedRequest implements RequestHead {
         queryStart = 0;
         queryEnd = 0;
         http10 = false;
+        hidesParent = false;
         sentLength = 0;
     }
 
@@ -59,6 +61,11 @@ public final class ParsedRequest implements RequestHead {
             sentPath = new byte[Math.max(64, sentLength)];
         }
         System.arraycopy(buffer, start, sentPath, 0, sentLength);
+    }
+
+    /** Undoes a normalisation that has failed. */
+    void restoreSentPath(int start) {
+        System.arraycopy(sentPath, 0, buffer, start, sentLength);
     }
 
     /** Sets the client address and listener. {@code address} is not copied. */
@@ -109,6 +116,16 @@ public final class ParsedRequest implements RequestHead {
         return sentLength == 0
                 ? text(pathStart, pathEnd)
                 : new String(sentPath, 0, sentLength, StandardCharsets.ISO_8859_1);
+    }
+
+    @Override
+    public boolean isPathPlain() {
+        return sentLength == 0;
+    }
+
+    @Override
+    public boolean hidesParent() {
+        return hidesParent;
     }
 
     @Override

@@ -15,11 +15,16 @@ final class PathNormalizer {
      * {@link #BAD} for an invalid character or escape, an encoded NUL, or a path above the root.
      */
     static int normalise(byte[] buffer, int start, int end) {
+        return normalise(buffer, start, end, false);
+    }
+
+    /** @param keepsHiddenParents treats segments such as {@code ..;x} as names instead of rejecting them */
+    static int normalise(byte[] buffer, int start, int end, boolean keepsHiddenParents) {
         if (isPlain(buffer, start, end)) {
             return end;
         }
         int decoded = decode(buffer, start, end);
-        return decoded == BAD ? BAD : resolve(buffer, start, decoded);
+        return decoded == BAD ? BAD : resolve(buffer, start, decoded, keepsHiddenParents);
     }
 
     /** The fast path: nearly every path is already normalised. */
@@ -82,7 +87,7 @@ final class PathNormalizer {
         return (byte) (value < 10 ? '0' + value : 'A' + value - 10);
     }
 
-    private static int resolve(byte[] buffer, int start, int end) {
+    private static int resolve(byte[] buffer, int start, int end, boolean keepsHiddenParents) {
         int out = start;
         int slash = start;
         while (slash < end) {
@@ -92,7 +97,7 @@ final class PathNormalizer {
                 next++;
             }
             boolean parent = next - segment == 2 && buffer[segment] == '.' && buffer[segment + 1] == '.';
-            if (parent ? out == start : hidesParent(buffer, segment, next)) {
+            if (parent ? out == start : !keepsHiddenParents && hidesParent(buffer, segment, next)) {
                 return BAD;
             }
             boolean skipped = parent || next == segment || next - segment == 1 && buffer[segment] == '.';

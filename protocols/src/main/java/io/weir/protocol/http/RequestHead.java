@@ -44,6 +44,16 @@ public interface RequestHead {
         return text(pathStart(), pathEnd());
     }
 
+    /** If true, {@link #sentPath()} is the normalised path. If false, it still can be. */
+    default boolean isPathPlain() {
+        return true;
+    }
+
+    /** Whether the path has a segment such as {@code ..;x} or {@code ..%2F}, which only some servers resolve. */
+    default boolean hidesParent() {
+        return false;
+    }
+
     /** Whether the client sent two slashes in a row, which the normalised path has as one. */
     default boolean hasDoubledSlashes() {
         return false;

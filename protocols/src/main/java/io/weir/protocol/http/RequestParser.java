@@ -15,6 +15,7 @@ public final class RequestParser {
     private static final byte[] VERSION = Octets.ascii("HTTP/1.");
 
     private final ParsedRequest head;
+    private final boolean acceptsHiddenParents;
     private int limit;
     private int scan;
     private int line;
@@ -31,8 +32,18 @@ public final class RequestParser {
     }
 
     public RequestParser(ParsedRequest head) {
+        this(head, false);
+    }
+
+    private RequestParser(ParsedRequest head, boolean acceptsHiddenParents) {
         this.head = head;
+        this.acceptsHiddenParents = acceptsHiddenParents;
         clear();
+    }
+
+    /** A parser that leaves it to the caller to reject a path that {@linkplain RequestHead#hidesParent hides a parent}. */
+    public static RequestParser acceptingHiddenParents(ParsedRequest head) {
+        return new RequestParser(head, true);
     }
 
     /** Resets for the next head. */
@@ -240,7 +251,13 @@ public final class RequestParser {
             return end;
         }
         head.keepSentPath(start, end);
-        return PathNormalizer.normalise(head.buffer, start, end);
+        int normalEnd = PathNormalizer.normalise(head.buffer, start, end);
+        if (normalEnd != PathNormalizer.BAD || !acceptsHiddenParents) {
+            return normalEnd;
+        }
+        head.restoreSentPath(start);
+        head.hidesParent = true;
+        return PathNormalizer.normalise(head.buffer, start, end, true);
     }
 
     private @Nullable HeadFault complete() {

@@ -41,6 +41,7 @@ import io.weir.policy.api.StreamingResponse;
 import io.weir.policy.api.UpstreamRequest;
 import io.weir.policy.api.support.CompiledTemplate.TemplateValueException;
 import io.weir.protocol.grpc.GrpcCode;
+import io.weir.protocol.http.HeadFault;
 import io.weir.protocol.http.HeaderTable;
 import io.weir.protocol.http.Method;
 import io.weir.protocol.http.ParsedRequest;
@@ -133,7 +134,7 @@ public final class Exchange implements CoreContext, FilterContext.Background {
     Exchange(LoopExchanges traffic) {
         this.loop = traffic.loop();
         this.traffic = traffic;
-        this.parser = new RequestParser(request);
+        this.parser = RequestParser.acceptingHiddenParents(request);
         this.forwarding = new Forwarder(this, traffic);
         OtlpSettings.Sampling sampling = loop.recorder().sampling();
         this.reusedTrace = sampling == null ? null : new RequestTrace(sampling, loop::random, changes);
@@ -322,6 +323,10 @@ public final class Exchange implements CoreContext, FilterContext.Background {
         boolean expects = fields.expectation() >= 0 && !request.http10() && !body.ended();
         expectsContinue = expects && !DataPlaneProblems.BAD_EXPECTATION.equals(problem);
         RoutePlan plan = problem == null ? snapshot.routing().match(request, match) : null;
+        if (problem == null && request.hidesParent() && !match.isForwardedAsSent()) {
+            rejectPath();
+            return;
+        }
         if (plan == null) {
             respondWithProblem(problem == null ? RequestChecks.noRoute(match, this) : problem);
             return;
@@ -337,6 +342,14 @@ public final class Exchange implements CoreContext, FilterContext.Background {
         } else {
             respondWithProblem(handshake);
         }
+    }
+
+    /** As {@link #reject}, for a path that is acceptable only to some routes. */
+    private void rejectPath() {
+        Problem problem = HeadFault.BAD_PATH.problem();
+        record.headFault = problem.detail();
+        keepAlive = false;
+        respondWithProblem(problem);
     }
 
     /** Serves an internal request, which is not client traffic and is never forwarded. */
@@ -746,7 +759,7 @@ public final class Exchange implements CoreContext, FilterContext.Background {
 
     private void beginAgain(Exchange first, Function<FilterContext, Filter.Outcome> instead) {
         background = true;
-        boolean read = parser.parseWhole(RepeatedHead.of(first.request));
+        boolean read = parser.parseWhole(RepeatedHead.of(first.request, first.match.isForwardedAsSent()));
         record.startNanos = System.nanoTime();
         decided = true;
         snapshot = first.snapshot;

@@ -90,7 +90,7 @@ final class RequestChanges implements UpstreamRequest {
             return question < 0 ? own : own.substring(0, question);
         }
         HeadBuffer scratch = exchange.loop.headBytes().clear();
-        RequestHeadWriter.path(scratch, exchange.request, exchange.sheet());
+        RequestHeadWriter.path(scratch, exchange, exchange.sheet());
         return text(scratch, 0);
     }
 

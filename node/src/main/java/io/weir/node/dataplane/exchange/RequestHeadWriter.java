@@ -104,11 +104,17 @@ final class RequestHeadWriter {
             return;
         }
         out.add(request.buffer(), request.methodStart(), request.methodEnd()).add(' ');
-        path(out, request, sheet);
+        path(out, exchange, sheet);
         query(out, request, exchange.changes.droppedParameters);
     }
 
-    static void path(HeadBuffer out, ParsedRequest request, PreparedRoute sheet) {
+    static void path(HeadBuffer out, Exchange exchange, PreparedRoute sheet) {
+        ParsedRequest request = exchange.request;
+        if (exchange.match().isForwardedAsSent()) {
+            String sent = request.sentPath();
+            out.add(sheet.rewrites ? sheet.plan.rewrite().orElseThrow().applyToSpelling(sent) : sent);
+            return;
+        }
         int end = request.pathEnd();
         int rest = Math.min(request.pathStart() + sheet.prefixLength, end);
         if (sheet.rewrites && end - request.pathStart() <= sheet.wholeLength) {
@@ -228,11 +234,11 @@ final class RequestHeadWriter {
     static final class RepeatedHead {
         private RepeatedHead() {}
 
-        static byte[] of(ParsedRequest request) {
+        static byte[] of(ParsedRequest request, boolean asSent) {
             byte[] buffer = request.buffer();
             ByteArrayOutputStream out = new ByteArrayOutputStream(512);
             text(out, "GET ");
-            text(out, request.forwardedPath());
+            text(out, asSent ? request.sentPath() : request.forwardedPath());
             if (request.hasQuery()) {
                 text(out, "?");
                 out.write(buffer, request.queryStart(), request.queryEnd() - request.queryStart());

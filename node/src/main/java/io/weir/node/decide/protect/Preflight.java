@@ -47,6 +47,26 @@ public final class Preflight implements RequestHead {
     }
 
     @Override
+    public String sentPath() {
+        return head.sentPath();
+    }
+
+    @Override
+    public boolean isPathPlain() {
+        return head.isPathPlain();
+    }
+
+    @Override
+    public boolean hidesParent() {
+        return head.hidesParent();
+    }
+
+    @Override
+    public boolean hasDoubledSlashes() {
+        return head.hasDoubledSlashes();
+    }
+
+    @Override
     public int hostStart() {
         return head.hostStart();
     }

@@ -170,7 +170,7 @@ public final class PathGuards {
     }
 
     /** The pattern's literal prefix under the most lenient interpretation. */
-    private static String beginning(RouteSpec spec) {
+    static String beginning(RouteSpec spec) {
         String form = PathInterpretation.normalize(spec.match().path(), PathInterpretation.COUNT - 1);
         int end = form.endsWith("/**") ? form.length() - 3 : form.length();
         int parameter = form.indexOf("/{");
@@ -329,14 +329,14 @@ public final class PathGuards {
         return route;
     }
 
-    private static IntStream routesOf(RouteSpec spec) {
+    static IntStream routesOf(RouteSpec spec) {
         return spec.versions() == null
                 ? IntStream.of(spec.route())
                 : spec.versions().routes();
     }
 
     /** Discards captures. */
-    private enum NoCaptures implements Captures {
+    enum NoCaptures implements Captures {
         NOTED;
 
         @Override

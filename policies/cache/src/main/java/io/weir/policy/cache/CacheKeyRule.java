@@ -177,6 +177,12 @@ final class CacheKeyRule {
 
     /** The part of the key besides URL and {@code Vary}; may be empty. */
     String discriminator(FilterContext exchange, RouteKey route) {
+        String key = ofRequest(exchange, route);
+        // Each spelling is a variant of the normal URL, so that a purge or an invalidation removes them all.
+        return exchange.match().isForwardedAsSent() ? exchange.head().sentPath() + " " + key : key;
+    }
+
+    private String ofRequest(FilterContext exchange, RouteKey route) {
         boolean versioned = exchange.route().api() != null;
         boolean reads =
                 !route.headers().isEmpty() || dropsParameters && !route.query().isEmpty();

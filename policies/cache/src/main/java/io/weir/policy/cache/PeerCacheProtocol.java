@@ -73,7 +73,7 @@ final class PeerCacheProtocol {
     static RequestHead copy(RequestHead head, CacheRequest asked) {
         byte[] lines = bytes(lines(head, asked, null).append("\r\n"));
         ParsedRequest copy = new ParsedRequest(lines.length);
-        RequestParser parser = new RequestParser(copy);
+        RequestParser parser = RequestParser.acceptingHiddenParents(copy);
         if (!parser.parseWhole(lines)) {
             throw new IllegalStateException("a request that was read cannot be read again: " + parser.fault());
         }
