@@ -45,7 +45,7 @@ public record Listener(
      * How request headers are read.
      *
      * @param address the header in which trusted proxies report the client; empty for {@code X-Forwarded-For}
-     * @param dropsUnderscores whether headers with {@code _} in their name are removed before routing
+     * @param dropsUnderscores whether headers with {@code _} or other punctuation than {@code -} in their name are removed before routing
      */
     public record ClientHeaders(Optional<String> address, boolean dropsUnderscores) {
         public static final ClientHeaders DEFAULT = new ClientHeaders(Optional.empty(), false);

@@ -101,7 +101,7 @@ final class ClientHeadersTest {
                             "POST /a HTTP/1.1",
                             "X_User: root",
                             "Host: shop.test:81",
-                            "A_: 1",
+                            "X.User: root",
                             "_b: 2",
                             "X-Kept: a_b",
                             "Content-Length: 4",
@@ -115,7 +115,7 @@ final class ClientHeadersTest {
                 assertThat(received.body()).isEqualTo("body");
                 assertThat(received.fields())
                         .contains("Host: shop.test:81", "X-Kept: a_b")
-                        .noneMatch(field -> field.matches("[^:]*_.*"));
+                        .noneMatch(field -> field.matches("[^:]*[_.].*"));
             });
         }
     }

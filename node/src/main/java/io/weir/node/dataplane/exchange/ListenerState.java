@@ -7,7 +7,6 @@ import io.weir.node.dataplane.tls.ListenerTlsContext;
 import io.weir.node.decide.protect.GcraRate;
 import io.weir.node.state.RoutePlan;
 import io.weir.protocol.http.HeaderName;
-import io.weir.protocol.http.Octets;
 import io.weir.protocol.http.ParsedRequest;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -85,8 +84,14 @@ public final class ListenerState {
                     || loose.matches(buffer, start, end) && !(trusted && exact.matches(buffer, start, end));
         }
 
+        /** Also other punctuation, which servers turn into underscores too: PHP reads {@code X.User} as {@code X-User}. */
         private static boolean hasUnderscore(byte[] buffer, int start, int end) {
-            return Octets.indexOf(buffer, '_', start, end) < end;
+            for (int i = start; i < end; i++) {
+                if (buffer[i] != '-' && !Character.isLetterOrDigit(buffer[i])) {
+                    return true;
+                }
+            }
+            return false;
         }
     }
 
