@@ -2,9 +2,9 @@ package io.weir.config.model;
 
 /**
  * The request attribute used as a key: {@code consumer}, {@code address}, {@code header:NAME}, {@code query:NAME},
- * {@code path:PARAMETER}, {@code claim:NAME} or {@code route} (one key for the whole route).
+ * {@code cookie:NAME}, {@code path:PARAMETER}, {@code claim:NAME} or {@code route} (one key for the whole route).
  *
- * @param name the header, parameter or claim; empty for other kinds
+ * @param name the header, cookie, parameter or claim; empty for other kinds
  */
 public record RequestKey(Kind kind, String name) {
     public enum Kind {
@@ -14,7 +14,8 @@ public record RequestKey(Kind kind, String name) {
         QUERY,
         PATH,
         CLAIM,
-        ROUTE
+        ROUTE,
+        COOKIE
     }
 
     /** Whether the key requires an authenticated consumer. */

@@ -176,7 +176,7 @@ final class UpstreamReader {
         return fields.value(
                 field,
                 text -> ValueParsers.requestKey(text).filter(key -> key.kind() != RequestKey.Kind.ROUTE),
-                "consumer, address, header:NAME, query:NAME or path:PARAMETER");
+                "consumer, address, header:NAME, cookie:NAME, query:NAME or path:PARAMETER");
     }
 
     private static Optional<Sticky> sticky(MappingReader fields) {

@@ -35,7 +35,8 @@ public final class ValueParsers {
     public static final String NETWORK = "an address or network, e.g. 10.0.0.0/8 or ::1";
     public static final String DATE = "a date, e.g. 2027-01-31";
     public static final String INSTANT = "a date or a time in UTC, e.g. 2027-01-31 or 2027-01-31T12:00:00Z";
-    public static final String KEY = "consumer, address, route, header:NAME, query:NAME, path:PARAMETER or claim:NAME";
+    public static final String KEY =
+            "consumer, address, route, header:NAME, cookie:NAME, query:NAME, path:PARAMETER or claim:NAME";
     public static final String SECRET = "file:PATH or env:NAME";
     public static final String TRUTH = "true or false";
 
@@ -257,6 +258,7 @@ public final class ValueParsers {
         String name = text.substring(colon + 1);
         return switch (text.substring(0, colon)) {
             case "header" -> headerName(name).map(field -> new RequestKey(RequestKey.Kind.HEADER, field));
+            case "cookie" -> headerName(name).map(cookie -> new RequestKey(RequestKey.Kind.COOKIE, cookie));
             case "query" -> queryName(name).map(query -> new RequestKey(RequestKey.Kind.QUERY, query));
             case "path" ->
                 PathPattern.parameterName(name).map(parameter -> new RequestKey(RequestKey.Kind.PATH, parameter));

@@ -132,7 +132,7 @@ final class KeyedResource {
     private static byte[] keyPart(RequestKey key, String text, List<Consumer> consumers) {
         byte[] plain = text.getBytes(StandardCharsets.UTF_8);
         return switch (key.kind()) {
-            case HEADER, QUERY, PATH, CLAIM, ROUTE -> plain;
+            case HEADER, COOKIE, QUERY, PATH, CLAIM, ROUTE -> plain;
             case ADDRESS ->
                 address(text)
                         .orElseThrow(() -> AdminException.badRequest(
@@ -155,7 +155,7 @@ final class KeyedResource {
     }
 
     /**
-     * Redacts learned sessions. A key from a header or query parameter is often enough to impersonate the client, so
+     * Redacts learned sessions. A key from a header, cookie or query parameter is often enough to impersonate the client, so
      * only a prefix of its SHA-256 is shown.
      */
     private static SessionsView redacted(Upstream upstream, SessionsView whole) {
@@ -172,7 +172,7 @@ final class KeyedResource {
     }
 
     private static boolean isPlain(RequestKey.Kind kind) {
-        return kind != RequestKey.Kind.HEADER && kind != RequestKey.Kind.QUERY;
+        return kind != RequestKey.Kind.HEADER && kind != RequestKey.Kind.COOKIE && kind != RequestKey.Kind.QUERY;
     }
 
     private static String digest(String key) {

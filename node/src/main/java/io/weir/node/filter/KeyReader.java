@@ -7,6 +7,7 @@ import io.weir.policy.api.Identity;
 import io.weir.policy.api.support.Claims;
 import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.RequestHead;
+import io.weir.protocol.http.value.Cookies;
 import io.weir.protocol.http.value.PercentEncoding;
 import io.weir.protocol.http.value.QueryBytes;
 import java.nio.charset.StandardCharsets;
@@ -55,7 +56,7 @@ final class KeyReader {
                 yield consumer == null ? exchange.head().clientAddress() : consumer.keyBytes();
             }
             case ADDRESS -> exchange.head().clientAddress();
-            case HEADER, QUERY, PATH -> exchange.head().buffer();
+            case HEADER, COOKIE, QUERY, PATH -> exchange.head().buffer();
             case CLAIM -> claim(exchange);
             case ROUTE -> routeKey;
         };
@@ -71,6 +72,7 @@ final class KeyReader {
             case CONSUMER, ADDRESS, ROUTE -> array.length;
             case CLAIM -> array.length == 0 ? NONE : array.length;
             case HEADER -> headerRange(exchange.head());
+            case COOKIE -> cookieRange(exchange.head());
             case QUERY -> {
                 RequestHead head = exchange.head();
                 yield QueryBytes.find(head.buffer(), head.queryStart(), head.queryEnd(), name);
@@ -102,6 +104,11 @@ final class KeyReader {
     private long headerRange(RequestHead head) {
         int index = head.indexOf(field, 0);
         return index < 0 ? NONE : QueryBytes.range(head.valueStart(index), head.valueEnd(index));
+    }
+
+    private long cookieRange(RequestHead head) {
+        long range = Cookies.range(head, key.name());
+        return range < 0 || start(range) == end(range) ? NONE : range;
     }
 
     private long pathRange(FilterContext exchange) {

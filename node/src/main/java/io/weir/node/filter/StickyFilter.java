@@ -18,13 +18,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * Key-based session affinity: selects the upstream, then the endpoint assigned by the session's owner node. Only a
  * session's first request, or the first after losing its endpoint, waits for the owner. Requests without the key are
- * balanced normally.
+ * balanced normally. {@link SessionLearner} assigns the keys that responses issue.
  */
 final class StickyFilter implements Filter {
     static final int MAX_KEY_BYTES = 512;
 
     private final SessionService desk;
     private final Map<Sticky.Learned, KeyReader> readers = new HashMap<>();
+    private final Map<Sticky.Learned, SessionLearner.IssuedKey> issuedKeys = new HashMap<>();
 
     StickyFilter(SessionService desk, UpstreamPlan[] targets, byte[] routeKey) {
         this.desk = desk;
@@ -32,6 +33,7 @@ final class StickyFilter implements Filter {
             Sticky.Learned learned = learned(target);
             if (learned != null) {
                 readers.put(learned, KeyReader.of(learned.key(), routeKey));
+                issuedKeys.computeIfAbsent(learned, any -> SessionLearner.IssuedKey.of(learned.key()));
             }
         }
     }
@@ -49,6 +51,10 @@ final class StickyFilter implements Filter {
         CoreContext exchange = CoreContext.of(context);
         UpstreamPlan upstream = exchange.upstream();
         String key = sessionKey(exchange);
+        SessionLearner.IssuedKey issued = issuedKeys.get(learned(upstream));
+        if (issued != null) {
+            new SessionLearner(desk, exchange, issued, key).watch();
+        }
         if (key == null) {
             return Outcome.CONTINUE;
         }
@@ -110,11 +116,10 @@ final class StickyFilter implements Filter {
     private static @Nullable String text(KeyReader reader, CoreContext exchange) {
         byte[] array = reader.array(exchange);
         long range = reader.range(exchange, array);
-        if (range == KeyReader.NONE) {
-            return null;
-        }
-        int start = KeyReader.start(range);
-        int end = KeyReader.end(range);
+        return range == KeyReader.NONE ? null : text(array, KeyReader.start(range), KeyReader.end(range));
+    }
+
+    static String text(byte[] array, int start, int end) {
         // Clients control the key length, and nodes store many keys.
         return end - start <= MAX_KEY_BYTES
                 ? new String(array, start, end - start, StandardCharsets.ISO_8859_1)

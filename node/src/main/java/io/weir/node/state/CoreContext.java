@@ -22,6 +22,10 @@ public interface CoreContext extends FilterContext {
     @Nullable
     EndpointPlan propose(UpstreamPlan upstream);
 
+    /** The endpoint of the current attempt; null before the first. */
+    @Nullable
+    EndpointPlan endpoint();
+
     /** Binds the request to the endpoint of its session, as long as that is available. */
     void stickTo(String endpointId);
 

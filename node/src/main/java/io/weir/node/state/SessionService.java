@@ -19,6 +19,20 @@ public interface SessionService {
     void assign(
             String upstream, String key, String proposed, @Nullable String lost, Executor loop, Consumer<String> then);
 
+    /**
+     * Assigns a key to the endpoint that has issued it, in place of any other. Calls {@code then} once, on {@code loop}, when the
+     * owner has confirmed it or has timed out.
+     */
+    default void learn(String upstream, String key, String endpoint, Executor loop, Runnable then) {
+        assign(upstream, key, endpoint, null, loop, assigned -> {
+            if (assigned.equals(endpoint)) {
+                then.run();
+            } else {
+                assign(upstream, key, endpoint, assigned, loop, replaced -> then.run());
+            }
+        });
+    }
+
     /** Learned session inspection for the admin API. Thread-safe. */
     interface SessionQuery {
         /** @param max limits the listed assignments, but not the total count */

@@ -13,6 +13,7 @@ import io.weir.policy.api.ClientTls;
 import io.weir.policy.api.ConsumerPlan;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.Identity;
+import io.weir.policy.api.ResponseTranslation;
 import io.weir.policy.api.RouteMatch;
 import io.weir.policy.api.testkit.StubContext;
 import io.weir.protocol.http.HeaderName;
@@ -28,6 +29,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** An exchange without a channel: filters act on it, and what they did can be looked at. Its loop is the caller. */
@@ -216,6 +218,16 @@ public final class TestExchange implements StubContext, CoreContext {
     @Override
     public void stickTo(String endpointId) {
         stuckTo = endpointId;
+    }
+
+    @Override
+    public void translate(Supplier<ResponseTranslation> translation) {
+        // There is no response.
+    }
+
+    @Override
+    public @Nullable EndpointPlan endpoint() {
+        return null;
     }
 
     @Override

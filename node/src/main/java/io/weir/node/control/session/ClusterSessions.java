@@ -118,6 +118,16 @@ public final class ClusterSessions implements SessionService, SessionQuery {
         });
     }
 
+    @Override
+    public void learn(String upstream, String key, String endpoint, Executor loop, Runnable then) {
+        // If the owner is unavailable, the next one gets the assignment from this cache, as one that is in use.
+        SessionKey session = new SessionKey(upstream, key);
+        long now = System.nanoTime();
+        cache.put(session, endpoint, TimeUnit.MILLISECONDS.toNanos(idleMillis.applyAsLong(upstream)), now);
+        cache.use(session, now + 1);
+        SessionService.super.learn(upstream, key, endpoint, loop, then);
+    }
+
     /** Falls back to the local cache while the owner is unavailable. */
     private String withoutOwner(SessionKey session, String proposed, @Nullable String lost) {
         String remembered = cache.use(session, System.nanoTime());

@@ -898,6 +898,11 @@ public final class Exchange implements CoreContext, FilterContext.Background {
     }
 
     @Override
+    public @Nullable EndpointPlan endpoint() {
+        return record.endpoint;
+    }
+
+    @Override
     public void stickTo(String endpointId) {
         stuckTo = endpointId;
     }

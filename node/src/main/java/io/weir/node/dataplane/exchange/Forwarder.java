@@ -306,6 +306,9 @@ final class Forwarder implements ConnectionRequester, ResponseSink {
             span.status = head.status();
         }
         if (head.status() == 101) {
+            if (exchange.headListener != null) {
+                exchange.headListener.accept(head);
+            }
             beginTunnel(head, in, start, length);
             return;
         }
