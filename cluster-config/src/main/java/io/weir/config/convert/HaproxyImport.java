@@ -7,11 +7,11 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -28,11 +28,12 @@ final class HaproxyImport {
     private static final Set<String> TWO_WORDS =
             Set.of("option", "timeout", "http-request", "http-response", "http-check", "tcp-request");
     private static final Pattern DECIDES = Pattern.compile(
-            "block|redirect|use-server|reqi?(deny|rep|tarpit)|tcp-request (connection|content|session)|http-request (deny|auth|reject|tarpit|silent-drop|redirect|return|use-service|lua\\..*|(set|replace)-(path|pathq|uri|query|method))");
+            "block|redirect|use-server|reqi?(deny|rep|tarpit)|tcp-request (connection|content|session)|http-response deny|http-request (deny|auth|reject|tarpit|silent-drop|redirect|return|use-service|lua\\..*|(set|replace)-(path|pathq|uri|query|method))");
 
     private final Draft draft;
     private final Map<String, Statement> backends = new HashMap<>();
     private final Map<Statement, Statement> defaults = new HashMap<>();
+    private boolean testsAddresses;
 
     HaproxyImport(Draft draft) {
         this.draft = draft;
@@ -85,6 +86,9 @@ final class HaproxyImport {
         root.all("global", "resolvers", "peers")
                 .forEach(section -> section.leftOut("process, DNS and cluster are node settings"));
         root.all("backend", "listen").forEach(section -> backends.put(section.value(), section));
+        testsAddresses = root.children.stream()
+                .flatMap(section -> section.children.stream())
+                .anyMatch(line -> line.arguments.contains("src"));
         root.all("frontend", "listen").forEach(this::frontend);
     }
 
@@ -94,7 +98,7 @@ final class HaproxyImport {
                 .taken();
     }
 
-    private static String after(List<String> words, String keyword) {
+    static String after(List<String> words, String keyword) {
         int at = words.lastIndexOf(keyword);
         return at < 0 || at + 1 == words.size() ? "" : words.get(at + 1);
     }
@@ -110,12 +114,27 @@ final class HaproxyImport {
         return Stream.of(defaults.getOrDefault(section, section), section)
                 .flatMap(level -> level.children.stream())
                 .filter(rule ->
-                        DECIDES.matcher(rule.name).matches() && !rule.value().matches("accept|track-sc\\d|capture"))
-                .sorted(Comparator.comparing(rule -> rule.name.equals("redirect")))
+                        DECIDES.matcher(rule.name).matches() && !rule.value().matches("accept|track-sc\\d|capture")
+                                || testsAddresses && rule.name.equals("http-request set-src"))
+                .sorted(Comparator.comparing((Statement rule) -> rule.name.equals("redirect"))
+                        .thenComparing(rule -> !rule.name.startsWith("tcp-request")))
                 .toList();
     }
 
+    private boolean isDisabled(Statement section) {
+        return Stream.of(defaults.getOrDefault(section, section), section)
+                .flatMap(level -> level.all("disabled", "enabled").stream())
+                .map(Statement::taken)
+                .reduce((first, last) -> last)
+                .filter(last -> last.name.equals("disabled"))
+                .isPresent();
+    }
+
     private void frontend(Statement section) {
+        if (isDisabled(section)) {
+            section.leftOut("it is disabled");
+            return;
+        }
         boolean http = setting(section.taken(), "mode").value().equals("http");
         Statement backend = section.all("server").isEmpty()
                 ? backends.get(setting(section, "default_backend").value())
@@ -133,6 +152,12 @@ final class HaproxyImport {
                                     : "of TCP frontends, only those with one backend and no rules are imported");
             return;
         }
+        Optional<String> target = http || backend == null ? Optional.empty() : upstream(backend, false);
+        if (!http && target.isEmpty()) {
+            section.all("bind")
+                    .forEach(bind -> bind.impossible("its backend cannot be imported; the listener is left out"));
+            return;
+        }
         List<String> listeners = new ArrayList<>();
         for (Statement bind : section.all("bind")) {
             if (!Collections.disjoint(bind.arguments, List.of("interface", "namespace", "crt-list"))) {
@@ -142,9 +167,7 @@ final class HaproxyImport {
             }
             for (String address : bind.value().split(",", -1)) {
                 Map<String, Object> listener = listener(section, bind, address, http);
-                if (!http && backend != null) {
-                    Draft.set(listener, "tcp.to", upstream(backend, false));
-                }
+                target.ifPresent(name -> Draft.set(listener, "tcp.to", name));
                 listeners.add(draft.share("listeners", section.value(), bind, listener));
             }
         }
@@ -172,6 +195,9 @@ final class HaproxyImport {
                                     bind,
                                     map("chain", "file:" + words.get(at), "key", "file:" + words.get(at))))
                             .toList());
+            if (words.contains("strict-sni")) {
+                Draft.set(listener, "tls.strict-sni", true);
+            }
             bind.differs("each crt must be one file with chain and key; Weir's own ciphers and protocols apply");
         }
         if (after(words, "verify").matches("required|optional")) {
@@ -239,6 +265,9 @@ final class HaproxyImport {
         if (!denies(rule) || !conditions.stream().allMatch(HaproxyCondition::isOnlyAddresses)) {
             return false;
         }
+        if (!denyStatus(rule).toString().equals("403")) {
+            rule.differs("the status is 403");
+        }
         conditions.forEach(
                 one -> policies.add(draft.policy("address", rule, map("allow", one.except(), "deny", one.sources()))));
         return true;
@@ -253,6 +282,10 @@ final class HaproxyImport {
         return rule.arguments.contains(keyword) ? Draft.number(after(rule.arguments, keyword)) : otherwise;
     }
 
+    private static Object denyStatus(Statement rule) {
+        return status(rule, rule.arguments.contains("status") ? "status" : "deny_status", 403);
+    }
+
     /** Empty if there is no equivalent. */
     private Map<String, Object> action(Statement rule, Statement section, List<String> policies) {
         List<String> words = rule.arguments;
@@ -261,18 +294,20 @@ final class HaproxyImport {
             return forward(section, backend, policies);
         }
         if (denies(rule)) {
-            return map("respond", map("status", status(rule, "deny_status", 403)));
+            return map("respond", map("status", denyStatus(rule)));
         }
         if (rule.name.endsWith("redirect")
                 && rule.value().matches("location|prefix")
-                && !rule.argument(1).contains("%[")) {
+                && !rule.argument(1).contains("%[")
+                && Collections.disjoint(words, List.of("append-slash", "set-cookie", "clear-cookie"))) {
             String rest =
                     rule.value().equals("location") ? "" : words.contains("drop-query") ? "{path}" : "{path}?{query}";
+            String start = !rest.isEmpty() && rule.argument(1).equals("/") ? "" : rule.argument(1);
             return map(
                     "policies",
                     List.copyOf(policies),
                     "redirect",
-                    map("status", status(rule, "code", 302), "location", rule.argument(1) + rest));
+                    map("status", status(rule, "code", 302), "location", start + rest));
         }
         boolean fixed = rule.name.endsWith("return")
                 && words.stream().noneMatch(word -> word.matches(".*files?|lf-string|hdr"));
@@ -298,17 +333,20 @@ final class HaproxyImport {
                 : rules(backend).stream()
                         .filter(rule -> !addPolicies(rule, backend, policies))
                         .toList();
+        Optional<String> upstream = upstream(backend, true);
         Map<String, Object> route = map(
                 "policies",
                 policies.stream().distinct().toList(),
                 "to",
-                upstream(backend, true),
+                upstream.orElse(""),
                 "request-headers",
                 headers("http-request", frontend, backend),
                 "response-headers",
                 headers("http-response", backend, frontend));
         for (Statement rule : unknown) {
             rule.impossible(Draft.BLOCKED);
+        }
+        if (!unknown.isEmpty() || upstream.isEmpty()) {
             Draft.block(route);
         }
         return route;
@@ -343,24 +381,15 @@ final class HaproxyImport {
         return edits;
     }
 
-    private String upstream(Statement backend, boolean http) {
+    /** Empty if Weir would use servers that HAProxy does not. */
+    private Optional<String> upstream(Statement backend, boolean http) {
         setting(backend.taken(), "mode");
-        List<Object> endpoints = new ArrayList<>();
-        Map<String, Object> upstream = new LinkedHashMap<>(Map.of("endpoints", endpoints));
-        for (Statement server : backend.all("server")) {
-            List<String> words = Stream.concat(
-                            setting(backend, "default-server").arguments.stream(),
-                            server.taken().arguments.stream().skip(2))
-                    .toList();
-            endpoints.add(map(
-                    "address",
-                    server.argument(1).replaceFirst("^(unix@)?/", "unix:/"),
-                    "weight",
-                    Draft.number(words.contains("disabled") ? "0" : after(words, "weight")),
-                    "backup",
-                    words.contains("backup") ? (Object) true : ""));
-            serverOptions(backend, server, words, upstream);
+        if (isDisabled(backend)) {
+            backend.takenWhole().impossible("it is disabled; " + Draft.BLOCKED);
+            return Optional.empty();
         }
+        Map<String, Object> upstream = map();
+        boolean complete = new HaproxyServers(backend, defaults.getOrDefault(backend, backend)).convert(upstream);
         balance(setting(backend, "balance"), upstream);
         time(backend, "connect", upstream, "timeouts.connect");
         time(backend, "server", upstream, "timeouts.idle");
@@ -381,58 +410,7 @@ final class HaproxyImport {
                                 : "weir-session");
             }
         }
-        return draft.share("upstreams", backend.value(), backend, upstream);
-    }
-
-    private void serverOptions(Statement backend, Statement server, List<String> words, Map<String, Object> upstream) {
-        if (words.contains("ssl")) {
-            upstream.put(
-                    "tls",
-                    after(words, "verify").equals("none")
-                            ? map("verify", false)
-                            : map("trust", after(words, "ca-file").replaceFirst("^.", "file:$0")));
-        }
-        if (words.contains("check")) {
-            Statement check = setting(backend, "option httpchk");
-            String path = Stream.concat(
-                            setting(backend, "http-check send").arguments.stream(), check.arguments.stream())
-                    .filter(word -> word.startsWith("/"))
-                    .findFirst()
-                    .orElse("");
-            check.differs(path.isEmpty() ? "without a path, only a connection is opened" : "the probe is a GET");
-            String interval = Draft.duration(after(words, "inter").replaceFirst("^$", "2s"), "ms");
-            Draft.set(
-                    upstream,
-                    "health.active",
-                    map(
-                            "path",
-                            path,
-                            "tcp",
-                            path.isEmpty() ? (Object) true : "",
-                            "interval",
-                            interval,
-                            "timeout",
-                            interval,
-                            "rise",
-                            Draft.number(after(words, "rise")),
-                            "fall",
-                            Draft.number(after(words, "fall").replaceFirst("^$", "3"))));
-        }
-        upstream.putAll(map(
-                "protocol",
-                after(words, "proto"),
-                "limits",
-                map("connections", Draft.number(after(words, "maxconn"))),
-                "proxy-protocol",
-                words.contains("send-proxy") ? "v1" : words.contains("send-proxy-v2") ? "v2" : ""));
-        String rest = (String.join(" ", words) + " ")
-                .replaceAll(
-                        "(?<!\\S)((weight|inter|rise|fall|cookie|verify|ca-file|proto|maxconn|resolvers|init-addr) \\S+|check|backup|disabled|ssl|send-proxy(-v2)?) ",
-                        "")
-                .strip();
-        if (!rest.isEmpty()) {
-            server.differs("left out: " + rest);
-        }
+        return complete ? Optional.of(draft.share("upstreams", backend.value(), backend, upstream)) : Optional.empty();
     }
 
     private static void balance(Statement balance, Map<String, Object> upstream) {

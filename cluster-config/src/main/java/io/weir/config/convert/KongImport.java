@@ -7,6 +7,8 @@ import java.io.IOException;
 import java.net.URL;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,6 +25,37 @@ final class KongImport {
     private final Draft draft;
     private final Statement root;
     private final KongPlugins plugins;
+    private final List<RankedRoute> routes = new ArrayList<>();
+
+    /** Those that name a consumer or a group of consumers. */
+    private final List<Statement> scopedPlugins = new ArrayList<>();
+
+    private record RankedRoute(String name, Statement origin, Rank rank, Map<String, Object> fields) {}
+
+    /**
+     * Kong tries routes in the descending order of these values.
+     *
+     * @param kinds how many kinds of condition it has
+     * @param category which kinds; only the router of Kong 2 uses this
+     */
+    private record Rank(
+            boolean expression,
+            int kinds,
+            int category,
+            boolean plainHosts,
+            int headers,
+            boolean regex,
+            long regexPriority,
+            int length) {
+        static final Comparator<Rank> ORDER = Comparator.comparing(Rank::expression)
+                .thenComparingInt(Rank::kinds)
+                .thenComparingInt(Rank::category)
+                .thenComparing(Rank::plainHosts)
+                .thenComparingInt(Rank::headers)
+                .thenComparing(Rank::regex)
+                .thenComparingLong(Rank::regexPriority)
+                .thenComparingInt(Rank::length);
+    }
 
     KongImport(Draft draft, Statement root) {
         this.draft = draft;
@@ -42,6 +75,7 @@ final class KongImport {
                 "proxy",
                 version.differs("Kong's listeners are not in this file: port 8000 is assumed"),
                 map("address", "0.0.0.0:8000"));
+        findScopedPlugins(root);
         root.items("consumers").forEach(this::consumer);
         for (Statement service : root.items("services")) {
             if (service.text("enabled", "true").equals("false")) {
@@ -53,6 +87,21 @@ final class KongImport {
         root.child("routes").taken().children.stream()
                 .filter(route -> !route.child("service").isPresent())
                 .forEach(route -> route(route.taken(), route.child("service"), "", ""));
+        addRoutes();
+    }
+
+    private void addRoutes() {
+        List<Rank> ranks = routes.stream()
+                .map(RankedRoute::rank)
+                .distinct()
+                .sorted(Rank.ORDER)
+                .toList();
+        for (RankedRoute route : routes) {
+            int priority = Collections.binarySearch(ranks, route.rank, Rank.ORDER);
+            Map<String, Object> fields = map("match", Draft.nested(route.fields, "match"), "priority", priority);
+            fields.putAll(route.fields);
+            draft.add("routes", route.name, route.origin, fields);
+        }
     }
 
     private static void skipMetadata(Statement parent) {
@@ -80,10 +129,15 @@ final class KongImport {
 
     private void consumer(Statement consumer) {
         List<Object> keys = new ArrayList<>();
+        boolean restricted = isRestricted(consumer);
         for (Statement key : of(consumer, "consumer", "keyauth_credentials")) {
             String secret = key.text("key", "");
             if (secret.isEmpty() || secret.contains("${{") || secret.startsWith("{vault:")) {
                 key.impossible("the key is not in the file");
+            } else if (restricted) {
+                key.impossible("a plugin of this consumer may deny its requests; the key is left out");
+            } else if (!key.text("ttl", "0").equals("0")) {
+                key.impossible("it expires at a time that is not in the file; the key is left out");
             } else {
                 keys.add(map("sha256", Sha256.hex(secret)));
             }
@@ -102,13 +156,45 @@ final class KongImport {
                         keys));
     }
 
+    /** Whether the consumer, or a group of it, has a plugin of its own that can deny requests. */
+    private boolean isRestricted(Statement consumer) {
+        List<String> names = consumer.child("groups").children.stream()
+                .map(group -> group.child("name").value())
+                .toList();
+        List<Statement> groups = root.child("consumer_groups").children.stream()
+                .filter(group -> names.contains(group.child("name").value())
+                        || group.child("consumers").children.stream().anyMatch(member -> member.child("username")
+                                .value()
+                                .equals(consumer.child("username").value())))
+                .toList();
+        return Stream.concat(
+                        Stream.concat(Stream.of(consumer), groups.stream())
+                                .flatMap(owner -> owner.child("plugins").children.stream()),
+                        scopedPlugins.stream()
+                                .filter(plugin -> refers(plugin, "consumer", consumer)
+                                        || !Collections.disjoint(plugin.texts("consumer_group"), names)
+                                        || groups.stream().anyMatch(group -> refers(plugin, "consumer_group", group))))
+                .anyMatch(KongPlugins::mayDeny);
+    }
+
+    private void findScopedPlugins(Statement parent) {
+        parent.child("plugins").children.stream()
+                .filter(plugin -> !plugin.all("consumer", "consumer_group").isEmpty())
+                .forEach(scopedPlugins::add);
+        parent.children.forEach(this::findScopedPlugins);
+    }
+
     private void service(Statement service) {
         Matcher url = URL.matcher(service.text(
                 "url",
                 service.text("protocol", "http") + "://" + service.text("host", "") + ":" + service.text("port", "80")
                         + service.text("path", "")));
         if (!url.matches()) {
-            service.takenWhole().impossible("only HTTP and gRPC services are imported");
+            service.takenWhole().impossible("only HTTP and gRPC services with a fixed address are imported");
+            // Their requests must not fall to another route.
+            of(service, "service", "routes").stream()
+                    .filter(route -> route.texts("protocols").stream().noneMatch(name -> name.matches("tcp|udp|tls.*")))
+                    .forEach(route -> route(route, service, "", ""));
             return;
         }
         boolean tls = url.group(1).endsWith("s");
@@ -185,6 +271,13 @@ final class KongImport {
                     active.text("type", "").equals("tcp")
                             ? map("tcp", true, "interval", interval + "s")
                             : map("path", active.text("http_path", "/"), "interval", interval + "s"));
+            if (active.text("type", "").equals("https") && !upstream.containsKey("tls")) {
+                boolean verifies = !active.text("https_verify_certificate", "").equals("false");
+                Draft.set(upstream, "health.active.tls", map("verify", verifies));
+            }
+            // Kong never uses an unhealthy target, and by default takes none down for failed requests.
+            Draft.set(upstream, "health.panic-threshold", "0%");
+            Draft.set(upstream, "health.passive.consecutive-failures", 0);
         }
     }
 
@@ -229,6 +322,9 @@ final class KongImport {
             }
         }
         action.putAll(map("policies", policies));
+        if (route.texts("methods").contains("GET") && !route.texts("methods").contains("HEAD")) {
+            route.child("methods").differs("GET also matches HEAD");
+        }
         Map<String, Object> headers = map();
         route.items("headers")
                 .forEach(header -> headers.put(
@@ -253,47 +349,98 @@ final class KongImport {
                             "headers",
                             headers));
             fields.putAll(action);
-            path(route, path, base, fields, policies);
-            if (!complete) {
-                Draft.block(fields);
+            for (Map<String, Object> one : paths(route, path, base, fields, policies)) {
+                if (!complete) {
+                    Draft.block(one);
+                }
+                routes.add(new RankedRoute(route.text("name", upstream), route, rank(route, path), one));
             }
-            draft.add("routes", route.text("name", upstream), route, fields);
         }
     }
 
-    private void path(Statement route, String path, String base, Map<String, Object> fields, List<String> policies) {
-        boolean regex = path.startsWith("~")
-                || !root.text("_format_version", "").startsWith("3") && !path.matches("[\\w/.~%-]*");
+    private boolean isVersion3() {
+        return root.text("_format_version", "").startsWith("3");
+    }
+
+    private boolean isRegex(String path) {
+        return path.startsWith("~") || !isVersion3() && !path.matches("[\\w/.~%-]*");
+    }
+
+    private Rank rank(Statement route, String path) {
+        int category = 0;
+        for (String kind : List.of("hosts", "headers", "paths", "methods", "snis", "sources")) {
+            category = category << 1 | (route.child(kind).isPresent() ? 1 : 0);
+        }
+        List<String> hosts = route.texts("hosts");
+        boolean regex = isRegex(path);
+        String priority = route.text("regex_priority", "0");
+        return new Rank(
+                route.child("expression").isPresent(),
+                Integer.bitCount(category),
+                isVersion3() ? 0 : category,
+                !hosts.isEmpty() && hosts.stream().noneMatch(host -> host.contains("*")),
+                route.child("headers").children.size(),
+                regex,
+                regex && priority.matches("-?\\d{1,15}") ? Long.parseLong(priority) : 0,
+                regex || !route.child("paths").isPresent() ? 0 : path.length());
+    }
+
+    /** The routes for one of Kong's paths. */
+    private List<Map<String, Object>> paths(
+            Statement route, String path, String base, Map<String, Object> fields, List<String> policies) {
         boolean strips = route.text("strip_path", "true").equals("true");
-        String pattern = "^" + path.replaceFirst("^~?\\^?", "");
-        if (regex || !path.endsWith("/")) {
-            route.child("paths")
-                    .differs(
-                            regex
-                                    ? "among routes that overlap, Weir chooses the most specific path"
-                                    : "prefixes match whole segments only");
-        }
-        Draft.set(
-                fields,
-                "match.path",
-                regex
-                        ? map("regex", strips ? pattern + "/?(?P<rest>.*)" : pattern)
-                        : path.replaceFirst("/$", "") + "/**");
-        if (!fields.containsKey("to")) {
-            return;
-        }
-        if (regex && strips) {
-            String rewrite = draft.policy(
-                    "rewrite",
+        if (isRegex(path)) {
+            route.child("paths").differs("among routes of equal rank in Kong, Weir chooses the most specific path");
+            String pattern = "^" + path.replaceFirst("^~?\\^?", "");
+            String target = pattern.endsWith("$") ? base : base.replaceFirst("/$", "") + "/{match.rest}";
+            return List.of(byRegex(
                     route,
-                    map(
-                            "request",
-                            map("path", pattern.endsWith("$") ? base : base.replaceFirst("/$", "") + "/{match.rest}")));
+                    strips ? pattern + "/?(?P<rest>.*)" : pattern,
+                    strips ? target : "",
+                    base,
+                    fields,
+                    policies));
+        }
+        Map<String, Object> prefix = withPath(fields, path.replaceFirst("/$", "") + "/**");
+        if (fields.containsKey("to") && !base.equals(strips ? path : "/")) {
+            prefix.put("path-rewrite", map("prefix", strips ? path : "/", "replacement", base));
+        }
+        if (path.endsWith("/")) {
+            if (path.length() > 1) {
+                route.child("paths").differs("a prefix also matches the path without its last slash");
+            }
+            return List.of(prefix);
+        }
+        // Kong's /admin also matches /admin.php.
+        String longer = "^" + Draft.quoted(path) + (strips ? "(?P<rest>[^/].*)" : "[^/]");
+        String target = strips ? base.replaceFirst("/$", "") + "/{match.rest}" : "";
+        return List.of(prefix, byRegex(route, longer, target, base, fields, policies));
+    }
+
+    /** @param target the template of the forwarded path; empty to put {@code base} before the request's */
+    private Map<String, Object> byRegex(
+            Statement route,
+            String regex,
+            String target,
+            String base,
+            Map<String, Object> common,
+            List<String> policies) {
+        Map<String, Object> fields = withPath(common, map("regex", regex));
+        if (fields.containsKey("to") && !target.isEmpty()) {
+            String rewrite = draft.policy("rewrite", route, map("request", map("path", target)));
             fields.put(
                     "policies",
                     Stream.concat(policies.stream(), Stream.of(rewrite)).toList());
-        } else if (!base.equals(strips ? path : "/")) {
-            fields.put("path-rewrite", map("prefix", strips ? path : "/", "replacement", base));
+        } else if (fields.containsKey("to") && !base.equals("/")) {
+            fields.put("path-rewrite", map("prefix", "/", "replacement", base));
         }
+        return fields;
+    }
+
+    private static Map<String, Object> withPath(Map<String, Object> common, Object path) {
+        Map<String, Object> fields = new LinkedHashMap<>(common);
+        fields.put("match", new LinkedHashMap<>(Draft.nested(common, "match")));
+        Draft.set(fields, "match.path", path);
+        return fields;
     }
 }

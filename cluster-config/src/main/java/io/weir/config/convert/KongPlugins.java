@@ -5,6 +5,7 @@ import static io.weir.config.convert.Draft.map;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -14,10 +15,21 @@ final class KongPlugins {
     private static final Pattern OBSERVES =
             Pattern.compile("prometheus|opentelemetry|zipkin|datadog|statsd|syslog|loggly|\\w+-log");
 
+    private static final Pattern ADMITS =
+            Pattern.compile("rate-limiting.*|response-ratelimiting|\\w+-transformer.*|correlation-id|proxy-cache.*");
+
     private final Draft draft;
 
     KongPlugins(Draft draft) {
         this.draft = draft;
+    }
+
+    /** Whether the plugin can shut a consumer out. Rate limits only slow it down. */
+    static boolean mayDeny(Statement plugin) {
+        String name = plugin.child("name").value();
+        return !plugin.child("enabled").value().equals("false")
+                && !OBSERVES.matcher(name).matches()
+                && !ADMITS.matcher(name).matches();
     }
 
     /** Returns false if one is unknown: it may restrict access. */
@@ -29,6 +41,11 @@ final class KongPlugins {
             String name = plugin.child("name").value();
             Statement config = plugin.child("config").taken();
             plugin.child("protocols").leftOut("policies apply to all protocols");
+            if (plugin.child("_config").isPresent() && !OBSERVES.matcher(name).matches()) {
+                plugin.takenWhole().impossible("shared plugin configurations are not imported; " + Draft.BLOCKED);
+                complete = false;
+                continue;
+            }
             switch (name) {
                 case "key-auth" -> policies.add(authenticate(plugin, config, keyPlaces(config)));
                 case "basic-auth" ->
@@ -82,9 +99,7 @@ final class KongPlugins {
                             "request-id",
                             plugin.differs("ids have Weir's format, and are always returned"),
                             map("header", config.text("header_name", "Kong-Request-ID"))));
-                case "proxy-cache" ->
-                    policies.add(draft.policy(
-                            "cache", plugin.differs("the backend's headers decide what is stored"), map()));
+                case "proxy-cache" -> policies.add(cache(plugin, config, identified));
                 case "request-transformer", "response-transformer" ->
                     route.putAll(map(name.replace("transformer", "headers"), headers(config)));
                 case "request-termination" -> {
@@ -116,6 +131,18 @@ final class KongPlugins {
             plugin.takenWhole().impossible(name + " is not imported; " + Draft.BLOCKED);
         }
         return harmless;
+    }
+
+    /** Kong keeps consumers apart, and by default stores no pages. Weir stores all types, so it keeps sessions apart. */
+    private String cache(Statement plugin, Statement config, boolean identified) {
+        List<String> headers = Stream.concat(config.texts("vary_headers").stream(), Stream.of("cookie"))
+                .map(name -> name.toLowerCase(Locale.ROOT))
+                .distinct()
+                .toList();
+        return draft.policy(
+                "cache",
+                plugin.differs("the backend's headers decide what is stored, and cookies are part of the key"),
+                map("heuristic", 0, "key", map("headers", headers, "consumer", identified ? (Object) true : "")));
     }
 
     private static Object orAny(Statement config, String field) {

@@ -2,6 +2,7 @@ package io.weir.config.convert;
 
 import static io.weir.config.convert.Draft.map;
 
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -29,6 +30,8 @@ final class NginxImport {
         final Statement origin;
         final Map<String, Object> fields;
         final Set<String> certificates = new LinkedHashSet<>();
+        final List<NginxRoutes.Scope> servers = new ArrayList<>();
+        NginxRoutes.RealIp addresses = NginxRoutes.RealIp.NONE;
         Statement defaultServer;
         boolean tls;
         String name = "";
@@ -52,6 +55,7 @@ final class NginxImport {
                 listens(server).forEach(listen -> listen(new NginxRoutes.Scope(List.of(server, http)), listen)));
         for (Map.Entry<String, Socket> entry : sockets.entrySet()) {
             Socket socket = entry.getValue();
+            clientHeaders(socket, http);
             if (socket.tls) {
                 Draft.set(socket.fields, "tls.certificates", List.copyOf(socket.certificates));
             }
@@ -62,8 +66,7 @@ final class NginxImport {
                     socket.fields);
         }
         prioritized = servers.stream().flatMap(NginxImport::locations).anyMatch(NginxImport::isRegex);
-        NginxRoutes routes = new NginxRoutes(draft, http);
-        servers.forEach(server -> server(routes, new NginxRoutes.Scope(List.of(server.taken(), http))));
+        servers.forEach(server -> server(http, new NginxRoutes.Scope(List.of(server.taken(), http))));
         Statement stream = root.child("stream").taken();
         stream.all("server").forEach(server -> tcp(stream, server));
     }
@@ -96,6 +99,7 @@ final class NginxImport {
     private void listen(NginxRoutes.Scope server, Statement listen) {
         Socket socket =
                 sockets.computeIfAbsent(address(listen.taken()), address -> new Socket(listen, address, server.own()));
+        socket.servers.add(server);
         socket.tls |= listen.arguments.contains("ssl") || server.value("ssl").equals("on");
         if (listen.arguments.contains("default_server") || listen.arguments.contains("default")) {
             socket.defaultServer = server.own();
@@ -119,24 +123,51 @@ final class NginxImport {
                             "key",
                             "file:" + keys.get(i).taken().value())));
         }
-        server.all("real_ip_header").stream()
-                .filter(header -> header.value().matches("(?i)X-Forwarded-For|proxy_protocol"))
-                .forEach(header -> {
-                    header.differs("it applies to the whole listener, as with real_ip_recursive");
-                    socket.fields.putAll(map(
-                            "trusted",
-                            server.all("set_real_ip_from").stream()
-                                    .map(from -> from.taken().value())
-                                    .toList()));
-                });
     }
 
-    private void server(NginxRoutes routes, NginxRoutes.Scope server) {
+    /** nginx has these settings for each server, Weir for each listener. */
+    private void clientHeaders(Socket socket, Statement http) {
+        NginxRoutes.Scope first = new NginxRoutes.Scope(List.of(socket.defaultServer, http));
+        // nginx reads the headers before Host with the settings of the default server.
+        boolean underscores = keepsUnderscores(first);
+        socket.fields.putAll(map("underscore-headers", underscores ? "" : "drop"));
+        for (NginxRoutes.Scope server : socket.servers) {
+            if (keepsUnderscores(server) != underscores) {
+                server.all("underscores_in_headers", "ignore_invalid_headers")
+                        .forEach(
+                                line -> line.impossible(
+                                        "the setting of the default server applies to the whole listener (underscore-headers)"));
+            }
+        }
+        socket.addresses = Stream.concat(Stream.of(first), socket.servers.stream())
+                .map(NginxRoutes.RealIp::of)
+                .filter(source -> !source.equals(NginxRoutes.RealIp.NONE))
+                .findFirst()
+                .orElse(NginxRoutes.RealIp.NONE);
+        String header = socket.addresses.header();
+        socket.fields.putAll(map(
+                "trusted",
+                socket.addresses.trusted(),
+                "client-address-header",
+                header.matches("(?i)X-Forwarded-For|proxy_protocol") ? "" : header));
+    }
+
+    static boolean keepsUnderscores(NginxRoutes.Scope server) {
+        boolean underscores = server.value("underscores_in_headers").equals("on");
+        if (underscores) {
+            server.all("underscores_in_headers").forEach(line -> line.differs("names with other punctuation pass too"));
+        }
+        return server.value("ignore_invalid_headers").equals("off") || underscores;
+    }
+
+    private void server(Statement http, NginxRoutes.Scope server) {
         List<Socket> own = listens(server.own()).stream()
                 .map(NginxImport::address)
                 .distinct()
                 .map(sockets::get)
                 .toList();
+        NginxRoutes routes = new NginxRoutes(
+                draft, http, own.stream().map(socket -> socket.addresses).toList());
         List<String> names = server.own().all("server_name").stream()
                 .flatMap(line -> line.taken().arguments.stream())
                 .filter(name -> !name.isEmpty() && !name.equals("_"))

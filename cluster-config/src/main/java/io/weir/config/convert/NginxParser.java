@@ -115,6 +115,9 @@ final class NginxParser {
             try (DirectoryStream<Path> files = Files.newDirectoryStream(folder, name)) {
                 files.forEach(found::add);
             }
+            // As in glob(3), wildcards do not match a leading dot.
+            found.removeIf(one ->
+                    !name.startsWith(".") && String.valueOf(one.getFileName()).startsWith("."));
         }
         Collections.sort(found);
         for (Path one : found) {

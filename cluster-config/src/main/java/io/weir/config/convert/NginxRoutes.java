@@ -5,6 +5,7 @@ import static io.weir.config.convert.Draft.map;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -18,11 +19,15 @@ import java.util.stream.Stream;
 final class NginxRoutes {
     /** Directives that decide who gets what, and have no equivalent. */
     private static final Pattern DECIDES = Pattern.compile(
-            "if|rewrite|include|internal|limit_except|satisfy|auth_request|auth_jwt|secure_link\\w*|ssl_verify_client|modsecurity|(access|rewrite)_by_lua\\w*");
+            "if|rewrite|include|internal|limit_except|satisfy|auth_(request|jwt|ldap|pam|gss|digest)|secure_link\\w*|ssl_verify_client|modsecurity|(access|rewrite)_by_lua\\w*");
 
     private static final Pattern PASS = Pattern.compile("(?:(https?|grpcs?)://)?(unix:[^:$]+|[^/$]+):?(/[^$]*)?");
     private static final Pattern TO_HTTPS = Pattern.compile("https://\\$(host|server_name|http_host)\\$request_uri");
     private static final Pattern VARIABLE = Pattern.compile("\\$\\{?(\\w+)}?");
+    /** The variables that Weir's cache key covers by itself. */
+    private static final Pattern KEYED = Pattern.compile(
+            "scheme|(http_|proxy_)?host|proxy_port|server_name|request_method|(request_|document_)?uri|(is_)?args|query_string|arg_\\w+");
+
     private static final Map<String, String> VARIABLES = Map.of(
             "remote_addr",
             "{client.address}",
@@ -37,6 +42,24 @@ final class NginxRoutes {
 
     private final Draft draft;
     private final Statement http;
+    private final List<RealIp> ofListeners;
+
+    /** Where the client's address comes from. */
+    record RealIp(List<String> trusted, String header) {
+        static final RealIp NONE = new RealIp(List.of(), "");
+
+        static RealIp of(Scope scope) {
+            List<String> trusted = scope.all("set_real_ip_from").stream()
+                    .map(from -> from.differs("it applies to the whole listener, as with real_ip_recursive on")
+                            .value())
+                    .toList();
+            String header = scope.value("real_ip_header").toLowerCase(Locale.ROOT);
+            if (scope.value("real_ip_recursive").equals("off")) {
+                scope.all("real_ip_recursive").forEach(line -> line.differs("trusted addresses are always skipped"));
+            }
+            return trusted.isEmpty() ? NONE : new RealIp(trusted, header.isEmpty() ? "x-real-ip" : header);
+        }
+    }
 
     /** A block and those around it, the innermost first. */
     record Scope(List<Statement> levels) {
@@ -65,7 +88,9 @@ final class NginxRoutes {
         }
     }
 
-    NginxRoutes(Draft draft, Statement http) {
+    /** @param ofListeners of those that the server listens on */
+    NginxRoutes(Draft draft, Statement http, List<RealIp> ofListeners) {
+        this.ofListeners = ofListeners;
         this.draft = draft;
         this.http = http;
     }
@@ -79,6 +104,7 @@ final class NginxRoutes {
                 .filter(one ->
                         DECIDES.matcher(one.name).matches() && !one.value().equals("off") && !known.contains(one))
                 .toList();
+        boolean otherClient = testsOtherAddress(scope);
         Statement answer = scope.own().child("return");
         if (answer.isPresent()) {
             respond(answer.taken(), scope, route, policies);
@@ -93,10 +119,26 @@ final class NginxRoutes {
         responseHeaders(scope, route);
         route.putAll(map("policies", policies.stream().distinct().toList()));
         unknown.forEach(one -> one.takenWhole().impossible(Draft.BLOCKED));
-        if (!unknown.isEmpty() || Collections.disjoint(route.keySet(), List.of("to", "respond", "redirect"))) {
+        if (!unknown.isEmpty()
+                || otherClient
+                || Collections.disjoint(route.keySet(), List.of("to", "respond", "redirect"))) {
             Draft.block(route);
         }
         return route;
+    }
+
+    /** Whether address rules would see another client than in nginx, where each location can have its own source. */
+    private boolean testsOtherAddress(Scope scope) {
+        if (ofListeners.stream().allMatch(RealIp.of(scope)::equals)) {
+            return false;
+        }
+        String why = "the listener takes the client's address from another source than nginx does here";
+        scope.own().differs(why);
+        List<Statement> rules = scope.all("allow", "deny").stream()
+                .filter(rule -> !rule.value().equals("all"))
+                .toList();
+        rules.forEach(rule -> rule.impossible(why + "; " + Draft.BLOCKED));
+        return !rules.isEmpty();
     }
 
     /** Converts the two usual uses of {@code if} and {@code rewrite}, and returns them. */
@@ -297,12 +339,45 @@ final class NginxRoutes {
                 pass.differs("the two paths are joined with exactly one slash");
             }
         }
-        enabled(scope, "proxy_cache")
-                .forEach(cache -> policies.add(draft.share(
-                        "policies",
-                        cache.value(),
-                        cache.differs("64 MiB of memory; the backend's headers decide what is stored"),
-                        Map.of("cache", map()))));
+        enabled(scope, "proxy_cache").forEach(cache -> cache(cache, scope, policies));
+    }
+
+    /** Leaves the route without a cache if Weir would share a response that nginx keeps apart. */
+    private void cache(Statement cache, Scope scope, List<String> policies) {
+        List<Statement> obstacles = new ArrayList<>(scope.all("proxy_no_cache"));
+        obstacles.addAll(scope.all("proxy_cache_bypass"));
+        Set<String> headers = new LinkedHashSet<>();
+        for (Statement key : scope.all("proxy_cache_key")) {
+            key.differs("scheme, host, path and query are always part of the key");
+            for (String variable : VARIABLE.matcher(key.value())
+                    .results()
+                    .map(found -> found.group(1))
+                    .toList()) {
+                if (variable.startsWith("cookie_")) { // nginx ignores the case of the name, key.cookies does not
+                    key.differs("all cookies are part of the key");
+                    headers.add("cookie");
+                } else if (variable.startsWith("http_") && !variable.equals("http_host")) {
+                    headers.add(variable.substring(5).replace('_', '-'));
+                    if (NginxImport.keepsUnderscores(scope)) {
+                        headers.add(variable.substring(5));
+                    }
+                } else if (!KEYED.matcher(variable).matches()) {
+                    obstacles.add(key);
+                }
+            }
+        }
+        if (!obstacles.isEmpty() || cache.value().contains("$")) {
+            obstacles.add(cache);
+            obstacles.forEach(line -> line.impossible(
+                    "Weir's cache cannot tell these requests apart as nginx does; the route is left without a cache"));
+            return;
+        }
+        policies.add(draft.share(
+                "policies",
+                cache.value(),
+                cache.differs("64 MiB of memory; Cache-Control and Expires decide what is stored, not X-Accel-Expires"),
+                // nginx stores nothing without a lifetime.
+                map("cache", map("heuristic", 0, "key", map("headers", List.copyOf(headers))))));
     }
 
     static String withPort(String address, int port) {

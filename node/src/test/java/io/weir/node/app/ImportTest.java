@@ -18,19 +18,50 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Runs imported configurations. Each source lists requests with their results, as {@code #> METHOD HOST TARGET = RESULT}. */
+/** Runs imported configurations. Each source lists requests with their results, as {@code #> METHOD HOST TARGET [HEADER] = RESULT}. */
 class ImportTest {
     @TempDir
     private Path folder;
 
     private static String source(Format format) throws IOException {
-        return Files.readString(Path.of("src/test/resources/import", EnumNames.of(format) + ".txt"));
+        return source(format, "");
+    }
+
+    private static String source(Format format, String suffix) throws IOException {
+        return Files.readString(Path.of("src/test/resources/import", EnumNames.of(format) + suffix + ".txt"));
+    }
+
+    static Stream<Arguments> sources() {
+        return Stream.concat(
+                Stream.of(Format.values()).map(format -> Arguments.of(format, "")),
+                Stream.of(Format.NGINX, Format.HAPROXY, Format.KONG).map(format -> Arguments.of(format, "-rules")));
+    }
+
+    /** Responds with its name, the target and the user that the request names. */
+    private static TestBackend backend(String name) {
+        return TestBackend.answering(request -> {
+            String user = Stream.of("Cookie", "X-User", "X_User")
+                    .filter(header ->
+                            !header.equals("Cookie") || !request.target().equals("/"))
+                    .flatMap(header -> request.field(header).stream())
+                    .collect(Collectors.joining(" "));
+            String lifetime = request.target().startsWith("/cached/")
+                    ? "Cache-Control: public, max-age=600"
+                    : "Last-Modified: Mon, 01 Jan 2001 00:00:00 GMT";
+            return TestBackend.ok(name + " " + request.target() + " " + user)
+                    .replaceFirst("\r\n", "\r\n" + lifetime + "\r\n");
+        });
     }
 
     private Conversion convert(Format format, String text) throws IOException {
@@ -38,13 +69,13 @@ class ImportTest {
     }
 
     @ParameterizedTest
-    @EnumSource(Format.class)
-    void requestsGoWhereTheSourceSendsThem(Format format) throws IOException {
-        try (TestBackend one = TestBackend.answering(request -> TestBackend.ok("one " + request.target()));
-                TestBackend two = TestBackend.answering(request -> TestBackend.ok("two " + request.target()))) {
+    @MethodSource("sources")
+    void requestsGoWhereTheSourceSendsThem(Format format, String suffix) throws IOException {
+        try (TestBackend one = backend("one");
+                TestBackend two = backend("two")) {
             String yaml = convert(
                             format,
-                            source(format)
+                            source(format, suffix)
                                     .replace("127.0.0.1:9001", one.address())
                                     .replace("127.0.0.1:9002", two.address()))
                     .yaml();
@@ -54,35 +85,44 @@ class ImportTest {
                     .get(0)
                     .name();
             try (TestGateway gateway = TestGateway.start(yaml.replaceFirst("[0-9.]+:80[08]0", "127.0.0.1:0"))) {
-                List<String> expected = source(format)
+                List<String> expected = source(format, suffix)
                         .lines()
                         .filter(line -> line.startsWith("#> "))
                         .toList();
-                assertThat(expected.stream().map(line -> result(line.split(" ", 5), gateway.address(listener))))
+                assertThat(expected.stream()
+                                .map(line ->
+                                        result(line.substring(0, line.lastIndexOf(" = ")), gateway.address(listener))))
                         .isNotEmpty()
                         .containsExactlyElementsOf(expected);
             }
         }
     }
 
-    private static String result(String[] words, InetSocketAddress address) {
+    private static String result(String request, InetSocketAddress address) {
+        String[] words = request.split(" ", 5);
+        String headers = words.length < 5 ? "" : words[4].replaceAll(" ?\\[(.*?)]", "$1\r\n");
         try (WireClient client = new WireClient(address)) {
             WireMessage response = client.send(
-                            words[1] + " " + words[3] + " HTTP/1.1\r\nHost: " + words[2] + "\r\n\r\n")
+                            words[1] + " " + words[3] + " HTTP/1.1\r\nHost: " + words[2] + "\r\n" + headers + "\r\n")
                     .answer();
             String result = response.status() == 200
                     ? response.body()
                     : response.status() + " " + response.field("Location").orElse("");
-            return String.join(" ", "#>", words[1], words[2], words[3], "=", result)
-                    .strip();
+            return (request + " = " + result).strip();
         }
     }
 
     @ParameterizedTest
-    @EnumSource(Format.class)
-    void exactlyTheMarkedLinesAreNotPossible(Format format) throws IOException {
-        List<String> lines = source(format).lines().toList();
-        Conversion result = convert(format, source(format));
+    @MethodSource("sources")
+    void exactlyTheMarkedLinesAreNotPossible(Format format, String suffix) throws IOException {
+        List<String> lines = source(format, suffix).lines().toList();
+        Conversion result = convert(format, source(format, suffix));
+        assertThat(result.report().stream()
+                        .filter(line -> line.verdict() == Conversion.Verdict.DIFFERENT)
+                        .map(line -> lines.get(Integer.parseInt(line.place().replaceFirst(".*:", "")) - 1)))
+                .containsAll(lines.stream()
+                        .filter(line -> line.endsWith("# differs"))
+                        .toList());
         assertThat(result.report().stream()
                         .filter(line -> line.verdict() == Conversion.Verdict.NOT_POSSIBLE)
                         .map(line -> lines.get(Integer.parseInt(line.place().replaceFirst(".*:", "")) - 1))
@@ -126,6 +166,94 @@ class ImportTest {
                 .hasMessageContainingAll("source.yaml:1: ", cause);
     }
 
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "server { listen 80; } | true",
+                "underscores_in_headers on; server { listen 80; } | false",
+                "server { listen 80; ignore_invalid_headers off; } | false",
+                "server { listen 80; } server { listen 80; server_name a; underscores_in_headers on; } | true"
+            })
+    void nginxListenersDropUnderscoresUnlessTheDefaultServerKeepsThem(String source, boolean drops) throws IOException {
+        assertThat(convert(Format.NGINX, source).yaml().contains("underscore-headers: drop"))
+                .isEqualTo(drops);
+    }
+
+    @Test
+    void wildcardsDoNotIncludeHiddenFiles() throws IOException {
+        Path sites = Files.createDirectory(folder.resolve("sites"));
+        Files.writeString(sites.resolve("new"), "server { listen 81; }");
+        Files.writeString(sites.resolve(".old"), "server { listen 82; }");
+        assertThat(convert(Format.NGINX, "include sites/*;").yaml())
+                .contains(":81")
+                .doesNotContain(":82");
+    }
+
+    private Conversion haproxy(String lines) throws IOException {
+        return convert(Format.HAPROXY, ("listen db; bind :5432; " + lines).replace(';', '\n'));
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+            option httpchk; server a 10.0.0.1:1 check port 8008 | path: /, method: OPTIONS, port: 8008,
+            server a 10.0.0.1:1 check | panic-threshold: 0% passive: {consecutive-failures: 0}
+            default-server on-marked-down shutdown-sessions; default-server check; server a 10.0.0.1:1 | close-connections: true
+            option httpchk GET /healthz; server a 10.0.0.1:1 check check-ssl verify none | path: /healthz tls: {verify: false}
+            option httpchk GET /; server a 10.0.0.1:1 ssl verify none check port 80 | port: 80, tls: false
+            option httpchk /primary; http-check expect status 200; server a 10.0.0.1:1 check | path: /primary, method: OPTIONS, status: 200
+            option httpchk GET /; http-check expect rstatus ^2; server a 10.0.0.1:1 check | status: 200-299
+            option httpchk GET /; http-check expect string master; server a 10.0.0.1:1 check | body: master
+            option httpchk; http-check send meth HEAD uri /h hdr Host db.test hdr X-A b; server a 10.0.0.1:1 check | path: /h method: HEAD host: db.test headers: {X-A: b}
+            option httpchk GET /; http-check connect port 81; server a 10.0.0.1:1 check | port: 81
+            server a 10.0.0.1:1 ssl verify required ca-file ca.pem verifyhost app.internal | server-name: app.internal
+            server a 10.0.0.1:1 ssl verify required ca-file ca.pem sni str(app.internal) | server-name: app.internal
+            option allbackups; server a 10.0.0.1:1; server b 10.0.0.2:1 backup | backup: true
+            """)
+    void haproxyServersKeepTheirChecksAndNames(String lines, String fields) throws IOException {
+        Conversion result = haproxy(lines);
+        assertThat(result.report()).noneMatch(line -> line.verdict() == Conversion.Verdict.NOT_POSSIBLE);
+        assertThat(words(result.yaml())).contains(words(fields), "tcp: to: db");
+    }
+
+    /** Without the layout, which depends on the nesting. */
+    private static String words(String yaml) {
+        return yaml.replaceAll("[\\s{},]+", " ").strip();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "option httpchk; server a 10.0.0.1:1 check port 8008; server b 10.0.0.1:2 check port 8009",
+                "server a 10.0.0.1:1 check addr 10.0.0.2",
+                "server a 10.0.0.1:1 track other/a",
+                "server a 10.0.0.1:1 check agent-check agent-port 9",
+                "server a 10.0.0.1:1 ssl ca-file ca.pem; server b 10.0.0.2:1",
+                "option tcp-check; tcp-check expect string role:master; server a 10.0.0.1:1 check",
+                "option httpchk; http-check expect ! string replica; server a 10.0.0.1:1 check"
+            })
+    void aTcpBackendWhoseChecksCannotBeRepeatedGetsNoListener(String lines) throws IOException {
+        Conversion result = haproxy(lines);
+        assertThat(result.yaml()).isEqualTo("weir: 1\n");
+        assertThat(result.report()).anyMatch(line -> line.reason().contains("the backend is left out"));
+    }
+
+    @Test
+    void aDisabledFrontendGetsNoListener() throws IOException {
+        assertThat(haproxy("disabled; server a 10.0.0.1:1").yaml()).isEqualTo("weir: 1\n");
+    }
+
+    @Test
+    void reportsThatTheNameOfABackendIsNowVerified() throws IOException {
+        assertThat(haproxy("server a 10.0.0.1:1 ssl verify required ca-file ca.pem")
+                        .report())
+                .anyMatch(line -> line.verdict() == Conversion.Verdict.DIFFERENT
+                        && line.reason().contains("tls.server-name"));
+    }
+
     @Test
     void aSourceWithoutProxiesGivesAnEmptyConfiguration() throws IOException {
         assertThat(convert(Format.HAPROXY, "global\n").yaml()).isEqualTo("weir: 1\n");
@@ -142,6 +270,11 @@ class ImportTest {
                 "NGINX # location /a { PASS } location /a-b { deny all; } # /a-b.php",
                 "NGINX # location /a { PASS } location /a/ { deny all; } # /a/b",
                 "NGINX # location /a { deny all; } location /a/ { PASS } # /a",
+                "NGINX # location / { auth_ldap closed; PASS } # /",
+                "HAPROXY # http-request set-src hdr(X-A); http-request deny if { src 10.0.0.1 }; default_backend app # /",
+                "HAPROXY # http-request return status 200; tcp-request connection reject if { src 127.0.0.1 } # /",
+                "HAPROXY # http-response deny if { status 200 }; default_backend app # /",
+                "HAPROXY # http-request deny if { hdr(host) -i b.test:81 }; default_backend app # http://b.test:81/",
                 "HAPROXY # http-request del-header X-A; use_backend app if { hdr(X-A) yes } # /",
                 "HAPROXY # http-request deny if { hdr_reg(X-A) ^(?!no) }; default_backend app # /"
             })

@@ -75,6 +75,9 @@ final class RouteRegexes {
     }
 
     private static Function<RequestHead, List<String>> header(String text) {
+        if (text.equalsIgnoreCase("Host")) { // an absolute target overrides the header (RFC 9112 §3.2.2)
+            return head -> List.of(head.text(head.hostStart(), head.authorityEnd()));
+        }
         HeaderName name = HeaderName.of(text);
         return head -> {
             List<String> values = new ArrayList<>(1);
