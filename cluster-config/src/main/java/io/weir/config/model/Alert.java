@@ -71,7 +71,9 @@ public record Alert(String name, Condition when, String description, int minRequ
 
     public record Email(List<String> addresses, Smtp smtp, Optional<SecretRef> trust) implements Receiver {}
 
-    public record Smtp(HostPort server, SmtpTls tls, String from, String username, Optional<SecretRef> password) {}
+    /** @param helo the name in {@code EHLO}; empty for one made from the node's host name */
+    public record Smtp(
+            HostPort server, SmtpTls tls, String from, String username, Optional<SecretRef> password, String helo) {}
 
     public enum SmtpTls {
         STARTTLS,

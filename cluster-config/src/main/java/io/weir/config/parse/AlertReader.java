@@ -117,7 +117,9 @@ final class AlertReader {
                 fields.required("from", text -> ValueParsers.matching(MAILBOXES, text), MAILBOX, ""),
                 fields.value("username", ValueParsers::nonEmptyHeaderValue, ValueParsers.VALUE)
                         .orElse(""),
-                fields.value("password", ValueParsers::secretRef, ValueParsers.SECRET));
+                fields.value("password", ValueParsers::secretRef, ValueParsers.SECRET),
+                fields.value("helo", ValueParsers::host, "a host name, e.g. gateway.example.com")
+                        .orElse(""));
         if (fields.has("username") != fields.has("password")) {
             fields.missing(fields.has("username") ? "password" : "username", "both username and password, or neither");
         }

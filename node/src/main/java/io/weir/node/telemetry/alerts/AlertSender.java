@@ -2,6 +2,8 @@ package io.weir.node.telemetry.alerts;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
 import io.weir.config.model.Alert;
 import io.weir.config.model.Alert.SmtpTls;
 import io.weir.config.model.SecretRef;
@@ -12,6 +14,7 @@ import io.weir.node.state.Secrets;
 import io.weir.node.state.TlsContexts;
 import io.weir.node.telemetry.alerts.AlertState.Notice;
 import io.weir.policy.api.StagingException;
+import jakarta.mail.Address;
 import jakarta.mail.AuthenticationFailedException;
 import jakarta.mail.Message;
 import jakarta.mail.MessagingException;
@@ -21,6 +24,7 @@ import jakarta.mail.Transport;
 import jakarta.mail.internet.MimeMessage;
 import java.io.IOException;
 import java.net.ConnectException;
+import java.net.InetAddress;
 import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.net.UnknownHostException;
@@ -32,19 +36,24 @@ import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 import org.eclipse.angus.mail.smtp.SMTPAddressFailedException;
 import org.eclipse.angus.mail.smtp.SMTPSendFailedException;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -53,9 +62,14 @@ public final class AlertSender {
     private static final Logger LOG = LoggerFactory.getLogger(AlertSender.class);
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final int MAX_RESPONSE_BYTES = 1 << 20;
+    private static final int MAX_PARTLY_SENT = 1_000;
 
     private final HttpCalls http;
     private final Secrets secrets;
+
+    /** By notice: the recipients that have the mail or were rejected for good, while others are still to get it. */
+    private final Cache<String, Set<Address>> settled =
+            Caffeine.newBuilder().maximumSize(MAX_PARTLY_SENT).build();
 
     /** A thread for each attempt, so that a stalled receiver delays no other. */
     private final Executor threads = task -> {
@@ -104,8 +118,7 @@ public final class AlertSender {
             return post(webhook, rule, notice);
         }
         try {
-            mail((Alert.Email) receiver, rule, notice);
-            return "";
+            return mail((Alert.Email) receiver, rule, notice);
         } catch (MessagingException | GeneralSecurityException | IOException e) {
             return reason(e);
         }
@@ -159,9 +172,11 @@ public final class AlertSender {
         return status / 100 == 2 ? "" : "the webhook responded with status " + status;
     }
 
-    private void mail(Alert.Email email, Alert rule, Notice notice)
+    /** Returns the reason if some recipients are to be tried again. */
+    private String mail(Alert.Email email, Alert rule, Notice notice)
             throws MessagingException, GeneralSecurityException, IOException {
         Alert.Smtp smtp = email.smtp();
+        Set<Address> done = Objects.requireNonNullElse(settled.getIfPresent(notice.id()), Set.of());
         Session session = Session.getInstance(properties(email));
         MimeMessage message = new MimeMessage(session);
         message.setFrom(smtp.from());
@@ -173,6 +188,12 @@ public final class AlertSender {
         message.setHeader(
                 "Message-ID",
                 "<" + notice.id() + smtp.from().substring(smtp.from().indexOf('@')) + ">");
+        Address[] open = Stream.of(message.getAllRecipients())
+                .filter(address -> !done.contains(address))
+                .toArray(Address[]::new);
+        if (open.length == 0) {
+            return "";
+        }
         Transport transport = session.getTransport("smtp");
         try {
             transport.connect(
@@ -180,22 +201,46 @@ public final class AlertSender {
                     smtp.server().port(),
                     smtp.username().isEmpty() ? null : smtp.username(),
                     smtp.password().map(this::secret).orElse(null));
-            transport.sendMessage(message, message.getAllRecipients());
+            transport.sendMessage(message, open);
+            return "";
         } catch (SendFailedException e) {
-            if (e.getValidSentAddresses() == null || e.getValidSentAddresses().length == 0) {
+            List<Address> sent = addresses(e.getValidSentAddresses()).toList();
+            List<Address> rejected = addresses(e.getInvalidAddresses()).toList();
+            if (sent.isEmpty() && (done.isEmpty() || rejected.isEmpty())) {
                 throw e;
             }
-            // Another attempt would repeat the mail for those who have it.
-            LOG.warn(
-                    "alert {}: the mail server accepted only the recipients {}",
-                    rule.name(),
-                    List.of(e.getValidSentAddresses()));
+            if (!rejected.isEmpty()) {
+                LOG.warn("alert {}: the mail server rejected the recipients {}", rule.name(), rejected);
+            }
+            settled.put(
+                    notice.id(),
+                    Stream.of(done, sent, rejected).flatMap(Collection::stream).collect(Collectors.toSet()));
+            int deferred = open.length - sent.size() - rejected.size();
+            return deferred == 0 ? "" : "the mail server has deferred " + deferred + " of the recipients";
         } finally {
             try {
                 transport.close();
             } catch (MessagingException e) {
                 LOG.debug("the SMTP connection did not close in order");
             }
+        }
+    }
+
+    private static Stream<Address> addresses(Address @Nullable [] some) {
+        return some == null ? Stream.empty() : Stream.of(some);
+    }
+
+    /** Servers may require a fully qualified name (RFC 5321 §2.3.5), which a container does not have. */
+    private static String greetingName(Alert.Smtp smtp) {
+        if (!smtp.helo().isEmpty()) {
+            return smtp.helo();
+        }
+        String domain = smtp.from().substring(smtp.from().indexOf('@') + 1);
+        try {
+            String own = InetAddress.getLocalHost().getHostName();
+            return own.contains(".") ? own : own + "." + domain;
+        } catch (UnknownHostException e) {
+            return "weir." + domain;
         }
     }
 
@@ -222,6 +267,7 @@ public final class AlertSender {
                         "quitwait",
                         false)
                 .forEach((name, on) -> properties.setProperty("mail.smtp." + name, on.toString()));
+        properties.setProperty("mail.smtp.localhost", greetingName(smtp));
         properties.setProperty("mail.from", smtp.from());
         if (email.trust().isPresent()) {
             properties.put(

@@ -4,11 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.weir.config.model.Alert;
 import io.weir.node.control.secret.LocalSecrets;
 import io.weir.node.outbound.OutboundCalls;
 import io.weir.node.testkit.TestBackend;
 import io.weir.node.testkit.TestCa;
 import io.weir.node.testkit.TestErrors;
+import java.io.BufferedReader;
+import java.io.InputStreamReader;
 import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -124,6 +127,44 @@ class AlertSenderTest {
             }
         } finally {
             server.stop();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"'', '.+\\..+'", "', helo: gw.example.com', gw.example.com"})
+    void retriesOnlyTheRecipientsThatWereDeferred(String helo, String greeting) {
+        List<String> accepted = new CopyOnWriteArrayList<>();
+        List<String> greetings = new CopyOnWriteArrayList<>();
+        try (TestBackend server = TestBackend.playing(connection -> {
+            BufferedReader in = new BufferedReader(
+                    new InputStreamReader(connection.socket().getInputStream(), StandardCharsets.UTF_8));
+            connection.write("220 ready\r\n");
+            boolean data = false;
+            for (String line = in.readLine(); line != null && !line.equals("QUIT"); line = in.readLine()) {
+                if (line.startsWith("EHLO ")) {
+                    greetings.add(line.substring(5));
+                }
+                data = line.equals("DATA") || (data && !line.equals("."));
+                String code = line.contains("<gone@")
+                        ? "550"
+                        : line.contains("<oncall@") && greetings.size() == 1 ? "450" : "250";
+                if (line.startsWith("RCPT") && code.equals("250")) {
+                    accepted.add(line.replaceAll(".*<|@.*", ""));
+                }
+                connection.write(line.equals("DATA") ? "354 go on\r\n" : data ? "" : code + " text\r\n");
+            }
+        })) {
+            AlertSender sender = sender();
+            Alert rule = TestErrors.rule(
+                    "errors(orders) > 5%",
+                    "{ email: [archive@example.com, oncall@example.com, gone@example.com], smtp: { server: '%s', from: weir@example.com, tls: none %s } }"
+                            .formatted(server.address(), helo));
+            AlertState.Notice notice = new AlertState.Notice("id-1", 0, "firing", "7%", 0, "");
+
+            assertThat(sender.send(rule, notice, Duration.ofMinutes(1)).join()).contains("deferred 1");
+            assertThat(sender.send(rule, notice, Duration.ofMinutes(1)).join()).isEmpty();
+            assertThat(accepted).containsExactly("archive", "oncall");
+            assertThat(greetings.get(0)).matches(greeting);
         }
     }
 }
