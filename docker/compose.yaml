@@ -21,10 +21,6 @@ x-node: &node
     WEIR_ADMIN_TLS_KEY: /etc/weir/admin/localhost.key
     WEIR_ADMIN_TLS_TRUST: /etc/weir/admin/ca.pem
     WEIR_ADMIN_TLS_VIEWERS: prometheus
-  volumes:
-    - ./weir.yaml:/etc/weir/weir.yaml:ro
-    - certs:/etc/weir/certs:ro
-    - admin-certs:/etc/weir/admin:ro
   depends_on:
     certs: { condition: service_completed_successfully }
     admin-certs: { condition: service_completed_successfully }
@@ -54,6 +50,11 @@ services:
       WEIR_CLUSTER_ADDRESS: 172.30.77.11
       WEIR_CLUSTER_TLS_CERTIFICATE: /etc/weir/certs/node-node-1.pem
       WEIR_CLUSTER_TLS_KEY: /etc/weir/certs/node-node-1.key
+    volumes:
+      - node-1:/var/lib/weir
+      - ./weir.yaml:/etc/weir/weir.yaml:ro
+      - certs:/etc/weir/certs:ro
+      - admin-certs:/etc/weir/admin:ro
     ports: ["127.0.0.1:8080:8080", "127.0.0.1:8180:8180"]
     networks: { weir: { ipv4_address: 172.30.77.11 } }
   node-2:
@@ -64,6 +65,11 @@ services:
       WEIR_CLUSTER_ADDRESS: 172.30.77.12
       WEIR_CLUSTER_TLS_CERTIFICATE: /etc/weir/certs/node-node-2.pem
       WEIR_CLUSTER_TLS_KEY: /etc/weir/certs/node-node-2.key
+    volumes:
+      - node-2:/var/lib/weir
+      - ./weir.yaml:/etc/weir/weir.yaml:ro
+      - certs:/etc/weir/certs:ro
+      - admin-certs:/etc/weir/admin:ro
     ports: ["127.0.0.1:8081:8080", "127.0.0.1:8181:8180"]
     networks: { weir: { ipv4_address: 172.30.77.12 } }
   node-3:
@@ -74,6 +80,11 @@ services:
       WEIR_CLUSTER_ADDRESS: 172.30.77.13
       WEIR_CLUSTER_TLS_CERTIFICATE: /etc/weir/certs/node-node-3.pem
       WEIR_CLUSTER_TLS_KEY: /etc/weir/certs/node-node-3.key
+    volumes:
+      - node-3:/var/lib/weir
+      - ./weir.yaml:/etc/weir/weir.yaml:ro
+      - certs:/etc/weir/certs:ro
+      - admin-certs:/etc/weir/admin:ro
     ports: ["127.0.0.1:8082:8080", "127.0.0.1:8182:8180"]
     networks: { weir: { ipv4_address: 172.30.77.13 } }
   b1:
@@ -111,7 +122,11 @@ networks:
   weir:
     ipam: { config: [{ subnet: 172.30.77.0/24 }] }
 
+# They outlive `docker compose down`. With -v, the cluster starts afresh.
 volumes:
+  node-1:
+  node-2:
+  node-3:
   certs:
   admin-certs:
   prometheus:

@@ -1,0 +1,32 @@
+package io.weir.node.app;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.yaml.snakeyaml.Yaml;
+
+class ContainerFilesTest {
+    @ParameterizedTest
+    @CsvSource({"docker, node-1", "docker, node-2", "docker, node-3", "examples/compose-site, gateway"})
+    void aNodeKeepsItsNameAndDataWhenItsContainerIsRecreated(String folder, String node) throws IOException {
+        JsonNode compose = new ObjectMapper()
+                .valueToTree(new Yaml().load(Files.readString(Path.of("..", folder, "compose.yaml"))));
+        JsonNode service = compose.path("services").path(node);
+
+        assertThat(service.path("volumes")).extracting(JsonNode::asText).contains(node + ":/var/lib/weir");
+        assertThat(compose.path("volumes").has(node)).isTrue();
+        assertThat(service.at("/environment/WEIR_NODE_NAME").asText()).isEqualTo(node);
+    }
+
+    @Test
+    void theImageCanLoadAgents() throws IOException {
+        assertThat(Files.readAllLines(Path.of("../docker/java-modules"))).contains("java.instrument");
+    }
+}
