@@ -10,14 +10,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Chooses where LMDB, Netty and Brotli unpack native libraries. Falls back to a directory beside the node's data on
+ * Chooses where LMDB, Netty, Brotli and zstd unpack native libraries. Falls back to a directory beside the node's data on
  * hosts with a {@code noexec} temporary directory or a read-only root.
  */
 final class NativeLibraries {
     private static final Logger LOG = LoggerFactory.getLogger(NativeLibraries.class);
     private static final String TEMPORARY = "java.io.tmpdir";
-    /** The last takes precedence in jffi, which the LMDB binding uses. */
-    private static final List<String> PROPERTIES = List.of(TEMPORARY, "jffi.extract.dir");
+    /** Libraries that use the JDK's default folder need their own property, because newer JDKs fix that folder at their start. */
+    private static final List<String> PROPERTIES =
+            List.of(TEMPORARY, "jffi.extract.dir", "lmdbjava.extract.dir", "ZstdTempFolder");
 
     private NativeLibraries() {}
 

@@ -170,4 +170,14 @@ class LauncherTest {
         assertThat(process.waitFor(30, TimeUnit.SECONDS)).isTrue();
         return new Outcome(process.exitValue(), Files.readString(output));
     }
+
+    @Test
+    void anotherCollectorReplacesTheDefault() throws Exception {
+        script("jdk/bin/java", "case $1 in -version) echo 'openjdk version \"17.0.9\"' >&2;; *) echo \"$@\";; esac");
+        Map<String, String> environment =
+                Map.of("JAVA_HOME", folder.resolve("jdk").toString(), "WEIR_JAVA_OPTS", "-XX:+UseG1GC");
+
+        assertThat(run(distribution(), environment, "node").output())
+                .contains("node.args -XX:-UseSerialGC -XX:+UseG1GC");
+    }
 }
