@@ -59,7 +59,8 @@ groups:
           summary: "{{ $labels.upstream }} has no healthy endpoint"
           description: GET /v1/upstreams has the reasons.
       - alert: WeirCertificateExpires
-        expr: min by (job, certificate) (weir_certificate_expiry_days) < 14
+        # A short-lived ACME certificate never has 14 days left.
+        expr: min by (job, certificate) (weir_certificate_expiry_days unless weir_certificate_on_schedule == 1) < 14
         for: 10m
         labels: { severity: warning }
         annotations:

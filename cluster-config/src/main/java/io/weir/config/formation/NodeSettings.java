@@ -76,7 +76,7 @@ public record NodeSettings(
                 Duration.ZERO,
                 IsolationMode.SERVE,
                 "",
-                new Dns(List.of(), Duration.ofSeconds(1), Duration.ofSeconds(5)),
+                new Dns(List.of(), Duration.ofSeconds(1), Duration.ofSeconds(5), Duration.ofSeconds(30)),
                 OtlpSettings.OFF,
                 1L << 30,
                 DocumentMode.START);
@@ -264,7 +264,8 @@ public record NodeSettings(
 
         record File(Path path) implements Target {}
 
-        record Syslog(HostPort server, boolean tcp) implements Target {}
+        /** @param framed each message over TCP begins with its length, instead of ending with a line feed */
+        record Syslog(HostPort server, boolean tcp, boolean framed) implements Target {}
     }
 
     /** The behaviour of a node that cannot reach a majority. */
@@ -308,8 +309,9 @@ public record NodeSettings(
      * How the names of endpoints are looked up.
      *
      * @param servers empty: those of the system
+     * @param dropAfter how long a name keeps its addresses while DNS replies that it has none
      */
-    public record Dns(List<HostPort> servers, Duration minTtl, Duration maxTtl) {}
+    public record Dns(List<HostPort> servers, Duration minTtl, Duration maxTtl, Duration dropAfter) {}
 
     /** When {@link #document} is applied. */
     public enum DocumentMode {

@@ -43,7 +43,10 @@ public final class NodeSettingsReader {
         Config defaults = SettingLayers.resource("defaults.conf");
         Profile profile =
                 new SettingReader(said.withFallback(defaults), problems).constant("weir.profile", Profile.values());
-        SettingReader reader = new SettingReader(SettingLayers.complete(said, profile), problems);
+        List<String> warnings = new ArrayList<>();
+        Config usable = OtelVariables.tolerate(
+                said, own -> SettingLayers.complete(own, profile), sources.environment(), warnings);
+        SettingReader reader = new SettingReader(SettingLayers.complete(usable, profile), problems);
 
         int offset = reader.integer("weir.node.port-offset", 0, 60_000);
         String name = reader.value("weir.node.name", ValueParsers::name, "a name of letters, digits, '.', '_' or '-'")
@@ -69,7 +72,8 @@ public final class NodeSettingsReader {
                 reader.value("weir.node.zone", ValueParsers::name, ValueParsers.NAME)
                         .orElse(""),
                 dns(reader),
-                new OtlpSettingsReader(reader, problems).read(name, accessLog.to() instanceof NodeSettings.Target.Otlp),
+                new OtlpSettingsReader(reader, problems)
+                        .read(name, accessLog.to() instanceof NodeSettings.Target.Otlp, warnings),
                 reader.bytes("weir.usage.max-disk"),
                 reader.constant("weir.node.document-mode", NodeSettings.DocumentMode.values()));
         if (settings.documentMode() == NodeSettings.DocumentMode.ALWAYS
@@ -92,7 +96,8 @@ public final class NodeSettingsReader {
                                 .filter(server -> IpAddress.parse(server.host()) != null),
                         "an IP address, optionally with a port"),
                 reader.duration("weir.dns.min-ttl"),
-                reader.duration("weir.dns.max-ttl"));
+                reader.duration("weir.dns.max-ttl"),
+                reader.duration("weir.dns.drop-after"));
         if (dns.minTtl().compareTo(dns.maxTtl()) > 0) {
             problems.add("weir.dns.min-ttl: is longer than weir.dns.max-ttl (expected at most that)");
         }
@@ -141,7 +146,7 @@ public final class NodeSettingsReader {
         NodeSettings.Target to = reader.required(
                 "weir.access-log.output",
                 NodeSettingsReader::target,
-                "off, stdout, otlp, a file, syslog://HOST:PORT or syslog+tcp://HOST:PORT",
+                "off, stdout, otlp, a file, syslog://HOST:PORT, syslog+tcp://HOST:PORT or syslog+framed://HOST:PORT",
                 new NodeSettings.Target.Off());
         return new NodeSettings.AccessLog(
                 to,
@@ -202,8 +207,9 @@ public final class NodeSettingsReader {
         if (url.length == 2) {
             return seed(url[1])
                     .or(() -> seed(url[1] + ":514"))
-                    .filter(server -> url[0].matches("syslog(\\+tcp|\\+udp)?"))
-                    .map(server -> new NodeSettings.Target.Syslog(server, url[0].endsWith("tcp")));
+                    .filter(server -> url[0].matches("syslog(\\+tcp|\\+framed|\\+udp)?"))
+                    .map(server -> new NodeSettings.Target.Syslog(
+                            server, url[0].endsWith("tcp") || url[0].endsWith("framed"), url[0].endsWith("framed")));
         }
         return switch (text.toLowerCase(Locale.ROOT)) {
             case "off", "false" -> Optional.of(new NodeSettings.Target.Off());

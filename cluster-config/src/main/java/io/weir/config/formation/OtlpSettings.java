@@ -3,6 +3,7 @@ package io.weir.config.formation;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -12,6 +13,7 @@ import java.util.Optional;
  * @param resource the attributes that describe this node
  * @param queue the number of traces, and of log lines, that may wait
  * @param delay the longest wait for a batch to fill
+ * @param warnings about variables that were ignored
  */
 public record OtlpSettings(
         Optional<Destination> traces,
@@ -21,16 +23,22 @@ public record OtlpSettings(
         Sampling sampling,
         int queue,
         Duration delay,
-        Duration metricsInterval) {
-    public static final OtlpSettings OFF = new OtlpSettings(
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            Map.of(),
-            new Sampling(false, 0, Map.of(), false, Duration.ZERO),
-            0,
-            Duration.ZERO,
-            Duration.ZERO);
+        Duration metricsInterval,
+        List<String> warnings) {
+    public static final OtlpSettings OFF = off(List.of());
+
+    static OtlpSettings off(List<String> warnings) {
+        return new OtlpSettings(
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Map.of(),
+                new Sampling(false, 0, Map.of(), false, Duration.ZERO),
+                0,
+                Duration.ZERO,
+                Duration.ZERO,
+                warnings);
+    }
 
     public boolean isOn() {
         return traces.isPresent() || metrics.isPresent() || logs.isPresent();

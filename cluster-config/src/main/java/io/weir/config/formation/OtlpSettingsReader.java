@@ -1,8 +1,5 @@
 package io.weir.config.formation;
 
-import com.typesafe.config.Config;
-import com.typesafe.config.ConfigFactory;
-import com.typesafe.config.ConfigValueFactory;
 import io.weir.config.formation.OtlpSettings.Destination;
 import io.weir.config.parse.Units;
 import java.net.URI;
@@ -15,17 +12,15 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** Reads {@code weir.otlp} and {@code weir.tracing}, and the {@code OTEL_} variables of the same meaning. */
+/** Reads {@code weir.otlp} and {@code weir.tracing}. {@link OtelVariables} has the variables of the same meaning. */
 final class OtlpSettingsReader {
-    private static final String OTLP = "weir.otlp.";
+    static final String OTLP = "weir.otlp.";
     private static final String TRACING = "weir.tracing.";
     private static final String EXPORTER = "OTEL_EXPORTER_OTLP_";
-    private static final Map<String, String> VARIABLES_BY_KEY = variables();
-    private static final Set<String> IN_MILLIS = Set.of(OTLP + "timeout", OTLP + "delay", OTLP + "metrics.interval");
+    static final Map<String, String> VARIABLES_BY_KEY = variables();
 
     static final List<String> KEYS = Stream.concat(
                     VARIABLES_BY_KEY.keySet().stream(),
@@ -66,32 +61,12 @@ final class OtlpSettingsReader {
         return all;
     }
 
-    /** The standard variables as settings. An empty variable counts as not set. */
-    static Config fromEnvironment(Map<String, String> environment) {
-        Config config = ConfigFactory.empty();
-        if ("true".equalsIgnoreCase(environment.get("OTEL_SDK_DISABLED"))) {
-            return config;
-        }
-        for (Map.Entry<String, String> known : VARIABLES_BY_KEY.entrySet()) {
-            String value = environment.getOrDefault(known.getValue(), "").strip();
-            if (!value.isEmpty()) {
-                String unit = IN_MILLIS.contains(known.getKey()) && value.matches("\\d+") ? "ms" : "";
-                config = config.withValue(
-                        known.getKey(),
-                        ConfigValueFactory.fromAnyRef(value + unit, "environment variable " + known.getValue()));
-            }
-        }
-        return "otlp".equalsIgnoreCase(environment.get("OTEL_LOGS_EXPORTER"))
-                ? config.withValue("weir.access-log.output", ConfigValueFactory.fromAnyRef("otlp"))
-                : config;
-    }
-
     /** Values are checked only if they are used, since the environment may be meant for other programs. */
-    OtlpSettings read(String node, boolean logs) {
+    OtlpSettings read(String node, boolean logs, List<String> warnings) {
         boolean traces = isOn("traces");
         boolean metrics = isOn("metrics");
         if (!traces && !metrics && !logs) {
-            return OtlpSettings.OFF;
+            return OtlpSettings.off(warnings);
         }
         Map<String, String> resource = new TreeMap<>(Map.of("service.name", "weir", "service.instance.id", node));
         resource.putAll(pairs(OTLP + "resource-attributes"));
@@ -104,7 +79,8 @@ final class OtlpSettingsReader {
                 traces ? sampling() : OtlpSettings.OFF.sampling(),
                 reader.integer(OTLP + "queue", 1, 1_000_000),
                 positive("delay"),
-                positive("metrics.interval"));
+                positive("metrics.interval"),
+                warnings);
     }
 
     private boolean isOn(String signal) {

@@ -43,7 +43,7 @@ final class SettingLayers {
         Config said = sets(sources.sets())
                 .withFallback(environment(sources.environment()))
                 .withFallback(sources.file().map(this::file).orElse(ConfigFactory.empty()))
-                .withFallback(OtlpSettingsReader.fromEnvironment(sources.environment()));
+                .withFallback(OtelVariables.read(sources.environment()));
         try {
             Config resolved = said.resolve();
             checkKeys(resolved);
@@ -158,6 +158,7 @@ final class SettingLayers {
                 "weir.dns.servers",
                 "weir.dns.min-ttl",
                 "weir.dns.max-ttl",
+                "weir.dns.drop-after",
                 "weir.admin.address",
                 "weir.admin.port",
                 "weir.admin.token-file",

@@ -34,7 +34,7 @@ public record Endpoint(Kind kind, HostPort address, int weight, int priority, St
     public String host() {
         return switch (kind) {
             case HOST -> address.host();
-            case SRV -> address.host().replaceFirst("^(_[^.]*\\.)+", "");
+            case SRV -> address.host().replaceAll("^(_[^.]*\\.)+|\\.$", "");
             case UNIX -> "localhost";
         };
     }

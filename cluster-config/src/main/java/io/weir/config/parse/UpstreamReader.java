@@ -44,7 +44,7 @@ final class UpstreamReader {
     /** The kernel takes 108 bytes, macOS 104, each with a terminator. */
     private static final Pattern SOCKET = Pattern.compile("unix:/[!-~]{1,102}");
 
-    private static final Pattern SRV = Pattern.compile("srv:(?=.{1,253}$)([\\w-]{1,63}\\.)*[a-zA-Z][\\w-]{0,62}");
+    private static final Pattern SRV = Pattern.compile("srv:(?=.{1,253}$)([\\w-]{1,63}\\.)*[a-zA-Z][\\w-]{0,62}\\.?");
     private static final Duration MIN = Duration.ofMillis(1);
     /** Without {@code hash}, which has a key. */
     private static final Balance.Kind[] WORDS = Arrays.stream(Balance.Kind.values())

@@ -3,11 +3,14 @@ package io.weir.config.formation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class OtlpSettingsReaderTest {
@@ -74,5 +77,34 @@ class OtlpSettingsReaderTest {
         assertThatThrownBy(() -> read(Map.of(ENDPOINT, "http://c"), "weir." + set))
                 .hasMessageContainingAll("weir." + set.split("=")[0], "expected")
                 .hasMessageNotContaining("secret");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "TRACES_SAMPLER=parentbased_jaeger_remote TRACES_SAMPLER_ARG=endpoint=x | http://c/v1/traces | 2",
+                "TRACES_SAMPLER=xray | http://c/v1/traces | 1",
+                "TRACES_EXPORTER=otlp,console | http://c/v1/traces | 0",
+                "TRACES_EXPORTER=zipkin | off | 1",
+                "EXPORTER_OTLP_PROTOCOL=http/json | http://c/v1/traces | 1",
+                "EXPORTER_OTLP_TIMEOUT=0 | http://c/v1/traces | 0",
+                "BSP_SCHEDULE_DELAY=0 BSP_MAX_QUEUE_SIZE=-1 EXPORTER_OTLP_COMPRESSION=zstd | http://c/v1/traces | 3",
+                "EXPORTER_OTLP_HEADERS=secret RESOURCE_ATTRIBUTES=a | http://c/v1/traces | 2",
+                "EXPORTER_OTLP_CLIENT_KEY=a.pem | http://c/v1/traces | 1",
+                "EXPORTER_OTLP_ENDPOINT=c:4317 EXPORTER_OTLP_PROTOCOL=grpc | https://c:4317 | 0",
+                "EXPORTER_OTLP_ENDPOINT=c:4317 EXPORTER_OTLP_PROTOCOL=grpc EXPORTER_OTLP_INSECURE=true | http://c:4317 | 0",
+                "EXPORTER_OTLP_ENDPOINT=c:4317 LOGS_EXPORTER=console,otlp | off | 1",
+                "EXPORTER_OTLP_ENDPOINT=http://u:secret@c | off | 1"
+            })
+    void noVariableStopsTheStart(String variables, String traces, int warnings) throws Exception {
+        Map<String, String> environment = new HashMap<>(Map.of(ENDPOINT, "http://c"));
+        Stream.of(variables.split(" "))
+                .map(pair -> pair.split("=", 2))
+                .forEach(pair -> environment.put("OTEL_" + pair[0], pair[1]));
+
+        OtlpSettings settings = read(environment);
+        assertThat(settings.traces().map(Object::toString).orElse("off")).isEqualTo(traces);
+        assertThat(settings.warnings()).hasSize(warnings).noneMatch(text -> text.contains("secret"));
     }
 }

@@ -218,6 +218,7 @@ final class ControlWiring {
         telemetry.watchMarks(replays::rememberedHere);
         telemetry.watchCaches(caches::stats);
         telemetry.watch(keys.certificates()::daysLeft, keys.certificates()::failures);
+        telemetry.watchRenewals(keys.certificates()::renewedInTime);
         AcmeOrders orders = AcmeOrders.start(
                 system,
                 new AcmeOrders.Ports(

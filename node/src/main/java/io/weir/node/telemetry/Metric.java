@@ -154,6 +154,7 @@ enum Metric {
     CONFIG_REVISION("weir.config.revision", "The configuration revision that is live on this node"),
     CONFIG_READY("weir.config.ready", "1: this node has caught up with the cluster"),
     CERTIFICATE_EXPIRY("weir.certificate.expiry.days", "Days until the certificate expires"),
+    CERTIFICATE_ON_SCHEDULE("weir.certificate.on.schedule", "1: ACME renews the certificate, and that is not overdue"),
     LIMIT_SHADOW_DENIALS("weir.limit.shadow.denials", "Requests that a limit in shadow mode would have denied"),
     ACME_ORDERS("weir.acme.orders", "Certificates that this node ordered for the cluster"),
     CACHE_REQUESTS("weir.cache.requests", "Requests to routes with a cache, by result"),

@@ -14,7 +14,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Sends each line as a syslog message (RFC 5424): in a datagram, or over TCP with a line feed (RFC 6587 §3.4.2). */
+/** Sends each line as a syslog message (RFC 5424): in a datagram, or over TCP with its length or a line feed (RFC 6587 §3.4). */
 final class SyslogSink implements LineWriter.LineSink {
     /** Facility local7, as nginx has it; severity informational. */
     private static final String PRIORITY = "<190>1 ";
@@ -45,8 +45,11 @@ final class SyslogSink implements LineWriter.LineSink {
             WritableByteChannel channel = open == null ? connect() : open;
             for (int at = lines.position(); at < lines.limit(); at++) {
                 if (lines.get(at) == '\n') {
-                    int length = at - lines.position() + (target.tcp() ? 1 : 0);
-                    channel.write(ByteBuffer.allocate(header.length + length)
+                    int length = at - lines.position() + (target.tcp() && !target.framed() ? 1 : 0);
+                    byte[] count =
+                            (target.framed() ? header.length + length + " " : "").getBytes(StandardCharsets.US_ASCII);
+                    channel.write(ByteBuffer.allocate(count.length + header.length + length)
+                            .put(count)
                             .put(header)
                             .put(lines.slice(lines.position(), length))
                             .flip());

@@ -39,6 +39,7 @@ import kamon.metric.Counter;
 import kamon.metric.MeasurementUnit;
 import kamon.tag.TagSet;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /**
  * A node's metrics and access log. Loops count in their own arrays, which each scrape sums, so nothing runs between
@@ -91,6 +92,7 @@ public final class Telemetry implements TrafficRecorder.Factory, AutoCloseable {
     /** Also starts the export over OTLP, if that is on. */
     public static Telemetry start(NodeSettings settings, String version) throws IOException {
         NodeSettings.AccessLog log = settings.accessLog();
+        settings.otlp().warnings().forEach(LoggerFactory.getLogger(Telemetry.class)::warn);
         if (!settings.otlp().isOn()) {
             return start(log);
         }
@@ -154,6 +156,15 @@ public final class Telemetry implements TrafficRecorder.Factory, AutoCloseable {
             expiry.done(to);
         });
         counter("weir.certificate.failures", "Files of certificates that changed and could not be used", failures);
+    }
+
+    /** @param inTime by certificate */
+    public void watchRenewals(Supplier<Map<String, Boolean>> inTime) {
+        GaugeSet gauges = new GaugeSet(Metric.CERTIFICATE_ON_SCHEDULE);
+        sources.add(to -> {
+            inTime.get().forEach((name, yes) -> gauges.set(to, TagSet.of("certificate", name), yes ? 1 : 0));
+            gauges.done(to);
+        });
     }
 
     /** Registers the lease and learned session metrics. Call once. */

@@ -173,9 +173,11 @@ class AccessLogTest {
     void syslogGetsOneMessageForEachLine() throws Exception {
         String message = "<190>1 \\S+Z \\S+ weir - access - 200";
         try (DatagramSocket udp = new DatagramSocket(0, InetAddress.getLoopbackAddress());
-                ServerSocket tcp = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+                ServerSocket tcp = new ServerSocket(0, 2, InetAddress.getLoopbackAddress())) {
             for (String output : List.of(
-                    "syslog://127.0.0.1:" + udp.getLocalPort(), "syslog+tcp://127.0.0.1:" + tcp.getLocalPort())) {
+                    "syslog://127.0.0.1:" + udp.getLocalPort(),
+                    "syslog+tcp://127.0.0.1:" + tcp.getLocalPort(),
+                    "syslog+framed://127.0.0.1:" + tcp.getLocalPort())) {
                 try (Telemetry telemetry = start("output=" + output, "format={status}")) {
                     TrafficRecorder loop = telemetry.forLoop(0);
                     loop.exchangeEnded(new SampleExchange());
@@ -193,6 +195,12 @@ class AccessLogTest {
             try (Socket stream = tcp.accept()) {
                 assertThat(new String(stream.getInputStream().readAllBytes(), StandardCharsets.US_ASCII))
                         .matches("(" + message + "\n){2}");
+            }
+            try (Socket stream = tcp.accept()) {
+                String[] framed =
+                        new String(stream.getInputStream().readAllBytes(), StandardCharsets.US_ASCII).split(" ", 2);
+                assertThat(framed[1].substring(0, Integer.parseInt(framed[0]))).matches(message);
+                assertThat(framed[1]).matches(message + "\\d+ " + message);
             }
         }
     }

@@ -44,6 +44,7 @@ class MetricsDocumentTest {
         SampleNode node = new SampleNode();
         telemetry.watch(node, node, node);
         telemetry.watch(() -> Map.of("shop", 12.5), () -> 0);
+        telemetry.watchRenewals(() -> Map.of("shop", true));
         telemetry.watch(new NoLimits(), () -> 0, () -> 0);
         telemetry.watch(() -> 0, () -> 0);
         telemetry.watch(new NoProviders(0, 0, 0, 0));

@@ -1,10 +1,15 @@
 package io.weir.node.testkit;
 
 import io.weir.config.model.HostPort;
+import java.io.DataInputStream;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.ByteBuffer;
 import java.util.List;
 import org.xbill.DNS.DClass;
 import org.xbill.DNS.Flags;
@@ -16,14 +21,22 @@ import org.xbill.DNS.Type;
 
 /** A DNS server on a loopback port. */
 public final class TestDns implements AutoCloseable {
-    private final DatagramSocket socket = new DatagramSocket(0, InetAddress.getLoopbackAddress());
+    private static final int DATAGRAM_BYTES = 512;
+
+    private final ServerSocket streams;
+    private final DatagramSocket socket;
     private volatile List<String> records = List.of();
     private volatile boolean failing;
 
     public TestDns() throws IOException {
-        Thread thread = new Thread(this::run, "test-dns");
-        thread.setDaemon(true);
-        thread.start();
+        int port = Ports.lasting(1).get(0);
+        streams = new ServerSocket(port, 8, InetAddress.getLoopbackAddress());
+        socket = new DatagramSocket(port, InetAddress.getLoopbackAddress());
+        for (Runnable task : List.<Runnable>of(this::run, this::runStreams)) {
+            Thread thread = new Thread(task, "test-dns");
+            thread.setDaemon(true);
+            thread.start();
+        }
     }
 
     /** Replaces all records, each as {@code app.test. 60 A 127.0.0.2}. */
@@ -46,10 +59,31 @@ public final class TestDns implements AutoCloseable {
             while (true) {
                 DatagramPacket packet = new DatagramPacket(new byte[1500], 1500);
                 socket.receive(packet);
-                packet.setData(reply(new Message(packet.getData())).toWire());
+                Message reply = reply(new Message(packet.getData()));
+                // As Consul does, without the truncation flag.
+                while (reply.toWire().length > DATAGRAM_BYTES) {
+                    reply.removeRecord(reply.getSection(Section.ANSWER).get(0), Section.ANSWER);
+                }
+                packet.setData(reply.toWire());
                 socket.send(packet);
             }
         } catch (IOException closed) { // the end of the test
+        }
+    }
+
+    private void runStreams() {
+        while (!streams.isClosed()) {
+            try (Socket client = streams.accept()) {
+                DataInputStream in = new DataInputStream(client.getInputStream());
+                byte[] reply = reply(new Message(in.readNBytes(in.readUnsignedShort())))
+                        .toWire();
+                client.getOutputStream()
+                        .write(ByteBuffer.allocate(2 + reply.length)
+                                .putShort((short) reply.length)
+                                .put(reply)
+                                .array());
+            } catch (IOException closed) { // the client has left, or the test is over
+            }
         }
     }
 
@@ -79,5 +113,10 @@ public final class TestDns implements AutoCloseable {
     @Override
     public void close() {
         socket.close();
+        try {
+            streams.close();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 }

@@ -157,6 +157,22 @@ public final class NodeCertificates implements Certificates, AutoCloseable {
         return List.copyOf(all.values());
     }
 
+    /** Automatically renewed certificates approach expiry without needing operator action. */
+    private static boolean isRenewedInTime(LoadedCertificate held, CertificateMaterial material, Instant now) {
+        return held.declared().source() instanceof Certificate.Source.Acme
+                && now.isBefore(ValidityPeriod.of(material.chain()).overdue());
+    }
+
+    /** By name, whether a live certificate is renewed by ACME and not overdue. */
+    public Map<String, Boolean> renewedInTime() {
+        Map<String, Boolean> all = new LinkedHashMap<>();
+        for (LoadedCertificate held : live()) {
+            held.material()
+                    .ifPresent(material -> all.put(material.name(), isRenewedInTime(held, material, clock.instant())));
+        }
+        return all;
+    }
+
     /** Days until each live certificate's chain expires, by name; negative once expired. */
     public Map<String, Double> daysLeft() {
         Map<String, Double> days = new LinkedHashMap<>();
@@ -278,12 +294,6 @@ public final class NodeCertificates implements Certificates, AutoCloseable {
                 });
             }
             logs = next;
-        }
-
-        /** Automatically renewed certificates approach expiry without needing operator action. */
-        private static boolean isRenewedInTime(LoadedCertificate held, CertificateMaterial material, Instant now) {
-            return held.declared().source() instanceof Certificate.Source.Acme
-                    && now.isBefore(ValidityPeriod.of(material.chain()).overdue());
         }
 
         private void lookAtStaple(LoadedCertificate held, CertificateMaterial material, Instant now) {

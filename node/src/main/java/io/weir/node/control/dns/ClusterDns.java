@@ -5,6 +5,7 @@ import io.weir.node.control.shared.SharedEntries;
 import io.weir.node.state.HostResolver;
 import io.weir.node.state.Snapshots;
 import java.io.IOException;
+import java.net.UnknownHostException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -67,6 +69,9 @@ public final class ClusterDns implements HostResolver {
         volatile long dueNanos = System.nanoTime();
         volatile long wantedNanos = System.nanoTime();
         volatile @Nullable LastLookup last;
+
+        /** Since when every look-up has found that the name has no address, while no other node has published any. */
+        volatile OptionalLong emptySinceNanos = OptionalLong.empty();
     }
 
     /** @param publisher the uid of a member, or {@link #NOBODY} */
@@ -196,12 +201,14 @@ public final class ClusterDns implements HostResolver {
         List<Address> found = List.of();
         long ttlNanos = 0;
         String error = "";
+        boolean empty = false;
         try {
             DnsClient.Result result = client.lookUp(name);
             found = result.addresses();
             ttlNanos = TimeUnit.SECONDS.toNanos(result.ttlSeconds());
         } catch (IOException | RuntimeException e) {
             failures.incrementAndGet();
+            empty = e instanceof UnknownHostException;
             error = Objects.requireNonNullElse(e.getMessage(), e.toString());
         }
         LastLookup before = state.last;
@@ -211,7 +218,10 @@ public final class ClusterDns implements HostResolver {
                     "the endpoint name {} cannot be resolved ({}); {}",
                     name,
                     error,
-                    addresses(name).isEmpty() ? "it is used as soon as it can" : "its last addresses stay in use");
+                    addresses(name).isEmpty()
+                            ? "it is used as soon as it can"
+                            : "its last addresses stay in use"
+                                    + (empty ? " for " + settings.dropAfter().toSeconds() + " s" : ""));
         } else if (error.isEmpty() && failedBefore) {
             LOG.info("the endpoint name {} can be resolved again", name);
         }
@@ -219,16 +229,24 @@ public final class ClusterDns implements HostResolver {
         state.dueNanos = System.nanoTime()
                 + Math.max(
                         settings.minTtl().toNanos(), Math.min(settings.maxTtl().toNanos(), ttlNanos));
-        publish(name, found);
+        publish(name, state, found, empty);
     }
 
-    private void publish(String name, List<Address> found) {
+    private void publish(String name, Followed state, List<Address> found, boolean empty) {
         Published before = published.getOrDefault(name, Published.NONE);
         var members = cluster.state();
         boolean isLive = members.members()
                 .exists(member -> member.uniqueAddress().longUid() == before.publisher
                         && !members.unreachable().contains(member));
         Published next = before.after(cluster.selfMember().uniqueAddress().longUid(), isLive, found);
+        boolean gone = empty && (!isLive || next.publisher == Published.NOBODY);
+        long now = System.nanoTime();
+        long since = state.emptySinceNanos.orElse(now);
+        state.emptySinceNanos = gone ? OptionalLong.of(since) : OptionalLong.empty();
+        // Another service may get the addresses of a name that no longer has them.
+        if (gone && now - since >= settings.dropAfter().toNanos()) {
+            next = Published.NONE;
+        }
         if (!next.equals(before)) {
             use(name, next);
             entries.put(name, next.text());

@@ -13,9 +13,7 @@ import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -25,23 +23,17 @@ import org.jspecify.annotations.Nullable;
 import org.xbill.DNS.AAAARecord;
 import org.xbill.DNS.ARecord;
 import org.xbill.DNS.Cache;
-import org.xbill.DNS.Credibility;
-import org.xbill.DNS.ExtendedResolver;
-import org.xbill.DNS.Lookup;
-import org.xbill.DNS.Resolver;
+import org.xbill.DNS.ResolverConfig;
 import org.xbill.DNS.SRVRecord;
-import org.xbill.DNS.SimpleResolver;
 import org.xbill.DNS.Type;
 
 /** Looks a name up: in the hosts file, then in DNS. Blocks; thread-safe. */
 final class DnsClient {
     private static final String SRV = "srv:";
-    private static final Duration SERVER_TIMEOUT = Duration.ofSeconds(1);
-    private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
     private final List<HostPort> servers;
     private final Optional<Path> javaHosts;
-    private @Nullable Resolver resolver;
+    private @Nullable DnsServers resolver;
 
     /** @param addresses not empty */
     record Result(List<Address> addresses, long ttlSeconds) {}
@@ -52,7 +44,10 @@ final class DnsClient {
         this.javaHosts = javaHosts;
     }
 
-    /** @throws IOException with a reason for the log */
+    /**
+     * @throws UnknownHostException if the name is known to have no address
+     * @throws IOException if that is not known, with a reason for the log
+     */
     Result lookUp(String name) throws IOException {
         Cache reply = new Cache(); // holds the addresses that come with SRV records
         return name.startsWith(SRV) ? services(name.substring(SRV.length()), reply) : host(name, reply);
@@ -84,6 +79,7 @@ final class DnsClient {
             return result(reachable(found), 0);
         }
         long ttl = Long.MAX_VALUE;
+        IOException failure = null;
         for (int type : new int[] {Type.A, Type.AAAA}) {
             try {
                 for (var record : query(name, type, reply)) {
@@ -91,15 +87,20 @@ final class DnsClient {
                     ttl = Math.min(ttl, record.getTTL());
                 }
             } catch (IOException e) {
-                if (found.isEmpty() && !servers.isEmpty()) {
-                    throw e;
-                }
-                break; // some servers fail for AAAA alone
+                failure = type == Type.A ? e : null; // some servers fail for AAAA alone
+                break;
             }
         }
         if (found.isEmpty() && servers.isEmpty()) {
-            found.addAll(List.of(
-                    InetAddress.getAllByName(name))); // the system has more sources, such as mDNS and VPN clients
+            try {
+                // The system has more sources, such as mDNS and VPN clients.
+                found.addAll(List.of(InetAddress.getAllByName(name)));
+            } catch (UnknownHostException e) {
+                // The JDK reports an outage in the same way, so the reply of DNS decides.
+            }
+        }
+        if (found.isEmpty() && failure != null) {
+            throw failure;
         }
         return result(reachable(found), ttl);
     }
@@ -112,29 +113,21 @@ final class DnsClient {
     }
 
     private List<org.xbill.DNS.Record> query(String name, int type, Cache reply) throws IOException {
-        Lookup lookup = new Lookup(name, type);
-        lookup.setResolver(resolver());
-        lookup.setCache(reply);
-        lookup.setHostsFileParser(null);
-        lookup.setCredibility(Credibility.ADDITIONAL);
-        var records = lookup.run();
-        if (lookup.getResult() == Lookup.TRY_AGAIN || lookup.getResult() == Lookup.UNRECOVERABLE) {
-            throw new IOException("DNS failed: " + lookup.getErrorString());
-        }
-        return records == null ? List.of() : List.of(records);
+        return resolver().query(name, type, reply);
     }
 
     /** Made when it is first needed: most configurations have no names. */
-    private synchronized Resolver resolver() {
+    private synchronized DnsServers resolver() {
         if (resolver == null) {
-            ExtendedResolver all = servers.isEmpty()
-                    ? new ExtendedResolver()
-                    : new ExtendedResolver(servers.stream()
-                            .map(server -> new SimpleResolver(new InetSocketAddress(server.host(), server.port())))
-                            .toArray(Resolver[]::new));
-            Arrays.stream(all.getResolvers()).forEach(server -> server.setTimeout(SERVER_TIMEOUT));
-            all.setTimeout(TIMEOUT);
-            resolver = all;
+            ResolverConfig system = ResolverConfig.getCurrentConfig();
+            resolver = new DnsServers(
+                    servers.isEmpty()
+                            ? system.servers()
+                            : servers.stream()
+                                    .map(server -> new InetSocketAddress(server.host(), server.port()))
+                                    .toList(),
+                    system.searchPath(),
+                    system.ndots());
         }
         return resolver;
     }

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.weir.config.formation.NodeSettings;
+import io.weir.config.model.GatewayConfig;
+import io.weir.config.parse.Configuration;
 import io.weir.node.control.health.ClusterHealth;
 import io.weir.node.decide.health.DrainMode;
 import io.weir.node.state.HostResolver.Address;
@@ -17,6 +19,8 @@ import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.WireClient;
 import io.weir.policy.api.testkit.Await;
 import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -27,6 +31,9 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.xbill.DNS.Cache;
+import org.xbill.DNS.Name;
+import org.xbill.DNS.Type;
 
 class ClusterDnsTest {
     @TempDir
@@ -43,7 +50,8 @@ class ClusterDnsTest {
             Snapshots snapshots = new Snapshots();
             dns = ClusterDns.start(
                     cluster.system(index),
-                    new NodeSettings.Dns(List.of(server.address()), Duration.ZERO, Duration.ofMillis(100)),
+                    new NodeSettings.Dns(
+                            List.of(server.address()), Duration.ZERO, Duration.ofMillis(100), Duration.ofMillis(500)),
                     snapshots);
             gateway = TestGateway.resolving(snapshots, dns, configuration.toString());
             health = ClusterHealth.start(
@@ -108,6 +116,7 @@ class ClusterDnsTest {
             b.server.serve("app.test. 1 A 127.0.0.2", "app.test. 1 A 127.0.0.3");
             awaitReached(all, "127.0.0.2", "127.0.0.3");
 
+            c.server.fail();
             long failures = b.dns.failures();
             b.server.fail();
             Await.until(() -> "failed look-ups", () -> b.dns.failures() > failures + 1);
@@ -119,6 +128,12 @@ class ClusterDnsTest {
             awaitReached(all, "no-endpoint");
             drain(c, "app.test:" + port, DrainMode.NO);
             awaitReached(all, "127.0.0.2", "127.0.0.3");
+
+            // Unlike a failure, the reply that there is no such name ends its addresses.
+            b.server.serve();
+            awaitReached(all, "connect-failed");
+            c.server.serve("app.test. 1 A 127.0.0.3");
+            awaitReached(all, "127.0.0.3");
         }
     }
 
@@ -172,5 +187,64 @@ class ClusterDnsTest {
         assertThat(client.lookUp("app").addresses()).extracting(Address::ip).containsExactly("127.0.0.2", "127.0.0.3");
         Files.writeString(hosts, "127.0.0.6 app");
         assertThat(client.lookUp("app").addresses()).extracting(Address::ip).containsExactly("127.0.0.6");
+    }
+
+    @Test
+    void findsAllRecordsOfAReplyThatWasCutWithoutTheFlag() throws IOException {
+        try (TestDns server = new TestDns()) {
+            server.serve(IntStream.rangeClosed(1, 40)
+                    .mapToObj(i -> "app.test. 1 A 127.0.1." + i)
+                    .toArray(String[]::new));
+
+            assertThat(new DnsClient(List.of(server.address()), Optional.empty())
+                            .lookUp("app.test")
+                            .addresses())
+                    .hasSize(40);
+        }
+    }
+
+    @Test
+    void asksTheNextServerAfterAFailure() throws IOException {
+        try (TestDns first = new TestDns();
+                TestDns second = new TestDns()) {
+            first.fail();
+            second.serve("app.test. 1 A 127.0.0.2");
+            DnsClient client = new DnsClient(List.of(first.address(), second.address()), Optional.empty());
+
+            assertThat(client.lookUp("app.test").addresses()).hasSize(1);
+            second.fail();
+            assertThatThrownBy(() -> client.lookUp("app.test"))
+                    .isNotInstanceOf(UnknownHostException.class)
+                    .hasMessageContaining("SERVFAIL");
+        }
+    }
+
+    @Test
+    void theSearchGoesOnAfterANameWithOtherRecords() throws IOException {
+        try (TestDns server = new TestDns()) {
+            server.serve(
+                    "_http._tcp.app.test.corp.test. 1 A 127.0.0.9",
+                    "_http._tcp.app.test. 1 SRV 1 1 80 a.test.",
+                    "a.corp.test. 1 A 127.0.0.2");
+            DnsServers servers = new DnsServers(
+                    List.of(new InetSocketAddress("127.0.0.1", server.address().port())),
+                    List.of(Name.fromString("corp.test.")),
+                    5);
+
+            assertThat(servers.query("_http._tcp.app.test", Type.SRV, new Cache()))
+                    .hasSize(1);
+            assertThat(servers.query("a", Type.A, new Cache())).hasSize(1);
+            assertThat(servers.query("a.", Type.A, new Cache())).isEmpty();
+        }
+    }
+
+    @Test
+    void aServiceNameMayEndWithADot() {
+        GatewayConfig config = Configuration.of(
+                        "weir: 1\nupstreams: [{ name: a, endpoints: ['srv:_http._tcp.app.test.'] }]")
+                .document();
+
+        assertThat(config.dnsNames()).containsExactly("srv:_http._tcp.app.test.");
+        assertThat(config.upstreams().get(0).endpoints().get(0).host()).isEqualTo("app.test");
     }
 }
