@@ -5,11 +5,21 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Header edits, applied in the order remove, set, add. */
-public record FieldEdits(Map<String, String> set, Map<String, String> add, List<String> remove) {
+/**
+ * Header edits, applied in the order remove, set, add.
+ *
+ * @param secrets the headers of {@code set} whose value there is only a {@link HeaderSecret#placeholder}
+ */
+public record FieldEdits(
+        Map<String, String> set, Map<String, String> add, List<String> remove, Map<String, HeaderSecret> secrets) {
     public static final FieldEdits NONE = new FieldEdits(Map.of(), Map.of(), List.of());
 
+    public FieldEdits(Map<String, String> set, Map<String, String> add, List<String> remove) {
+        this(set, add, remove, Map.of());
+    }
+
     public FieldEdits {
+        secrets = Map.copyOf(secrets);
         set = Collections.unmodifiableMap(new LinkedHashMap<>(set));
         add = Collections.unmodifiableMap(new LinkedHashMap<>(add));
         remove = List.copyOf(remove);
@@ -17,5 +27,11 @@ public record FieldEdits(Map<String, String> set, Map<String, String> add, List<
 
     public boolean isEmpty() {
         return set.isEmpty() && add.isEmpty() && remove.isEmpty();
+    }
+
+    /** Part of cache keys, which must stay the same between releases. The placeholders stand for the secrets. */
+    @Override
+    public String toString() {
+        return "FieldEdits[set=" + set + ", add=" + add + ", remove=" + remove + "]";
     }
 }

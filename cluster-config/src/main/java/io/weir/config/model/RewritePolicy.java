@@ -17,11 +17,28 @@ public record RewritePolicy(String name, RequestEdits request, List<AnswerEdits>
     /**
      * @param method empty keeps the client's
      * @param path starts with a slash; each variable stays within one segment
+     * @param secrets the headers that are set from secrets; they are applied with the edits of the route
      */
     public record RequestEdits(
-            Optional<String> method, Optional<Template> path, TemplateEdits query, TemplateEdits headers) {
-        public static final RequestEdits NONE =
-                new RequestEdits(Optional.empty(), Optional.empty(), TemplateEdits.NONE, TemplateEdits.NONE);
+            Optional<String> method,
+            Optional<Template> path,
+            TemplateEdits query,
+            TemplateEdits headers,
+            FieldEdits secrets) {
+        public static final RequestEdits NONE = new RequestEdits(
+                Optional.empty(), Optional.empty(), TemplateEdits.NONE, TemplateEdits.NONE, FieldEdits.NONE);
+
+        public RequestEdits(
+                Optional<String> method, Optional<Template> path, TemplateEdits query, TemplateEdits headers) {
+            this(method, path, query, headers, FieldEdits.NONE);
+        }
+
+        /** Part of cache keys, which must stay the same between releases. */
+        @Override
+        public String toString() {
+            return "RequestEdits[method=" + method + ", path=" + path + ", query=" + query + ", headers=" + headers
+                    + (secrets.isEmpty() ? "" : ", secrets=" + secrets) + "]";
+        }
     }
 
     /**

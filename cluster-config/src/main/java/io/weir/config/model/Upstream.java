@@ -191,6 +191,10 @@ public record Upstream(
         }
 
         public sealed interface Probe {
+            default Optional<String> host() {
+                return Optional.empty();
+            }
+
             default FieldEdits headers() {
                 return FieldEdits.NONE;
             }

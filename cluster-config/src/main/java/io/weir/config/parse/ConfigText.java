@@ -146,11 +146,20 @@ public final class ConfigText {
         entries.replaceAll((name, entry) -> {
             boolean secret = at != null && name.equals("value")
                     ? suggestsCredential(SyntaxNodes.text(at.value()))
-                    : LITERALS.contains(field) && suggestsCredential(name);
+                    : LITERALS.contains(field) && suggestsCredential(name) && !isReference(entry.value());
             return new SyntaxNode.Entry(
                     entry.keyAt(), secret ? hidden(entry.value()) : withoutCredentials(name, entry.value()));
         });
         return new SyntaxNode.Mapping(mapping.at(), entries);
+    }
+
+    /** Whether it is {@code { from: "env:KEY" }}, which names a secret and does not contain it. */
+    private static boolean isReference(SyntaxNode value) {
+        Map<String, SyntaxNode> fields = SyntaxNodes.fields(value);
+        SyntaxNode from = fields.get("from");
+        return from != null
+                && Set.of("from", "prefix").containsAll(fields.keySet())
+                && ValueParsers.secretRef(SyntaxNodes.text(from)).isPresent();
     }
 
     private static SyntaxNode hidden(SyntaxNode secret) {

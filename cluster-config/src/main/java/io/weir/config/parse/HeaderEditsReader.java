@@ -1,12 +1,16 @@
 package io.weir.config.parse;
 
 import io.weir.config.model.FieldEdits;
+import io.weir.config.model.HeaderSecret;
 import io.weir.config.model.Policy;
+import io.weir.config.model.SecretRef;
 import io.weir.config.parse.HeaderEditTarget.EditKind;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 
 /** Reads {@code { set: {NAME: value}, add: {NAME: value}, remove: [NAME] }}. */
 final class HeaderEditsReader {
@@ -33,32 +37,79 @@ final class HeaderEditsReader {
 
     /** Reads {@code headers} of a health probe. */
     static FieldEdits ofProbe(MappingReader probe) {
-        return new FieldEdits(values(probe, "headers", HeaderEditTarget.PROBE, EditKind.SET), Map.of(), List.of());
+        Map<String, HeaderSecret> secrets = new HashMap<>();
+        return new FieldEdits(
+                values(probe, "headers", HeaderEditTarget.PROBE, EditKind.SET, secrets), Map.of(), List.of(), secrets);
     }
 
     private static FieldEdits edits(MappingReader fields, HeaderEditTarget head) {
         List<String> remove = head.removed(fields);
+        Map<String, HeaderSecret> secrets = new HashMap<>();
         FieldEdits edits = new FieldEdits(
-                values(fields, "set", head, EditKind.SET), values(fields, "add", head, EditKind.ADD), remove);
+                values(fields, "set", head, EditKind.SET, secrets),
+                values(fields, "add", head, EditKind.ADD, secrets),
+                remove,
+                secrets);
         fields.end();
         return edits;
     }
 
-    private static Map<String, String> values(MappingReader fields, String field, HeaderEditTarget head, EditKind how) {
+    /** @param secrets gets the headers whose value is a placeholder */
+    private static Map<String, String> values(
+            MappingReader fields,
+            String field,
+            HeaderEditTarget head,
+            EditKind how,
+            Map<String, HeaderSecret> secrets) {
         Mistakes mistakes = fields.mistakes();
         Map<String, String> values = new LinkedHashMap<>();
         Map<String, String> spelled = new LinkedHashMap<>();
-        fields.pairs(field, "a mapping of header names to values", (name, value, place) -> {
+        MappingReader.PairReader literal = (name, value, place) -> {
             if (ValueParsers.headerName(name).isEmpty()) {
                 mistakes.add(place, "is not a header name", ValueParsers.FIELD);
-            } else if (ValueParsers.headerValue(value).isEmpty()) {
+            } else if (!secrets.containsKey(name)
+                    && ValueParsers.headerValue(value).isEmpty()) {
                 mistakes.add(place, "has an invalid header value", ValueParsers.VALUE);
             } else if (spelled.putIfAbsent(name.toLowerCase(Locale.ROOT), name) != null) {
                 mistakes.add(place, "appears twice (header names ignore case)", "each header once");
             } else if (head.allows(how, name, mistakes, place)) {
                 values.put(name, value);
             }
-        });
+        };
+        fields.pairs(field, "a mapping of header names to values", literal, (name, value, place) -> secret(
+                        value, head, how, place)
+                .ifPresent(secret -> {
+                    secrets.put(name, secret);
+                    literal.pair(name, secret.placeholder(), place);
+                }));
         return values;
+    }
+
+    /** Reads {@code { from: "env:KEY", prefix: "Bearer " }}. */
+    static Optional<HeaderSecret> secret(
+            MappingReader fields, HeaderEditTarget head, EditKind how, ConfigLocation place) {
+        if (head != HeaderEditTarget.REQUEST && head != HeaderEditTarget.PROBE) {
+            fields.mistakes().add(place, "is a mapping", "one value; secrets are not sent to clients");
+            return Optional.empty();
+        }
+        if (how != EditKind.SET) {
+            fields.mistakes()
+                    .add(
+                            place,
+                            "is a mapping",
+                            "one value; a secret belongs under set, which replaces the client's header");
+            return Optional.empty();
+        }
+        if (!fields.has("from")) {
+            fields.missing("from", ValueParsers.SECRET);
+        }
+        Optional<SecretRef> from = fields.value("from", ValueParsers::secretRef, ValueParsers.SECRET);
+        String prefix = fields.value(
+                        "prefix",
+                        text -> ValueParsers.headerValue(text + "x").map(valid -> text),
+                        "the start of a header value, e.g. \"Bearer \"")
+                .orElse("");
+        fields.end();
+        return from.map(ref -> new HeaderSecret(ref, prefix));
     }
 }

@@ -194,7 +194,8 @@ public final class MappingReader {
 
     /** A secret may be written by accident in place of its hash or reference. Errors are logged, so they must not echo it. */
     private static boolean mayBeSecret(String field, String expected) {
-        return SECRETS.contains(field) || field.equals("key") && expected.equals(ValueParsers.SECRET);
+        return SECRETS.contains(field)
+                || (field.equals("key") || field.equals("from")) && expected.equals(ValueParsers.SECRET);
     }
 
     /** Like {@link #value}, but reports a missing field. */
@@ -263,6 +264,11 @@ public final class MappingReader {
 
     /** Visits the scalar entries of the mapping under {@code field}, in order. */
     public void pairs(String field, String expected, PairReader read) {
+        pairs(field, expected, read, null);
+    }
+
+    /** @param nested takes the entries that are mappings; null if those are mistakes */
+    void pairs(String field, String expected, PairReader read, @Nullable NestedReader nested) {
         SyntaxNode tree = tree(field);
         if (tree == null) {
             return;
@@ -275,6 +281,8 @@ public final class MappingReader {
             ConfigLocation place = new ConfigLocation(entry.keyAt(), at(field).field(key));
             if (entry.value() instanceof Scalar scalar && !scalar.absent()) {
                 read.pair(key, scalar.text(), place);
+            } else if (nested != null && entry.value() instanceof Mapping value) {
+                nested.read(key, new MappingReader(reading, value, place.path()), place);
             } else {
                 reading.mistakes().add(place, "is " + entry.value().kind(), "one value");
             }
@@ -302,6 +310,10 @@ public final class MappingReader {
                 reading.mistakes().add(place, message, "one of " + String.join(", ", known));
             }
         });
+    }
+
+    interface NestedReader {
+        void read(String key, MappingReader value, ConfigLocation keyPlace);
     }
 
     /** Takes a key and its value. */

@@ -1,5 +1,7 @@
 package io.weir.config.parse;
 
+import io.weir.config.model.FieldEdits;
+import io.weir.config.model.HeaderSecret;
 import io.weir.config.model.RewritePolicy;
 import io.weir.config.model.RewritePolicy.AnswerEdits;
 import io.weir.config.model.RewritePolicy.RequestEdits;
@@ -13,6 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -46,8 +49,14 @@ public final class RewriteReader {
 
     private static RequestEdits request(MappingReader fields) {
         Optional<String> method = fields.value("method", RewriteReader::method, METHOD);
+        Optional<Template> path = path(fields);
+        TemplateEdits query = TemplateEditsReader.query(fields);
+        Map<String, HeaderSecret> secrets = new LinkedHashMap<>();
+        TemplateEdits headers = TemplateEditsReader.read(fields, "headers", HeaderEditTarget.REQUEST, secrets);
+        Map<String, String> placeholders = new LinkedHashMap<>();
+        secrets.forEach((name, secret) -> placeholders.put(name, secret.placeholder()));
         RequestEdits edits = new RequestEdits(
-                method, path(fields), TemplateEditsReader.query(fields), TemplateEditsReader.requestFields(fields));
+                method, path, query, headers, new FieldEdits(placeholders, Map.of(), List.of(), secrets));
         fields.reserved("body", "when").end();
         if (fields.isEmpty()) {
             fields.mistakes().add(fields.place(), "rewrites nothing", "method, path, query or headers");
@@ -152,26 +161,31 @@ public final class RewriteReader {
         /** Null when editing a query. */
         private final @Nullable HeaderEditTarget head;
 
-        private TemplateEditsReader(MappingReader fields, @Nullable HeaderEditTarget head) {
+        private final Map<String, HeaderSecret> secrets;
+
+        private TemplateEditsReader(
+                MappingReader fields, @Nullable HeaderEditTarget head, Map<String, HeaderSecret> secrets) {
+            this.secrets = secrets;
             this.fields = fields;
             this.head = head;
         }
 
-        static TemplateEdits requestFields(MappingReader parent) {
-            return read(parent, "headers", HeaderEditTarget.REQUEST);
-        }
-
         static TemplateEdits responseFields(MappingReader parent) {
-            return read(parent, "headers", HeaderEditTarget.UPSTREAM_RESPONSE);
+            return read(parent, "headers", HeaderEditTarget.UPSTREAM_RESPONSE, Map.of());
         }
 
         static TemplateEdits query(MappingReader parent) {
-            return read(parent, "query", null);
+            return read(parent, "query", null, Map.of());
         }
 
-        private static TemplateEdits read(MappingReader parent, String field, @Nullable HeaderEditTarget head) {
+        /** @param secrets gets the request headers that are set from secrets */
+        static TemplateEdits read(
+                MappingReader parent,
+                String field,
+                @Nullable HeaderEditTarget head,
+                Map<String, HeaderSecret> secrets) {
             return parent.child(field, EDITS)
-                    .map(child -> new TemplateEditsReader(child, head).edits())
+                    .map(child -> new TemplateEditsReader(child, head, secrets).edits())
                     .orElse(TemplateEdits.NONE);
         }
 
@@ -229,13 +243,25 @@ public final class RewriteReader {
         private Map<String, Template> templates(String field, EditKind how) {
             Map<String, Template> templates = new LinkedHashMap<>();
             Map<String, String> seen = new TreeMap<>();
-            fields.pairs(field, "a mapping of names to values", (name, value, place) -> {
-                if (isGood(how, name, place) && isNew(name, seen, place)) {
-                    TemplateReader.read(mistakes(), place, value, head == HeaderEditTarget.UPSTREAM_RESPONSE)
-                            .filter(template -> checkLiterals(template, place))
-                            .ifPresent(template -> templates.put(name, template));
-                }
-            });
+            secrets.keySet().forEach(name -> seen.put(plain(name), name)); // a secret would replace what is added
+            fields.pairs(
+                    field,
+                    "a mapping of names to values",
+                    (name, value, place) -> {
+                        if (isGood(how, name, place) && isNew(name, seen, place)) {
+                            TemplateReader.read(mistakes(), place, value, head == HeaderEditTarget.UPSTREAM_RESPONSE)
+                                    .filter(template -> checkLiterals(template, place))
+                                    .ifPresent(template -> templates.put(name, template));
+                        }
+                    },
+                    head == null
+                            ? null
+                            : (name, value, place) -> {
+                                if (isGood(how, name, place) && isNew(name, seen, place)) {
+                                    HeaderEditsReader.secret(value, Objects.requireNonNull(head), how, place)
+                                            .ifPresent(secret -> secrets.put(name, secret));
+                                }
+                            });
             return templates;
         }
 

@@ -9,14 +9,17 @@ import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.PathHandling;
 import io.weir.config.model.PathHandling.Aspect;
 import io.weir.config.model.Policy;
+import io.weir.config.model.RewritePolicy;
 import io.weir.config.model.Route;
 import io.weir.config.model.Route.Action;
+import io.weir.config.model.Template;
 import io.weir.config.model.Upstream;
 import io.weir.protocol.http.value.IpAddress;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -166,19 +169,45 @@ public final class Warnings {
         for (Policy policy : document.policies()) {
             if (policy instanceof Policy.Headers headers) {
                 addCredentials("policy \"" + policy.name() + "\"", headers.request(), found);
+            } else if (policy instanceof RewritePolicy rewrite) {
+                RewritePolicy.TemplateEdits edits = rewrite.request().headers();
+                addCredentials(
+                        "policy \"" + policy.name() + "\"",
+                        new FieldEdits(texts(edits.set()), texts(edits.add()), List.of()),
+                        found);
             }
         }
+        for (Api api : document.apis()) {
+            api.versions()
+                    .forEach(version -> addCredentials(
+                            "API \"" + api.name() + "/" + version.name() + "\"", version.request(), found));
+        }
+        for (Upstream upstream : document.upstreams()) {
+            upstream.health()
+                    .active()
+                    .ifPresent(active -> addCredentials(
+                            "probes of upstream \"" + upstream.name() + "\"",
+                            active.probe().headers(),
+                            found));
+        }
         return found;
+    }
+
+    private static Map<String, String> texts(Map<String, Template> templates) {
+        Map<String, String> texts = new LinkedHashMap<>();
+        templates.forEach((name, template) -> texts.put(name, template.toString()));
+        return texts;
     }
 
     private static void addCredentials(String owner, FieldEdits edits, List<Warning> found) {
         for (Map<String, String> headers : List.of(edits.set(), edits.add())) {
             headers.forEach((name, value) -> {
                 if (SECRET_REFERENCE.matcher(value).lookingAt()) {
-                    found.add(new Warning(
-                            "",
-                            owner + ": the value of " + name
-                                    + " is sent literally; headers do not support env: and file:"));
+                    found.add(
+                            new Warning(
+                                    "",
+                                    owner + ": the value of " + name
+                                            + " is sent literally; for a secret, write { from: \"env:NAME\", prefix: \"Bearer \" } under set"));
                 } else if (value.equals(ConfigText.HIDDEN) && ConfigText.suggestsCredential(name)) {
                     found.add(new Warning(
                             "", owner + ": " + name + " is \"hidden\", as in a viewer's copy of the configuration"));

@@ -66,7 +66,7 @@ class AmbiguityWarningsTest {
                         warnings(
                                 "policies: [{ name: h, headers: { request: { set: { Authorization: 'Bearer env:T' }, add: { X-Key: hidden, X-Mode: hidden } } } }]"))
                 .satisfiesExactly(
-                        first -> assertThat(first).contains("Authorization is sent literally"),
+                        first -> assertThat(first).contains("Authorization is sent literally", "{ from: "),
                         second -> assertThat(second).contains("X-Key", "viewer's copy"));
     }
 }

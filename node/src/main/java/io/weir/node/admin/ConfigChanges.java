@@ -299,6 +299,7 @@ final class ConfigChanges {
             // A rollback restores only what the part has had.
             if (!after.equals(before.rolledBack())) {
                 PartAccess.check(caller, before, after, index);
+                PartAccess.checkRecipients(caller, base.document(), document);
             }
             PartAccess.check(caller, base.document(), document);
         }

@@ -1,5 +1,7 @@
 package io.weir.node.admin;
 
+import io.weir.config.change.SecretRecipients;
+import io.weir.config.change.SecretRecipients.Recipient;
 import io.weir.config.change.TextDiff;
 import io.weir.config.model.GatewayConfig;
 import io.weir.config.parse.ConfigText;
@@ -71,6 +73,28 @@ final class PartAccess {
         }
     }
 
+    /** A secret in a header must not reach another server, whether by a route, a policy of another part or an upstream. */
+    static void checkRecipients(AdminCaller caller, GatewayConfig before, GatewayConfig after) {
+        Set<Recipient> granted = SecretRecipients.of(before);
+        for (Recipient recipient : SecretRecipients.of(after)) {
+            if (!granted.contains(recipient)) {
+                throw denied(
+                        caller,
+                        "change where " + recipient.secret() + " is sent (" + recipient.endpoint() + " of upstream "
+                                + recipient.upstream() + ")");
+            }
+        }
+    }
+
+    /** The same for registrations. */
+    static void checkRegistration(AdminCaller caller, GatewayConfig config, String upstream) {
+        for (Recipient recipient : SecretRecipients.of(config)) {
+            if (recipient.upstream().equals(upstream)) {
+                throw denied(caller, "register endpoints of " + upstream + ", which get " + recipient.secret());
+            }
+        }
+    }
+
     /** A reference counts with its field, so that the name of a key's file cannot be turned into the body of a page. */
     private static Set<String> resources(PartText part) {
         Set<String> found = new TreeSet<>();
@@ -103,7 +127,8 @@ final class PartAccess {
 
     private static void collect(SyntaxNode value, String field, Set<String> found) {
         String text = SyntaxNodes.text(value);
-        if (REFERENCES.stream().anyMatch(text.strip()::startsWith) || field.equals("upstreams.tls.certificate")) {
+        if (REFERENCES.stream().anyMatch(text.strip()::startsWith)
+                || field.startsWith("upstreams.") && field.endsWith(".tls.certificate")) {
             found.add(text + " in " + field.replace("endpoints.address", "endpoints"));
         }
         SyntaxNodes.items(value).forEach(item -> collect(item, field, found));

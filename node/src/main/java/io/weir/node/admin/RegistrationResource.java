@@ -107,6 +107,9 @@ public final class RegistrationResource extends AdminExtension {
         }
         Endpoint endpoint = new Endpoint(Endpoint.Kind.HOST, address(call), call.number("weight", 0, 1000, 1), 0, zone);
         Optional<Registration> before = find(call);
+        if (before.isEmpty() && call.caller().isLimited()) {
+            PartAccess.checkRegistration(call.caller(), config.live().document(), upstream);
+        }
         if (before.isEmpty() && registrations.all().size() >= MAX) {
             throw AdminException.of(
                     409,

@@ -7,6 +7,7 @@ import io.weir.node.state.EndpointPlan;
 import io.weir.node.state.EndpointPlan.BackendTls;
 import io.weir.node.state.EndpointPlan.ProbePlan;
 import io.weir.node.state.HostResolver.Address;
+import io.weir.node.state.SecretHeaders;
 import io.weir.policy.api.StagingException;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
@@ -27,6 +28,7 @@ final class EndpointTable implements Supplier<EndpointPlan[]> {
 
     private final Upstream upstream;
     private final Upstream probed;
+    private final SecretHeaders probeSecrets;
     private final CompilerPorts ports;
     private final List<Entry> entries;
     private List<List<Address>> addresses = List.of();
@@ -40,6 +42,13 @@ final class EndpointTable implements Supplier<EndpointPlan[]> {
         this.upstream = upstream;
         this.ports = ports;
         probed = upstream.forProbes();
+        probeSecrets = upstream.health()
+                .active()
+                .map(active -> new SecretHeaderReader(ports.secrets())
+                        .read(
+                                "probes of upstream " + upstream.name(),
+                                active.probe().headers()))
+                .orElse(SecretHeaders.NONE);
         entries = upstream.endpoints().stream()
                 .map(endpoint -> entry(endpoint, endpoint.dnsName()))
                 .toList();
@@ -170,24 +179,27 @@ final class EndpointTable implements Supplier<EndpointPlan[]> {
         SocketAddress fallback = origin.fallback();
         // The server on the other port may listen on the other loopback address, which the status remembers.
         String statusId = port.isPresent() && fallback != null ? id + " (probes)" : id;
-        return new ProbePlan(new EndpointPlan(
-                upstream.name(),
-                id,
-                withPort(address, port),
-                0,
-                ports.statuses().of(upstream.name(), statusId),
-                probed.protocol(),
-                entry.probeTls,
-                new EndpointPlan.Origin(
-                        origin.name(),
-                        origin.addressText(),
-                        port.map(number -> authority(entry.endpoint, number)).orElse(origin.authority()),
-                        origin.replacesHost(),
-                        origin.priority(),
-                        origin.zone(),
-                        origin.addresses(),
-                        fallback == null ? null : withPort(fallback, port)),
-                null));
+        return new ProbePlan(
+                new EndpointPlan(
+                        upstream.name(),
+                        id,
+                        withPort(address, port),
+                        0,
+                        ports.statuses().of(upstream.name(), statusId),
+                        probed.protocol(),
+                        entry.probeTls,
+                        new EndpointPlan.Origin(
+                                origin.name(),
+                                origin.addressText(),
+                                port.map(number -> authority(entry.endpoint, number))
+                                        .orElse(origin.authority()),
+                                origin.replacesHost(),
+                                origin.priority(),
+                                origin.zone(),
+                                origin.addresses(),
+                                fallback == null ? null : withPort(fallback, port)),
+                        null),
+                probeSecrets);
     }
 
     private static SocketAddress withPort(SocketAddress address, Optional<Integer> port) {

@@ -349,6 +349,8 @@ final class FilterChain implements PolicyModule.Gateway {
 
     private FieldEdits requestEdits(List<String> names, FieldEdits own) {
         List<FieldEdits> all = new ArrayList<>();
+        of(names, RewritePolicy.class)
+                .forEach(policy -> all.add(policy.request().secrets()));
         of(names, Policy.Headers.class).forEach(policy -> all.add(policy.request()));
         all.add(own);
         return HeaderEditMerger.merge(all);

@@ -51,11 +51,17 @@ import org.jspecify.annotations.Nullable;
 /** Compiles the routes and API versions of one configuration. Single use. */
 final class RouteCompiler {
     private static final byte[] NO_LINES = new byte[0];
+    private static final Problem TRACE_DENIED = Problem.of(403, "trace-denied", "TRACE is not allowed");
+
+    /** A backend responds to TRACE with the request that it received (RFC 9110 §9.3.8). */
+    private static final Filter NO_TRACE = exchange ->
+            exchange.head().method() == Method.TRACE ? exchange.deny(TRACE_DENIED) : Filter.Outcome.CONTINUE;
 
     private final GatewayConfig document;
     private final Map<String, UpstreamPlan> upstreams;
     private final FilterChain chain;
     private final ConfigFiles files;
+    private final SecretHeaderReader secrets;
     private final HeapGuard guard = HeapGuard.start();
     private final List<RoutePlan> plans = new ArrayList<>();
     private final List<RouteSpec> specs = new ArrayList<>();
@@ -81,6 +87,7 @@ final class RouteCompiler {
 
         this.upstreams = upstreams;
         this.files = ports.files();
+        this.secrets = new SecretHeaderReader(ports.secrets());
         this.chain = new FilterChain(document, ports, authentication);
     }
 
@@ -88,6 +95,7 @@ final class RouteCompiler {
     CompiledRouting compile(@Nullable CompiledRouting previous) {
         document.routes().forEach(this::add);
         document.apis().forEach(this::add);
+        plans.replaceAll(this::withSecrets);
         Lookup lookup = previous != null && previous.lookup.specs.equals(specs)
                 ? previous.lookup.with(guarded)
                 : Lookup.of(specs, RouteTable.of(specs), guarded);
@@ -99,6 +107,15 @@ final class RouteCompiler {
                 chain.listenerPages(),
                 chain.inspector(lookup.specs, plans),
                 RouteInspector.routingHeaders(document));
+    }
+
+    private RoutePlan withSecrets(RoutePlan plan) {
+        if (plan.request().secrets().isEmpty() || !(plan.action() instanceof Action.Forward)) {
+            return plan;
+        }
+        Filter[] filters =
+                Stream.concat(Stream.of(plan.filters()), Stream.of(NO_TRACE)).toArray(Filter[]::new);
+        return plan.with(filters, secrets.read("route " + plan.name(), plan.request()));
     }
 
     /** The route for paths that {@link PathGuards} finds ambiguous. */

@@ -32,8 +32,9 @@ public record EndpointPlan(
      * How an endpoint is probed.
      *
      * @param target the endpoint with the port, protocol and TLS of probes
+     * @param secrets the values for the placeholders in their headers
      */
-    public record ProbePlan(EndpointPlan target) {}
+    public record ProbePlan(EndpointPlan target, SecretHeaders secrets) {}
 
     /**
      * Where an endpoint comes from.

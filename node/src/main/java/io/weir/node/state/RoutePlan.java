@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  * @param missing response headers added only if absent; for {@code Vary}, if the value is absent
  * @param responseLines further lines ({@code Name: value\r\n}) for every response: version notices; may be empty
  * @param parameterNames path parameter names in {@link RouteMatch} order
+ * @param secrets the values for the placeholders in {@code request}
  */
 public record RoutePlan(
         int id,
@@ -40,13 +41,52 @@ public record RoutePlan(
         byte[] responseLines,
         List<String> parameterNames,
         @Nullable String api,
-        @Nullable String version)
+        @Nullable String version,
+        SecretHeaders secrets)
         implements FilterContext.RouteInfo {
+
+    public RoutePlan(
+            int id,
+            String name,
+            String path,
+            Filter[] filters,
+            Action action,
+            WeightedTargets targets,
+            Optional<Rewrite> rewrite,
+            FieldEdits request,
+            FieldEdits response,
+            Map<String, String> missing,
+            byte[] responseLines,
+            List<String> parameterNames,
+            @Nullable String api,
+            @Nullable String version) {
+        this(
+                id,
+                name,
+                path,
+                filters,
+                action,
+                targets,
+                rewrite,
+                request,
+                response,
+                missing,
+                responseLines,
+                parameterNames,
+                api,
+                version,
+                SecretHeaders.NONE);
+    }
+
     public Upstream.Overrides overrides() {
         return action instanceof Action.Forward forward ? forward.overrides() : Upstream.Overrides.NONE;
     }
 
     public RoutePlan withFilters(Filter[] others) {
+        return with(others, secrets);
+    }
+
+    public RoutePlan with(Filter[] others, SecretHeaders otherSecrets) {
         return new RoutePlan(
                 id,
                 name,
@@ -61,7 +101,8 @@ public record RoutePlan(
                 responseLines,
                 parameterNames,
                 api,
-                version);
+                version,
+                otherSecrets);
     }
 
     @Override

@@ -279,12 +279,37 @@ class ConfigChangesTest {
         expect(201, "PUT /certificates/client", "uploaded: true");
         for (String tls : List.of("{certificate: client}", "{trust: 'env:CA'}", "{trust: 'file:ca.pem'}")) {
             expect(403, "PATCH /upstreams/own", "tls: " + tls, token);
+            expect(403, "PATCH /upstreams/own", "health: {active: {tcp: true, tls: " + tls + "}}", token);
         }
         expect(200, "PATCH /upstreams/own", "tls: {trust: 'file:ca.pem'}");
         expect(200, "PATCH /upstreams/own?confirm=5m", "balance: least-request", token);
         expect(200, "POST /confirm", "", token);
         expect(200, "DELETE /routes/all?confirm=5m", "");
         expect(403, "DELETE /confirm", "", token);
+    }
+
+    @Test
+    void aTokenCannotSendASecretToAnotherServer() {
+        String[] token = tokenOfShop("sender");
+        String edits = "{set: {Authorization: {from: 'env:KEY'}}}";
+        String probe = "health: {active: {path: /, headers: {X-Key: {from: 'file:key'}}}}";
+        expect(201, "PUT /upstreams/own", UPSTREAM, token);
+        expect(201, "PUT /policies/vendor", "headers: {request: " + edits + "}");
+        expect(403, "PUT /routes/r", "{match: {path: /r}, to: own, request-headers: " + edits + "}", token);
+        expect(403, "PUT /routes/r", "{match: {path: /r}, to: own, policies: [vendor]}", token);
+        expect(403, "PATCH /upstreams/own", probe, token);
+
+        expect(201, "PUT /routes/r?part=shop", "{match: {path: /r}, to: own, request-headers: " + edits + "}");
+        expect(200, "PATCH /upstreams/own", probe);
+        expect(200, "PATCH /routes/r", "match: {path: /moved}", token);
+        expect(200, "PATCH /upstreams/own", "balance: first", token);
+        expect(403, "PATCH /routes/r", "to: orders", token);
+        for (String change :
+                List.of("endpoints: ['127.0.0.1:9003']", "host: other.test", "health: {active: {port: 9003}}")) {
+            expect(403, "PATCH /upstreams/own", change, token);
+        }
+        expect(403, "PUT /v1/upstreams/own/registrations/127.0.0.1:1?ttl=1m", "", token);
+        assertThat(send(0, "GET /policies/vendor", "", token).body()).contains("env:KEY");
     }
 
     @Test

@@ -12,6 +12,7 @@ import io.weir.config.model.Upstream.UpstreamProtocol;
 import io.weir.config.model.Upstream.UpstreamTimeouts;
 import io.weir.node.state.EndpointPlan;
 import io.weir.node.state.EndpointStatus.EndpointStatuses;
+import io.weir.node.state.SecretHeaders;
 import io.weir.node.state.UpstreamPlan;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -81,7 +82,7 @@ public final class TestUpstream {
                     plan.protocol(),
                     null,
                     plan.origin(),
-                    probed ? new EndpointPlan.ProbePlan(plan) : null);
+                    probed ? new EndpointPlan.ProbePlan(plan, SecretHeaders.NONE) : null);
         }
         Upstream model = new Upstream(
                 "orders",

@@ -22,6 +22,7 @@ import io.weir.node.state.ExchangeRecord;
 import io.weir.node.state.ExplainService;
 import io.weir.node.state.LimitQuery;
 import io.weir.node.state.RoutePlan;
+import io.weir.node.state.SecretHeaders;
 import io.weir.node.state.Snapshot;
 import io.weir.node.state.Snapshots;
 import io.weir.node.state.UpstreamPlan;
@@ -203,8 +204,9 @@ public final class DryRunner {
             }
             return plan == null
                     ? null
-                    : plan.withFilters(
-                            filters.wrap(plan.filters(), context -> inPlaceOfForwarding((Exchange) context)));
+                    : plan.with(
+                            filters.wrap(plan.filters(), context -> inPlaceOfForwarding((Exchange) context)),
+                            SecretHeaders.NONE);
         }
 
         private Filter.Outcome inPlaceOfForwarding(Exchange exchange) {

@@ -12,6 +12,7 @@ import io.weir.protocol.http.Octets;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
@@ -62,7 +63,12 @@ final class PreparedRoute {
     PreparedRoute(RoutePlan plan) {
         this.plan = plan;
         requestRemoved = removed(plan.request());
-        requestLines = lines(plan.request(), "");
+        requestLines = lines(
+                new FieldEdits(
+                        plan.secrets().fill(plan.request().set()),
+                        plan.request().add(),
+                        List.of()),
+                "");
         responseRemoved = removed(plan.response());
         withheld = Stream.of(requestRemoved).mapToInt(ForwardingHeaders::bit).reduce(0, (a, b) -> a | b);
         addsVia = Stream.of(responseRemoved).noneMatch(VIA::equals);

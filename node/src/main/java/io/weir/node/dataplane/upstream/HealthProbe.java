@@ -60,7 +60,9 @@ public final class HealthProbe extends ChannelInboundHandlerAdapter {
         this.loop = loop;
         EndpointPlan.ProbePlan plan = endpoint.probe();
         this.endpoint = plan == null ? endpoint : plan.target();
-        this.headers = headers(settings.probe(), settings.probe().headers().set());
+        Map<String, String> configured = settings.probe().headers().set();
+        this.headers = headers(
+                settings.probe(), plan == null ? configured : plan.secrets().fill(configured));
         this.settings = settings;
         this.then = then;
     }

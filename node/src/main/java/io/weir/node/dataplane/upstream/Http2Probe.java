@@ -18,7 +18,6 @@ import io.weir.protocol.grpc.GrpcFrames;
 import io.weir.protocol.grpc.GrpcHealth;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** One health probe over HTTP/2: an HTTP request or a gRPC call. Confined to its loop. */
@@ -53,13 +52,7 @@ final class Http2Probe extends Http2FrameAdapter {
     /** A handler that sends the probe and reads the response once added to a connected pipeline. */
     static Http2ConnectionHandler handler(
             Health.Probe probe, String endpoint, Map<String, String> headers, boolean secure, ResultListener then) {
-        return new HandlerBuilder(new Http2Probe(probe, host(probe).orElse(endpoint), headers, secure, then)).build();
-    }
-
-    private static Optional<String> host(Health.Probe probe) {
-        return probe instanceof Health.Probe.Grpc grpc
-                ? grpc.host()
-                : probe instanceof Health.Probe.Http http ? http.host() : Optional.empty();
+        return new HandlerBuilder(new Http2Probe(probe, probe.host().orElse(endpoint), headers, secure, then)).build();
     }
 
     private static final class HandlerBuilder

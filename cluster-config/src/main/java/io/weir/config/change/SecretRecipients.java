@@ -1,0 +1,107 @@
+package io.weir.config.change;
+
+import io.weir.config.model.Api;
+import io.weir.config.model.FieldEdits;
+import io.weir.config.model.GatewayConfig;
+import io.weir.config.model.Policy;
+import io.weir.config.model.RewritePolicy;
+import io.weir.config.model.Route;
+import io.weir.config.model.Route.Action;
+import io.weir.config.model.SecretRef;
+import io.weir.config.model.Upstream;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** Finds the servers that a configuration sends secrets to in headers. */
+public final class SecretRecipients {
+    private final Map<String, Upstream> upstreams = new HashMap<>();
+    private final Map<String, FieldEdits> policies = new HashMap<>();
+    private final Set<Recipient> found = new LinkedHashSet<>();
+
+    /**
+     * A secret with all that decides who can read it.
+     *
+     * @param port of probes, if they have their own
+     */
+    public record Recipient(
+            SecretRef secret,
+            String upstream,
+            String endpoint,
+            Optional<Integer> port,
+            Optional<String> host,
+            Optional<Upstream.UpstreamTls> tls) {}
+
+    private SecretRecipients() {}
+
+    public static Set<Recipient> of(GatewayConfig config) {
+        SecretRecipients search = new SecretRecipients();
+        config.policies().forEach(search::add);
+        config.upstreams().forEach(search::add);
+        for (Route route : config.routes()) {
+            search.add(route.action(), route.policies(), route.request());
+        }
+        for (Api api : config.apis()) {
+            for (Api.Version version : api.versions()) {
+                search.add(version.to(), api.policies(), FieldEdits.NONE);
+                search.add(version.to(), version.policies(), version.request());
+            }
+        }
+        return search.found;
+    }
+
+    private void add(Policy policy) {
+        if (policy instanceof Policy.Headers headers) {
+            policies.put(policy.name(), headers.request());
+        } else if (policy instanceof RewritePolicy rewrite) {
+            policies.put(policy.name(), rewrite.request().secrets());
+        }
+    }
+
+    private void add(Upstream upstream) {
+        upstreams.put(upstream.name(), upstream);
+        upstream.health().active().ifPresent(active -> {
+            Optional<String> host = active.probe().host().or(upstream::host);
+            add(
+                    active.probe().headers(),
+                    upstream,
+                    active.target().port(),
+                    host,
+                    upstream.forProbes().tls());
+        });
+    }
+
+    private void add(Action action, List<String> names, FieldEdits own) {
+        if (!(action instanceof Action.Forward forward)) {
+            return;
+        }
+        for (Action.Target target : forward.targets()) {
+            Upstream upstream = upstreams.get(target.upstream());
+            if (upstream != null) {
+                add(own, upstream, Optional.empty(), upstream.host(), upstream.tls());
+                for (String name : names) {
+                    add(
+                            policies.getOrDefault(name, FieldEdits.NONE),
+                            upstream,
+                            Optional.empty(),
+                            upstream.host(),
+                            upstream.tls());
+                }
+            }
+        }
+    }
+
+    private void add(
+            FieldEdits edits,
+            Upstream upstream,
+            Optional<Integer> port,
+            Optional<String> host,
+            Optional<Upstream.UpstreamTls> tls) {
+        edits.secrets().values().forEach(secret -> upstream.endpoints()
+                .forEach(endpoint ->
+                        found.add(new Recipient(secret.from(), upstream.name(), endpoint.id(), port, host, tls))));
+    }
+}
