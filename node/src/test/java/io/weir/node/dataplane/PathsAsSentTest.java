@@ -159,6 +159,18 @@ final class PathsAsSentTest {
     }
 
     @Test
+    void aChangeInvalidatesEverySpelling() {
+        String spelling = "/cached/./changed";
+        try (WireClient client = gateway.client()) {
+            client.get(spelling, "");
+            assertThat(client.get(spelling, "").cacheStatus()).contains("hit");
+            client.send("DELETE /cached/%63hanged HTTP/1.1\r\nHost: example.com\r\n\r\n")
+                    .answer();
+            assertThat(client.get(spelling, "").cacheStatus()).doesNotContain("hit");
+        }
+    }
+
+    @Test
     void noReadingOfAForwardedPathLeavesItsRoute() {
         List<String> names = List.of(
                 "d", "e", "d", "secret", "%73ecret", "..", "..", ".", "", "%2e%2E", "..;x", "..%3B", ";x", "d;x");
