@@ -1,10 +1,13 @@
 package io.weir.node.control.session;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import io.weir.node.filter.CompilerPorts;
 import io.weir.node.state.SessionService;
 import io.weir.node.testkit.Documents;
+import io.weir.node.testkit.FakePorts;
 import io.weir.node.testkit.InProcessCluster;
 import io.weir.node.testkit.NoLeaks;
 import io.weir.node.testkit.TestBackend;
@@ -12,12 +15,14 @@ import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.WireClient;
 import io.weir.node.testkit.WireMessage;
 import io.weir.policy.api.testkit.Await;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.zip.GZIPInputStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -29,6 +34,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 @ExtendWith(NoLeaks.class)
 final class IssuedSessionsTest {
     private static TestGateway gateway(SessionService sessions, String key, TestBackend... backends) {
+        return gateway(sessions, Documents.to(backends).upstream("sticky: { key: \"" + key + "\" }"));
+    }
+
+    private static TestGateway gateway(SessionService sessions, Documents document) {
         return TestGateway.start(
                 ports -> new CompilerPorts(
                         ports.statuses(),
@@ -45,9 +54,7 @@ final class IssuedSessionsTest {
                         ports.providers(),
                         ports.replays(),
                         ports.caches()),
-                Documents.to(backends)
-                        .upstream("sticky: { key: \"" + key + "\" }")
-                        .toString());
+                document.toString());
     }
 
     /** Issues what a request asks for in {@code X-Issue}, and responds with its name. */
@@ -151,6 +158,50 @@ final class IssuedSessionsTest {
             assertThat(response.field("Set-Cookie")).contains(cookie);
             assertThat(owner.asked).isEmpty();
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+        compress: {}
+        rewrite: { request: { path: /other } }
+        rewrite: { response: { headers: { set: { A: b } } } }
+        headers: { response: { set: { A: b } } }
+        """)
+    void responsesArriveWholeWithOtherPolicies(String policy) {
+        String text = "0123456789".repeat(50_000);
+        try (TestBackend backend =
+                        TestBackend.answering(request -> "HTTP/1.1 200 OK\r\nContent-Type: text/plain\r\nX-Id: 1\r\n"
+                                + (request.field("X-Chunked").isPresent()
+                                        ? "Transfer-Encoding: chunked\r\n\r\n" + Integer.toHexString(text.length())
+                                                + "\r\n" + text + "\r\n0\r\n\r\n"
+                                        : "Content-Length: " + text.length() + "\r\n\r\n"
+                                                + (request.method().equals("HEAD") ? "" : text)));
+                TestGateway gateway = gateway(
+                        FakePorts.NO_SESSIONS,
+                        Documents.to(backend)
+                                .upstream("sticky: { key: 'header:X-Id' }")
+                                .route("policies: [p]")
+                                .more("policies: [{ name: p, " + policy + " }]"));
+                WireClient client = gateway.client()) {
+            for (String headers : List.of("", "X-Chunked: 1\r\n", "X-Id: 1\r\n", "X-Id: 1\r\nX-Chunked: 1\r\n")) {
+                assertThat(client.send("HEAD / HTTP/1.1\r\nHost: a\r\n\r\n")
+                                .answerToHead()
+                                .field("Content-Length"))
+                        .contains("500000");
+                WireMessage response = client.get("/", headers + "Accept-Encoding: gzip\r\n");
+                assertThat(policy.startsWith("compress") ? gunzip(response.body()) : response.body())
+                        .isEqualTo(text);
+            }
+            assertThat(backend.accepted()).isOne();
+        }
+    }
+
+    private static String gunzip(String bytes) {
+        return assertDoesNotThrow(() -> new String(
+                new GZIPInputStream(new ByteArrayInputStream(bytes.getBytes(ISO_8859_1))).readAllBytes(), ISO_8859_1));
     }
 
     @Test
