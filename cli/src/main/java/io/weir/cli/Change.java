@@ -8,7 +8,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -19,7 +18,6 @@ record Change(Invocation call, String method, String target, Map<String, String>
 
     private static final int MAX_ATTEMPTS = 6;
     private static final Duration PAUSE = Duration.ofSeconds(2);
-    private static final Pattern REDACTED = Pattern.compile("(?m)^\\+.*(?<!\\bname|\\bto)(: hidden$|\":\"hidden\")");
     private static final int MAX_NAMED = 5;
 
     static Option[] options(Option... more) {
@@ -70,7 +68,10 @@ record Change(Invocation call, String method, String target, Map<String, String>
         if (!differs(preview)) {
             return call.show(preview, () -> call.terminal().note("No changes."));
         }
-        if (REDACTED.matcher(Json.text(preview, "diff")).find()) {
+        // Nodes of earlier releases do not report the field.
+        if (preview.has("hiddenValues")
+                ? !preview.path("hiddenValues").isEmpty()
+                : Json.text(preview, "diff").contains("hidden")) {
             call.approve("set values to \"hidden\", which replaces secrets in a viewer's copy");
         }
         List<String> actions = new ArrayList<>();

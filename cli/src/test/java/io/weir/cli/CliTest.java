@@ -277,7 +277,7 @@ class CliTest {
     @Test
     void asksBeforeItAppliesAViewersCopy() throws IOException {
         Files.writeString(folder.resolve("a.yaml"), "weir: 1");
-        responses = target -> "{'diff': '-  X-Key: k\\n+  X-Key: hidden\\n'}";
+        responses = target -> "{'diff': '+a', 'hiddenValues': ['routes/a.request-headers.set.X-Key']}";
 
         assertThat(run("apply a.yaml").err).contains("--yes to set values to \"hidden\"");
         assertThat(requests)

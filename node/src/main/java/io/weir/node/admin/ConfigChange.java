@@ -1,7 +1,7 @@
 package io.weir.node.admin;
 
 import io.weir.config.change.ConfigDiff.ResourceChange;
-import io.weir.config.model.GatewayConfig;
+import io.weir.config.parse.Configuration;
 import io.weir.config.parse.Parts;
 import io.weir.config.parse.Parts.Pending;
 import io.weir.node.state.ConfigService.Outcome;
@@ -25,8 +25,8 @@ record ConfigChange(ChangeOptions options, Optional<Target> target, UnaryOperato
             String diff,
             List<String> warnings,
             Optional<Pending> pending,
-            GatewayConfig before,
-            GatewayConfig after) {}
+            Configuration before,
+            Configuration after) {}
 
     /** A revision has one author and one message, and the result of one change must not depend on another that may still fail. */
     boolean canShareRevisionWith(ConfigChange other) {

@@ -8,6 +8,7 @@ import io.weir.config.change.RestoredAccess;
 import io.weir.config.model.GatewayConfig;
 import io.weir.config.parse.ConfigReader;
 import io.weir.config.parse.Configuration;
+import io.weir.config.parse.HiddenValues;
 import io.weir.config.parse.ParseResult.InvalidTextException;
 import io.weir.config.parse.Parts;
 import io.weir.config.parse.Parts.Pending;
@@ -322,16 +323,16 @@ final class ConfigChanges {
                     one.diff,
                     warnings,
                     change.options().confirm().flatMap(time -> pending),
-                    base.document(),
-                    next.document()));
+                    base.configuration(),
+                    next));
         }
     }
 
     /** Reads the earlier revisions, if the change grants anything. Blocks. */
     private List<String> restoredAccess(Applied applied) {
         RestoredAccess access = new RestoredAccess(
-                applied.before(),
-                applied.after(),
+                applied.before().document(),
+                applied.after().document(),
                 new RestoredAccess.Revoked(revoked(Kind.CONSUMER), revoked(Kind.API_KEY), revoked(Kind.SIGNATURE_KEY)),
                 Instant.now());
         if (access.needsHistory()) {
@@ -377,11 +378,23 @@ final class ConfigChanges {
                         applied.changes().stream().map(ResourceChange::report).toList(),
                         applied.diff(),
                         applied.pending().map(ConfigChanges::report).orElse(null),
-                        ConfigDiff.removedKeys(applied.before(), applied.after()).stream()
+                        ConfigDiff.removedKeys(
+                                        applied.before().document(),
+                                        applied.after().document())
+                                .stream()
                                 .filter(key -> own.contains(key.consumer()))
                                 .toList(),
                         options.dryRun() ? restoredAccess(applied) : null,
-                        options.dryRun() ? UnknownNames.introduced(applied.before(), applied.after()) : null));
+                        options.dryRun()
+                                ? UnknownNames.introduced(
+                                        applied.before().document(),
+                                        applied.after().document())
+                                : null,
+                        options.dryRun()
+                                ? HiddenValues.added(
+                                        applied.before().parts(),
+                                        applied.after().parts())
+                                : null));
         return options.dryRun()
                 ? response
                 : response.addHeader(AdminResponses.header("ETag", ChangeOptions.entityTag(revision)));

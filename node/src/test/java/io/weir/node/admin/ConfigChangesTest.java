@@ -440,4 +440,17 @@ class ConfigChangesTest {
                         .path("unknown"))
                 .isEmpty();
     }
+
+    @Test
+    @Order(1)
+    void reportsThePlaceholdersOfAViewersCopy() {
+        String route = "{match: {path: /h}, to: orders, request-headers: {set: {X-Api-Key: hidden}}}";
+        assertThat(expect(201, "PUT /routes/hidden?dry-run=true", route).path("hiddenValues"))
+                .extracting(JsonNode::asText)
+                .containsExactly("routes/hidden.request-headers.set.X-Api-Key");
+        expect(201, "PUT /routes/hidden", route);
+        assertThat(expect(200, "PUT /routes/hidden?dry-run=true", route.replace("/h", "/i"))
+                        .path("hiddenValues"))
+                .isEmpty();
+    }
 }

@@ -256,6 +256,16 @@ final class ProcessDashboardTest {
         press("Apply on all nodes");
         browser.awaitText("Revision 6 is live");
         assertThat(get("/ping", "").status()).isEqualTo(404);
+        press("Revision 2");
+        press("Restore…");
+        browser.click("//option[@value='30m']");
+        press("Apply on all nodes");
+        press("Roll back now");
+        browser.awaitText("of zoë & co valid again");
+        inspect("restored-access");
+        browser.click("//input[@name='access']");
+        press("Roll back on all nodes");
+        browser.awaitText("Revision 8 is live");
     }
 
     private void uploadsACertificateAndFindsItAudited() throws IOException {

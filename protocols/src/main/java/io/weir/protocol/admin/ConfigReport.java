@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param pending only if this change has to be confirmed
  * @param restoredAccess only in a dry run: access that an earlier revision granted, and that this change gives back
  * @param unknownNames only in a dry run: new plans and groups of consumers that no policy names
+ * @param hiddenValues only in a dry run: the fields that it sets to the placeholder of a viewer's copy
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record ConfigReport(
@@ -31,7 +32,8 @@ public record ConfigReport(
         @Nullable Pending pending,
         List<RemovedKey> removedKeys,
         @Nullable List<String> restoredAccess,
-        @Nullable List<String> unknownNames) {
+        @Nullable List<String> unknownNames,
+        @Nullable List<String> hiddenValues) {
     public ConfigReport {
         missing = List.copyOf(missing);
         warnings = List.copyOf(warnings);

@@ -10,6 +10,7 @@ const NAMED_CHANGES = 4;
 
 const Changes = ({ report }) => html`
   ${report.warnings?.map((text) => html`<p class="notice warning">${text}</p>`)}
+  ${report.hiddenValues?.length > 0 && html`<p class="notice warning">This sets ${report.hiddenValues.join(', ')} to "hidden", which replaces secrets in a viewer's copy.</p>`}
   <p class="wrap">${report.changes.slice(0, 20).join('; ') || 'No object changes.'}${report.changes.length > 20 && '; …'}</p>
   ${report.diff && html`<${Diff} text=${report.diff} />`}`;
 
