@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,11 +15,13 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /** Manages the processes of one demo run. */
 final class DemoRun implements AutoCloseable {
     private static final Duration READY_WITHIN = Duration.ofSeconds(90);
+    private static final Duration PROBED_WITHIN = Duration.ofSeconds(10);
     private static final long GRACE_MILLIS = 12_000;
     private static final long LOOK_MILLIS = 200;
 
@@ -44,7 +47,7 @@ final class DemoRun implements AutoCloseable {
         System.out.println("weir: starting " + plan.nodes() + " nodes and " + DemoPlan.BACKENDS + " backends ...");
         long begun = System.nanoTime();
         startAll();
-        if (!awaitReady(begun)) {
+        if (!awaitReady(begun, token)) {
             return false;
         }
         System.out.printf("weir: ready after %.1f s%n", (System.nanoTime() - begun) / 1e9);
@@ -96,11 +99,11 @@ final class DemoRun implements AutoCloseable {
         return arguments;
     }
 
-    private boolean awaitReady(long begun) throws InterruptedException {
+    private boolean awaitReady(long begun, String token) throws InterruptedException {
         HttpClient client =
                 HttpClient.newBuilder().connectTimeout(Duration.ofSeconds(1)).build();
         for (int node = 1; node <= plan.nodes(); node++) {
-            while (!isReady(client, node)) {
+            while (get(client, node, "/health/ready", token).isEmpty()) {
                 for (DemoProcess child : children()) {
                     if (!child.isAlive()) {
                         System.err.println("weir: " + child.name() + " did not start:\n" + child.logTail());
@@ -115,17 +118,36 @@ final class DemoRun implements AutoCloseable {
                 Thread.sleep(LOOK_MILLIS);
             }
         }
+        awaitProbes(client, token);
         return true;
     }
 
-    private boolean isReady(HttpClient client, int node) throws InterruptedException {
-        URI uri = URI.create("http://127.0.0.1:" + plan.adminPort(node) + "/health/ready");
-        HttpRequest request =
-                HttpRequest.newBuilder(uri).timeout(Duration.ofSeconds(2)).build();
+    /** An endpoint gets no traffic before a probe has passed. On a busy machine the demo begins without some. */
+    private void awaitProbes(HttpClient client, String token) throws InterruptedException {
+        long end = System.nanoTime() + PROBED_WITHIN.toNanos();
+        for (int node = 1; node <= plan.nodes(); node++) {
+            while (System.nanoTime() < end
+                    && get(client, node, "/v1/upstreams", token)
+                            .filter(upstreams ->
+                                    !upstreams.contains("\"usable\":false") && !upstreams.contains("\"new: "))
+                            .isEmpty()) {
+                Thread.sleep(LOOK_MILLIS);
+            }
+        }
+    }
+
+    /** The body of a response with 200. */
+    private Optional<String> get(HttpClient client, int node, String path, String token) throws InterruptedException {
+        URI uri = URI.create("http://127.0.0.1:" + plan.adminPort(node) + path);
+        HttpRequest request = HttpRequest.newBuilder(uri)
+                .header("Authorization", "Bearer " + token)
+                .timeout(Duration.ofSeconds(2))
+                .build();
         try {
-            return client.send(request, BodyHandlers.discarding()).statusCode() == 200;
+            HttpResponse<String> response = client.send(request, BodyHandlers.ofString());
+            return response.statusCode() == 200 ? Optional.of(response.body()) : Optional.empty();
         } catch (IOException e) {
-            return false;
+            return Optional.empty();
         }
     }
 
