@@ -4,6 +4,7 @@ import io.weir.config.formation.NodeSettings;
 import io.weir.config.model.HostPort;
 import io.weir.node.control.cache.ClusterPeers;
 import io.weir.node.control.membership.ClusterTls;
+import io.weir.node.control.shared.Periodic;
 import io.weir.node.dataplane.DataPlane;
 import io.weir.node.dataplane.tls.PeerTls;
 import io.weir.node.state.EndpointPlan.BackendTls;
@@ -55,12 +56,13 @@ final class PeerWiring {
 
     private static PeerTls tls(NodeSettings.ClusterTls files, ActorSystem<?> system, Executor blocking) {
         ClusterTls credential = ClusterTls.of(files);
-        system.scheduler()
-                .scheduleAtFixedRate(
-                        LOOK_AT_FILES,
-                        LOOK_AT_FILES,
-                        () -> blocking.execute(credential::refresh),
-                        system.executionContext());
+        Periodic.start(
+                system,
+                "peer-tls-files",
+                LOOK_AT_FILES,
+                LOOK_AT_FILES,
+                () -> blocking.execute(credential::refresh),
+                system.executionContext());
         return new PeerTls(credential::peers);
     }
 

@@ -9,6 +9,7 @@ import io.opentelemetry.sdk.resources.ResourceBuilder;
 import io.opentelemetry.sdk.trace.data.SpanData;
 import io.opentelemetry.sdk.trace.export.SpanExporter;
 import io.weir.config.formation.OtlpSettings;
+import io.weir.node.state.RepeatedTask;
 import io.weir.node.telemetry.RequestRecorder.EndedTrace;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -111,7 +112,7 @@ final class OtlpExport {
             return thread;
         });
         long millis = settings.metricsInterval().toMillis();
-        timer.scheduleWithFixedDelay(send, millis, millis, TimeUnit.MILLISECONDS);
+        timer.scheduleWithFixedDelay(new RepeatedTask("otlp-metrics", send), millis, millis, TimeUnit.MILLISECONDS);
         flushes.add(() -> CompletableFuture.runAsync(send, timer));
         shutdowns.add(timer::shutdownNow);
         shutdowns.add(exporter::shutdown);

@@ -1,5 +1,6 @@
 package io.weir.node.telemetry;
 
+import io.weir.node.state.RepeatedTask;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -15,10 +16,12 @@ import org.slf4j.LoggerFactory;
 public final class Worker {
     private static final Logger LOG = LoggerFactory.getLogger(Worker.class);
 
+    private final String name;
     private final ScheduledExecutorService thread;
     private long quietUntilNanos = System.nanoTime();
 
     public Worker(String name) {
+        this.name = name;
         thread = Executors.newSingleThreadScheduledExecutor(task -> {
             Thread made = new Thread(task, name);
             made.setDaemon(true);
@@ -42,16 +45,7 @@ public final class Worker {
 
     public void every(Duration interval, Runnable task) {
         thread.scheduleWithFixedDelay(
-                () -> {
-                    try {
-                        task.run();
-                    } catch (RuntimeException e) {
-                        log(e);
-                    }
-                },
-                interval.toMillis(),
-                interval.toMillis(),
-                TimeUnit.MILLISECONDS);
+                new RepeatedTask(name, task), interval.toMillis(), interval.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     private void log(Exception failure) {

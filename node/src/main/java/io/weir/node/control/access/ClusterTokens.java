@@ -1,6 +1,7 @@
 package io.weir.node.control.access;
 
 import io.weir.node.control.access.ClusterTokens.TokenCodec.Stored;
+import io.weir.node.control.shared.Periodic;
 import io.weir.node.control.shared.SharedEntries;
 import io.weir.node.state.AdminRole;
 import io.weir.node.state.AdminTokens;
@@ -63,16 +64,17 @@ public final class ClusterTokens implements AdminTokens {
     public void announce(String node, byte[] digest) {
         byte[] salt = bytes(SALT_BYTES);
         Instant started = Instant.now();
-        system.scheduler()
-                .scheduleWithFixedDelay(
-                        Duration.ZERO,
-                        NodeTokens.ANNOUNCED_EVERY,
-                        () -> {
-                            Instant now = Instant.now();
-                            entries.put(NODE_ID + node, NodeTokens.text(digest, salt, started, now));
-                            entries.forget(ofNodes.ended(now));
-                        },
-                        system.executionContext());
+        Periodic.start(
+                system,
+                "node-token",
+                Duration.ZERO,
+                NodeTokens.ANNOUNCED_EVERY,
+                () -> {
+                    Instant now = Instant.now();
+                    entries.put(NODE_ID + node, NodeTokens.text(digest, salt, started, now));
+                    entries.forget(ofNodes.ended(now));
+                },
+                system.executionContext());
     }
 
     /** Resynchronizes after an absence in which updates may have been missed. */

@@ -1,5 +1,6 @@
 package io.weir.node.control.cache;
 
+import io.weir.node.control.shared.Periodic;
 import io.weir.node.control.shared.SystemActors;
 import io.weir.node.state.EndpointPlan.BackendTls;
 import io.weir.node.state.EndpointStatus.EndpointStatuses;
@@ -107,8 +108,8 @@ public final class ClusterPeers implements PeerDirectory {
      */
     public void open(int port, EndpointStatuses statuses, Function<String, Optional<BackendTls>> tls) {
         listener = new LocalListener(port, statuses, tls);
-        system.scheduler()
-                .scheduleWithFixedDelay(Duration.ZERO, DISCOVERY_INTERVAL, this::discover, system.executionContext());
+        Periodic.start(
+                system, "cache-peers", Duration.ZERO, DISCOVERY_INTERVAL, this::discover, system.executionContext());
     }
 
     private synchronized void discover() {

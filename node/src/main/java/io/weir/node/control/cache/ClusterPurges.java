@@ -1,5 +1,6 @@
 package io.weir.node.control.cache;
 
+import io.weir.node.control.shared.Periodic;
 import io.weir.node.control.shared.SharedEntries;
 import io.weir.node.state.PurgeService;
 import io.weir.node.state.ReplicationResult;
@@ -46,8 +47,8 @@ public final class ClusterPurges implements PurgeService {
         entries = SharedEntries.start(system, "purges", SHARDS, this::changed);
         Cluster cluster = Cluster.get(system);
         caches.trust(entries::caughtUp, () -> cluster.state().members().size() <= 1);
-        system.scheduler()
-                .scheduleWithFixedDelay(LOOK_EVERY, LOOK_EVERY, () -> forgetOld(system), system.executionContext());
+        Periodic.start(
+                system, "old-purges", LOOK_EVERY, LOOK_EVERY, () -> forgetOld(system), system.executionContext());
     }
 
     /** Call before the node joins. */

@@ -10,6 +10,7 @@ import io.weir.node.decide.certificate.ExpiryLevel;
 import io.weir.node.decide.certificate.ValidityPeriod;
 import io.weir.node.state.Certificates;
 import io.weir.node.state.Certificates.CertificateMaterial;
+import io.weir.node.state.RepeatedTask;
 import io.weir.policy.api.StagingException;
 import java.time.Duration;
 import java.time.Instant;
@@ -69,7 +70,10 @@ public final class NodeCertificates implements Certificates, AutoCloseable {
         NodeCertificates certificates = new NodeCertificates(secrets, keeping, challenges, clock);
         ScheduledExecutorService thread = certificates.watching;
         thread.scheduleWithFixedDelay(
-                certificates::poll, POLL_INTERVAL.toMillis(), POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+                new RepeatedTask("certificate-files", certificates::poll),
+                POLL_INTERVAL.toMillis(),
+                POLL_INTERVAL.toMillis(),
+                TimeUnit.MILLISECONDS);
         keeping.onChange((origin, name) -> {
             if (!thread.isShutdown()) {
                 thread.execute(certificates::poll);

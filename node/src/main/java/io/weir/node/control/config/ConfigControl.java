@@ -9,6 +9,7 @@ import io.weir.config.parse.ParseResult;
 import io.weir.config.parse.Parts;
 import io.weir.node.control.config.ConfigWriter.WriterView;
 import io.weir.node.control.membership.ClusterMembers;
+import io.weir.node.control.shared.Periodic;
 import io.weir.node.control.shared.RecentMembers;
 import io.weir.node.control.shared.SystemActors;
 import io.weir.node.state.ConfigService;
@@ -134,18 +135,20 @@ public final class ConfigControl implements ConfigService {
     /** Starts the automatic rollback of pending changes, and the copying of revisions that this node has missed. */
     public void watch(NodeCalls calls, UsageService usage) {
         var executor = system.dispatchers().lookup(DispatcherSelector.blocking());
-        system.scheduler()
-                .scheduleWithFixedDelay(
-                        AutomaticRollback.INTERVAL,
-                        AutomaticRollback.INTERVAL,
-                        new AutomaticRollback(this, usage, calls, InstantSource.system())::poll,
-                        executor);
-        system.scheduler()
-                .scheduleWithFixedDelay(
-                        Duration.ZERO,
-                        HistoryCopier.INTERVAL,
-                        new HistoryCopier(work.store(), calls, blocking)::poll,
-                        executor);
+        Periodic.start(
+                system,
+                "automatic-rollback",
+                AutomaticRollback.INTERVAL,
+                AutomaticRollback.INTERVAL,
+                new AutomaticRollback(this, usage, calls, InstantSource.system())::poll,
+                executor);
+        Periodic.start(
+                system,
+                "history-copy",
+                Duration.ZERO,
+                HistoryCopier.INTERVAL,
+                new HistoryCopier(work.store(), calls, blocking)::poll,
+                executor);
     }
 
     /** Whether the data directory has a live revision. Blocks. */
@@ -296,7 +299,7 @@ public final class ConfigControl implements ConfigService {
                 system.scheduler());
         Runnable again = () -> sent.thenAccept(propose -> writer.tell(propose.again(proposal.leftMillis())));
         Cancellable repeating =
-                system.scheduler().scheduleWithFixedDelay(REPEAT, REPEAT, again, system.executionContext());
+                Periodic.start(system, "proposal-repeat", REPEAT, REPEAT, again, system.executionContext());
         return decided.whenComplete((done, error) -> repeating.cancel());
     }
 

@@ -1,6 +1,7 @@
 package io.weir.node.control.dns;
 
 import io.weir.config.formation.NodeSettings;
+import io.weir.node.control.shared.Periodic;
 import io.weir.node.control.shared.SharedEntries;
 import io.weir.node.state.HostResolver;
 import io.weir.node.state.Snapshots;
@@ -138,9 +139,8 @@ public final class ClusterDns implements HostResolver {
     public static ClusterDns start(ActorSystem<?> system, NodeSettings.Dns settings, Snapshots snapshots) {
         ClusterDns dns = new ClusterDns(system, settings, snapshots);
         snapshots.onActivate(snapshot -> dns.live = snapshot.document().dnsNames());
-        system.scheduler()
-                .scheduleWithFixedDelay(
-                        TICK, TICK, dns::tick, system.dispatchers().lookup(DispatcherSelector.blocking()));
+        Periodic.start(
+                system, "dns", TICK, TICK, dns::tick, system.dispatchers().lookup(DispatcherSelector.blocking()));
         return dns;
     }
 

@@ -2,6 +2,7 @@ package io.weir.node.control.dns;
 
 import io.weir.config.model.Endpoint;
 import io.weir.config.model.HostPort;
+import io.weir.node.control.shared.Periodic;
 import io.weir.node.control.shared.SharedEntries;
 import io.weir.node.state.HostResolver;
 import io.weir.node.state.RegistrationService;
@@ -45,7 +46,7 @@ public final class ClusterRegistrations implements RegistrationService {
         synchronized (this) { // the listener must not run before the field is set
             entries = SharedEntries.start(system, "registrations", SHARDS, this::changed);
         }
-        system.scheduler().scheduleWithFixedDelay(TICK, TICK, this::tick, system.executionContext());
+        Periodic.start(system, "registrations", TICK, TICK, this::tick, system.executionContext());
     }
 
     private void changed(Map<String, String> texts) {

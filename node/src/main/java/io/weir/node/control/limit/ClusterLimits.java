@@ -4,6 +4,7 @@ import io.weir.config.model.Policy;
 import io.weir.node.control.limit.LimitAgentCommand.Own;
 import io.weir.node.control.limit.LimitNodeContext.OwnedPartitions;
 import io.weir.node.control.shared.PartitionExtractor;
+import io.weir.node.control.shared.Periodic;
 import io.weir.node.control.shared.SystemActors;
 import io.weir.node.decide.limit.BucketKey;
 import io.weir.node.decide.limit.LimitCell;
@@ -111,8 +112,8 @@ public final class ClusterLimits implements Limiters, LimitQuery, LimitCounters 
     static ClusterLimits start(ActorSystem<?> system, InstantSource clock) {
         ClusterLimits limits = new ClusterLimits(system, LimitTimes.DEFAULT, clock);
         Duration interval = Duration.ofNanos(LimitTimes.DEFAULT.ping());
-        system.scheduler()
-                .scheduleWithFixedDelay(interval, interval, limits::findLegacyMembers, system.executionContext());
+        Periodic.start(
+                system, "legacy-members", interval, interval, limits::findLegacyMembers, system.executionContext());
         ActorRef<LimitAgentCommand> desk = system.systemActorOf(limits.agent(), "weir-limit-desk", Props.empty());
         limits.agent = desk;
         CoordinatedShutdown.get(system.classicSystem())

@@ -1,6 +1,7 @@
 package io.weir.node.control.limit;
 
 import io.weir.config.model.Policy;
+import io.weir.node.control.shared.Periodic;
 import io.weir.node.control.shared.ReplicatedValue;
 import io.weir.node.decide.limit.QuotaCell;
 import io.weir.node.decide.limit.QuotaLedger;
@@ -91,10 +92,9 @@ final class ClusterQuotas {
 
     Limiter limiter(Policy.RateLimit policy) {
         if (!started.getAndSet(true)) {
-            system.scheduler()
-                    .scheduleWithFixedDelay(TICK, TICK, () -> actor.tell(this::tick), system.executionContext());
-            system.scheduler()
-                    .scheduleWithFixedDelay(SWEEP, SWEEP, () -> actor.tell(this::sweep), system.executionContext());
+            Periodic.start(system, "quota-claims", TICK, TICK, () -> actor.tell(this::tick), system.executionContext());
+            Periodic.start(
+                    system, "quota-sweep", SWEEP, SWEEP, () -> actor.tell(this::sweep), system.executionContext());
             CoordinatedShutdown.get(system.classicSystem())
                     .addTask(CoordinatedShutdown.PhaseBeforeClusterShutdown(), "weir-quota-return", this::stop);
         }

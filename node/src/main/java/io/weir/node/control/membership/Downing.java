@@ -3,12 +3,14 @@ package io.weir.node.control.membership;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.weir.config.formation.NodeSettings.IsolationMode;
+import io.weir.node.control.shared.Periodic;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.apache.pekko.actor.ExtendedActorSystem;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.cluster.Cluster;
 import org.apache.pekko.cluster.Member;
 import org.apache.pekko.cluster.MemberStatus;
@@ -60,12 +62,13 @@ final class Downing {
         FiniteDuration stable =
                 FiniteDuration.apply(plain.getDuration(STABLE_AFTER, TimeUnit.MILLISECONDS), TimeUnit.MILLISECONDS);
         Overload overload = new Overload(System.nanoTime());
-        system.scheduler()
-                .scheduleWithFixedDelay(
-                        Overload.TICK,
-                        Overload.TICK,
-                        () -> overload.tick(System.nanoTime()),
-                        system.dispatchers().lookup("pekko.remote.default-remote-dispatcher"));
+        Periodic.start(
+                Adapter.toTyped(system),
+                "overload",
+                Overload.TICK,
+                Overload.TICK,
+                () -> overload.tick(System.nanoTime()),
+                system.dispatchers().lookup("pekko.remote.default-remote-dispatcher"));
         system.systemActorOf(
                 SplitBrainResolver.props(
                         stable,

@@ -8,6 +8,7 @@ import io.weir.config.formation.NodeSettings.Profile;
 import io.weir.config.model.HostPort;
 import io.weir.node.control.membership.ClusterMembers.MembersLog;
 import io.weir.node.control.membership.DnsDiscovery.DnsNames;
+import io.weir.node.control.shared.Periodic;
 import io.weir.node.control.shared.ReplicatedValue;
 import io.weir.node.state.ClusterView;
 import io.weir.protocol.cluster.CallMessage;
@@ -103,7 +104,7 @@ public final class Membership {
         Membership membership = new Membership(system, settings);
         MembersLog log =
                 new MembersLog(settings.name(), membership.members, membership.members.lost, LOG::info, LOG::warn);
-        system.scheduler().scheduleWithFixedDelay(LOOK, LOOK, log::update, system.executionContext());
+        Periodic.start(system, "membership-log", LOOK, LOOK, log::update, system.executionContext());
         return membership;
     }
 
@@ -209,9 +210,13 @@ public final class Membership {
 
     /** Calls {@code watch} some twenty times a second, on a thread that other work does not hold up. */
     public void watch(PauseDetector watch) {
-        system.scheduler()
-                .scheduleWithFixedDelay(
-                        Duration.ZERO, TICK, () -> tick(watch), ExecutionContexts.fromExecutor(Runnable::run));
+        Periodic.start(
+                system,
+                "pause-detector",
+                Duration.ZERO,
+                TICK,
+                () -> tick(watch),
+                ExecutionContexts.fromExecutor(Runnable::run));
     }
 
     /** Catches failures, which would cancel the timer and make the node appear paused forever. */

@@ -1,5 +1,6 @@
 package io.weir.node.control.revocation;
 
+import io.weir.node.control.shared.Periodic;
 import io.weir.node.control.shared.SharedEntries;
 import io.weir.node.state.ReplicationResult;
 import io.weir.node.state.RevocationService;
@@ -31,9 +32,13 @@ public final class ClusterRevocations implements RevocationService {
 
     private ClusterRevocations(ActorSystem<?> system) {
         entries = SharedEntries.start(system, "revocations", SHARDS, this::changed);
-        system.scheduler()
-                .scheduleWithFixedDelay(
-                        FORGET_EVERY, FORGET_EVERY, () -> forgetExpired(system), system.executionContext());
+        Periodic.start(
+                system,
+                "expired-revocations",
+                FORGET_EVERY,
+                FORGET_EVERY,
+                () -> forgetExpired(system),
+                system.executionContext());
     }
 
     /** Call before the node joins. */

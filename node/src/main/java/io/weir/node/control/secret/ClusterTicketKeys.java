@@ -1,5 +1,6 @@
 package io.weir.node.control.secret;
 
+import io.weir.node.control.shared.Periodic;
 import io.weir.node.control.shared.ReplicatedValue;
 import io.weir.node.control.shared.ReplicatedValue.WriteQuorum;
 import io.weir.node.decide.ticket.TicketRing;
@@ -73,7 +74,7 @@ public final class ClusterTicketKeys implements TicketKeys {
     public static ClusterTicketKeys start(ActorSystem<?> system, Sealer sealing, InstantSource clock) {
         ClusterTicketKeys keys = new ClusterTicketKeys(system, sealing, clock);
         keys.value.subscribe(register -> keys.onUpdate(register.getValue()));
-        system.scheduler().scheduleWithFixedDelay(Duration.ZERO, TICK, keys::tick, system.executionContext());
+        Periodic.start(system, "ticket-keys", Duration.ZERO, TICK, keys::tick, system.executionContext());
         return keys;
     }
 

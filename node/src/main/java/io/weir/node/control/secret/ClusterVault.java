@@ -1,5 +1,6 @@
 package io.weir.node.control.secret;
 
+import io.weir.node.control.shared.Periodic;
 import io.weir.node.control.shared.RecentMembers;
 import io.weir.node.control.shared.ReplicatedValue;
 import io.weir.node.control.shared.ReplicatedValue.NotReplicatedException;
@@ -74,7 +75,7 @@ public final class ClusterVault implements Vault {
     public static ClusterVault start(ActorSystem<?> system, Sealer sealing) {
         ClusterVault vault = new ClusterVault(system, sealing);
         vault.index.subscribe(names -> names.getElements().forEach(name -> vault.follow(RecordId.parse(name))));
-        system.scheduler().scheduleWithFixedDelay(SEAL_AGAIN, SEAL_AGAIN, vault::sealAgain, system.executionContext());
+        Periodic.start(system, "vault", SEAL_AGAIN, SEAL_AGAIN, vault::sealAgain, system.executionContext());
         return vault;
     }
 

@@ -3,6 +3,7 @@ package io.weir.node.control.session;
 import io.weir.node.control.session.SessionAgent.OwnedSessions;
 import io.weir.node.control.session.SessionPartition.SessionPartitionCommand;
 import io.weir.node.control.shared.PartitionExtractor;
+import io.weir.node.control.shared.Periodic;
 import io.weir.node.decide.session.SessionTable.SessionKey;
 import io.weir.node.state.EndpointStatus;
 import io.weir.node.state.SessionService;
@@ -68,12 +69,13 @@ public final class ClusterSessions implements SessionService, SessionQuery {
      */
     public static ClusterSessions start(ActorSystem<?> system, ToLongFunction<String> idleMillis, Path file) {
         ClusterSessions sessions = new ClusterSessions(system, idleMillis, SessionFile.open(file));
-        system.scheduler()
-                .scheduleWithFixedDelay(
-                        SAVE_EVERY,
-                        SAVE_EVERY,
-                        sessions::save,
-                        system.dispatchers().lookup(DispatcherSelector.blocking()));
+        Periodic.start(
+                system,
+                "session-file",
+                SAVE_EVERY,
+                SAVE_EVERY,
+                sessions::save,
+                system.dispatchers().lookup(DispatcherSelector.blocking()));
         system.systemActorOf(
                 SessionAgent.create(sessions.cache, sessions.owned, sessions::tell),
                 "weir-session-desk",

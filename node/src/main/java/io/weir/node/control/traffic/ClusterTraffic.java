@@ -3,6 +3,7 @@ package io.weir.node.control.traffic;
 import io.weir.config.model.EnumNames;
 import io.weir.node.control.membership.ClusterMembers;
 import io.weir.node.control.shared.MessageParts;
+import io.weir.node.control.shared.Periodic;
 import io.weir.node.control.shared.SystemActors;
 import io.weir.node.state.TrafficService;
 import io.weir.node.state.TrafficService.VersionCallers;
@@ -50,7 +51,7 @@ public final class ClusterTraffic implements TrafficService {
     public static ClusterTraffic start(ActorSystem<?> system, VersionCallers own) {
         ClusterTraffic traffic = new ClusterTraffic(system);
         system.systemActorOf(wire(own), WIRE, Props.empty());
-        system.scheduler().scheduleWithFixedDelay(EVERY, EVERY, traffic::traffic, system.executionContext());
+        Periodic.start(system, "version-callers", EVERY, EVERY, traffic::traffic, system.executionContext());
         return traffic;
     }
 
