@@ -23,7 +23,7 @@ upstreams:
     health:
       active: { path: /healthz, interval: 500ms, timeout: 300ms, rise: 2, fall: 2 }
       passive: { consecutive-failures: 3, ejection: 5s }
-    timeouts: { connect: 1s, response: 15s, idle: 60s }
+    timeouts: { connect: 5s, response: 60s, idle: 60s }
     retry: { attempts: 2, on: [connect-failure, reset], budget: 20% }
 
   # The same backends; a signed cookie keeps a browser on the one it began with.

@@ -269,12 +269,24 @@ public record Upstream(
      * @param response from the request's last byte to the response head; zero means none
      * @param idle between two bytes of a response, and how long an unused connection is kept
      * @param total the whole exchange, including retries; zero means none
+     * @param failover the part of {@code connect} after which another endpoint is tried, if there is one
+     * @param tcpIdle takes the place of {@code idle} for a TCP listener
      */
-    public record UpstreamTimeouts(Duration connect, Duration response, Duration idle, Duration total) {
+    public record UpstreamTimeouts(
+            Duration connect, Duration response, Duration idle, Duration total, Duration failover, Duration tcpIdle) {
         public static final UpstreamTimeouts DEFAULT = new UpstreamTimeouts(
-                Duration.ofSeconds(1), Duration.ofSeconds(15), Duration.ofSeconds(60), Duration.ZERO);
+                Duration.ofSeconds(5),
+                Duration.ofSeconds(60),
+                Duration.ofSeconds(60),
+                Duration.ZERO,
+                Duration.ofSeconds(1),
+                Duration.ofHours(1));
         /** Stands for no limit, and can still be added to a time. */
         private static final Duration UNLIMITED = Duration.ofDays(3650);
+
+        public UpstreamTimeouts(Duration connect, Duration response, Duration idle, Duration total) {
+            this(connect, response, idle, total, connect, idle);
+        }
 
         public Duration responseLimit() {
             return response.isZero() ? UNLIMITED : response;
@@ -392,7 +404,9 @@ public record Upstream(
                     usual.connect(),
                     response.orElse(usual.response()),
                     idle.orElse(usual.idle()),
-                    total.orElse(usual.total()));
+                    total.orElse(usual.total()),
+                    usual.failover(),
+                    usual.tcpIdle());
         }
     }
 }

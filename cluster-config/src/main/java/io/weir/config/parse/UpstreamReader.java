@@ -250,11 +250,16 @@ final class UpstreamReader {
 
     private static UpstreamTimeouts timeouts(MappingReader fields) {
         UpstreamTimeouts normal = UpstreamTimeouts.DEFAULT;
+        Duration connect = fields.duration("connect", normal.connect(), MIN);
+        Duration response = fields.duration("response", normal.response(), Duration.ZERO);
+        Duration idle = fields.duration("idle", normal.idle(), MIN);
         UpstreamTimeouts timeouts = new UpstreamTimeouts(
-                fields.duration("connect", normal.connect(), MIN),
-                fields.duration("response", normal.response(), Duration.ZERO),
-                fields.duration("idle", normal.idle(), MIN),
-                fields.duration("total", normal.total(), Duration.ZERO));
+                connect,
+                response,
+                idle,
+                fields.duration("total", normal.total(), Duration.ZERO),
+                fields.has("connect") ? connect : normal.failover(),
+                fields.has("idle") ? idle : normal.tcpIdle());
         fields.end();
         return timeouts;
     }

@@ -4,6 +4,7 @@ import io.weir.config.parse.Parts;
 import io.weir.node.decide.certificate.ExpiryLevel;
 import io.weir.node.state.CertificateService;
 import io.weir.node.state.HealthService;
+import io.weir.node.state.NodeResources;
 import io.weir.protocol.admin.AlertsReport;
 import io.weir.protocol.admin.ClusterReport;
 import io.weir.protocol.admin.ErrorsReport;
@@ -98,6 +99,33 @@ final class Findings {
             }
         });
         return found;
+    }
+
+    /** The nodes that use more than three quarters of something. From seven eighths they may reject new requests. */
+    static List<Finding> ofResources(Map<String, NodeResources> byNode) {
+        List<Finding> found = new ArrayList<>();
+        byNode.forEach((node, has) -> {
+            ofShare(
+                            node,
+                            has.bufferBytes() >> 20,
+                            has.maxBufferBytes() >> 20,
+                            "low on memory: %d of %d MiB of network buffers in use")
+                    .ifPresent(found::add);
+            ofShare(
+                            node,
+                            has.requests(),
+                            has.maxRequests(),
+                            "low on memory: %d of the %d requests that its heap holds are in progress")
+                    .ifPresent(found::add);
+            ofShare(node, has.sockets(), has.maxSockets(), "low on sockets: %d of %d are open")
+                    .ifPresent(found::add);
+        });
+        return found;
+    }
+
+    private static Optional<Finding> ofShare(String node, long used, long max, String text) {
+        String severity = used >= max - max / 8 ? CRITICAL : WARNING;
+        return used > max - max / 4 ? Optional.of(ofNode(severity, node, text.formatted(used, max))) : Optional.empty();
     }
 
     static Finding ofNode(String severity, String name, String text) {

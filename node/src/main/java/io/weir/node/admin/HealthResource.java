@@ -79,7 +79,11 @@ final class HealthResource {
     }
 
     CompletionStage<HttpResponse> live() {
-        return checks.aliveResult().thenApply(result -> response(missing(result)));
+        return checks.aliveResult().thenApply(result -> {
+            List<String> missing = missing(result);
+            lifecycle.stalled().ifPresent(missing::add);
+            return response(missing);
+        });
     }
 
     CompletionStage<HttpResponse> ready() {
@@ -122,6 +126,7 @@ final class HealthResource {
         if (opened == null || !missing.isEmpty()) {
             return missing;
         }
+        lifecycle.stalled().ifPresent(missing::add);
         addConfiguration(opened, missing);
         // An isolated node cannot synchronize, so it serves with the revocations and tokens it has.
         boolean told = opened.revocations().caughtUp()

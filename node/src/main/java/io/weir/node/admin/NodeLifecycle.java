@@ -1,11 +1,16 @@
 package io.weir.node.admin;
 
+import java.time.Duration;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /** Tracks whether the node is starting or stopping, and so cannot take traffic. Thread-safe. */
 public final class NodeLifecycle {
+    private static final Duration MAX_STALL = Duration.ofSeconds(10);
+
     private volatile String pending = "the node is starting";
     private volatile boolean stopping;
+    private volatile Supplier<Duration> loopStall = () -> Duration.ZERO;
 
     /** @param reason shown by {@code /health/ready} until the node has started */
     public void starting(String reason) {
@@ -25,6 +30,19 @@ public final class NodeLifecycle {
     /** Whether the node has started and is not about to stop. */
     public boolean isServing() {
         return pending().isEmpty();
+    }
+
+    /** @param stall the longest time for which one of the event loops has not turned */
+    public void watchLoops(Supplier<Duration> stall) {
+        loopStall = stall;
+    }
+
+    /** Why the node is not alive; empty if it is. The loops of a stopping node end in order. */
+    Optional<String> stalled() {
+        Duration stall = loopStall.get();
+        return stopping || stall.compareTo(MAX_STALL) < 0
+                ? Optional.empty()
+                : Optional.of("an event loop: it has not turned for " + stall.toSeconds() + " s");
     }
 
     Optional<String> pending() {

@@ -4,6 +4,7 @@ import io.weir.config.parse.Parts;
 import io.weir.node.state.AdminRole;
 import io.weir.node.state.AlertService;
 import io.weir.node.state.ErrorService;
+import io.weir.node.state.NodeResources;
 import io.weir.node.state.UsageService;
 import io.weir.protocol.admin.ClusterReport;
 import io.weir.protocol.admin.StatusReport;
@@ -49,7 +50,14 @@ public final class StatusResource extends AdminExtension {
     private final Part<LastMinute> lastMinute;
     private final Map<String, Part<List<Finding>>> checks = new TreeMap<>();
 
-    public StatusResource(UsageService usage, ErrorService errors, AlertService alerts, InstantSource clock) {
+    /** @param resources those of the nodes that reply, by name */
+    public StatusResource(
+            UsageService usage,
+            ErrorService errors,
+            AlertService alerts,
+            Supplier<CompletionStage<Map<String, NodeResources>>> resources,
+            InstantSource clock) {
+        checks.put("resources", new Part<>(() -> resources.get().thenApply(Findings::ofResources)));
         this.clock = clock;
         lastMinute = new Part<>(() -> readLastMinute(usage, clock.instant()));
         checks.put("errors", new Part<>(() -> errors.list(FAILURES)

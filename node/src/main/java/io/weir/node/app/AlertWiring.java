@@ -13,6 +13,7 @@ import io.weir.node.outbound.OutboundCalls;
 import io.weir.node.state.ConfigService;
 import io.weir.node.state.HealthService;
 import io.weir.node.state.NodeCalls;
+import io.weir.node.state.NodeResources;
 import io.weir.node.state.Snapshots;
 import io.weir.node.state.Stager;
 import io.weir.node.state.UsageService;
@@ -26,9 +27,12 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.slf4j.Logger;
@@ -87,7 +91,11 @@ final class AlertWiring {
 
     /** Starts the evaluation of alerts and returns the admin routes. */
     List<AdminExtension> open(
-            ConfigService config, UsageService usage, HealthService health, NodeCertificates certificates) {
+            ConfigService config,
+            UsageService usage,
+            HealthService health,
+            NodeCertificates certificates,
+            Supplier<CompletionStage<Map<String, NodeResources>>> resources) {
         InstantSource clock = InstantSource.system();
         AlertSignals signals =
                 new AlertSignals(usage, errors::limited, health::endpoints, certificates::daysLeft, clock);
@@ -99,7 +107,8 @@ final class AlertWiring {
                 .thenCombine(alerts.handOver(), (missing, done) -> Done.getInstance())
                 .toCompletableFuture()
                 .completeOnTimeout(Done.getInstance(), 4, TimeUnit.SECONDS));
-        return List.of(new ErrorResource(errors, alerts, clock), new StatusResource(usage, errors, alerts, clock));
+        return List.of(
+                new ErrorResource(errors, alerts, clock), new StatusResource(usage, errors, alerts, resources, clock));
     }
 
     private ClusterAlerts.Rules rules(ConfigService config) {

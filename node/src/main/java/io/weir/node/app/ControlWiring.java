@@ -35,6 +35,7 @@ import io.weir.node.control.revocation.ClusterRevocations;
 import io.weir.node.control.session.ClusterSessions;
 import io.weir.node.control.session.CookieKeys;
 import io.weir.node.control.shared.ClusterCalls;
+import io.weir.node.control.shared.Periodic;
 import io.weir.node.control.shared.SharedEntries;
 import io.weir.node.control.traffic.ClusterTraffic;
 import io.weir.node.dataplane.DataPlane;
@@ -42,6 +43,7 @@ import io.weir.node.state.AdminIssuer;
 import io.weir.node.state.CookieSigner;
 import io.weir.node.state.HostResolver;
 import io.weir.node.state.MaintenanceService;
+import io.weir.node.state.NodeResources;
 import io.weir.node.state.ReplicationResult;
 import io.weir.node.state.Snapshots;
 import io.weir.node.state.UpstreamPlan;
@@ -106,9 +108,13 @@ final class ControlWiring {
         replays = ClusterReplays.start(system);
         purges = ClusterPurges.start(system, caches);
         traffic = ClusterTraffic.start(system, telemetry.versions());
-        system.scheduler()
-                .scheduleWithFixedDelay(
-                        READ_VERSIONS, READ_VERSIONS, telemetry::readVersions, system.executionContext());
+        Periodic.start(
+                system,
+                "api-version-counts",
+                READ_VERSIONS,
+                READ_VERSIONS,
+                telemetry::readVersions,
+                system.executionContext());
         peers = ClusterPeers.start(system, caches);
         dns = ClusterDns.start(system, settings.dns(), snapshots);
         registrations = new ClusterRegistrations(system, snapshots, InstantSource.system());
@@ -198,8 +204,11 @@ final class ControlWiring {
         ConfigControl config = ConfigControl.start(
                 system, settings.name(), settings.dataDir(), alerts.checkingReceivers(stager), document);
         config.watch(calls, usage);
-        settings.document().map(file -> new StartFile(file, settings, config)).ifPresent(file -> system.scheduler()
-                .scheduleWithFixedDelay(
+        settings.document()
+                .map(file -> new StartFile(file, settings, config))
+                .ifPresent(file -> Periodic.start(
+                        system,
+                        "start-file",
                         WatchedFiles.INTERVAL,
                         WatchedFiles.INTERVAL,
                         file::poll,
@@ -244,7 +253,8 @@ final class ControlWiring {
                         == snapshots.current().listeners().size(),
                 limits::isPlaced);
         List<AdminExtension> extensions = new ArrayList<>();
-        extensions.addAll(alerts.open(config, usage, health, keys.certificates()));
+        extensions.addAll(alerts.open(
+                config, usage, health, keys.certificates(), NodeResources.share(calls, dataPlane::resources)));
         extensions.add(new DiagnosticsResource(
                 calls,
                 settings.cluster(),

@@ -52,6 +52,7 @@ public final class Main {
     /** Exits with the command's status: 0 success, 1 failure, 2 usage error. */
     public static void main(String[] args) {
         lookUpNamesAgain();
+        NetworkBudget.takeOver();
         System.exit(new CommandLine(new Main()).execute(args));
     }
 

@@ -6,6 +6,7 @@ import io.weir.config.formation.NodeSettingsReader;
 import io.weir.config.formation.NodeSettingsReader.SettingSources;
 import io.weir.config.formation.NodeSettingsReader.SettingsException;
 import io.weir.config.parse.Configuration;
+import io.weir.node.state.EssentialThreads;
 import io.weir.node.telemetry.Logging;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
@@ -17,6 +18,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -52,6 +54,9 @@ final class NodeCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         Logging.use(log);
+        EssentialThreads.endProcessOnFailure();
+        Thread.setDefaultUncaughtExceptionHandler((thread, failure) -> LoggerFactory.getLogger(NodeCommand.class)
+                .error("a task of the thread {} failed", thread.getName(), failure));
         try {
             NodeSettings settings =
                     NodeSettingsReader.read(SettingSources.ofProcess(Optional.ofNullable(config), sets));

@@ -19,8 +19,11 @@ import io.weir.node.control.access.AdminTls;
 import io.weir.node.control.certificates.NodeCertificates;
 import io.weir.node.control.membership.DurableDataAge;
 import io.weir.node.control.membership.Membership;
+import io.weir.node.control.shared.Periodic;
 import io.weir.node.dataplane.DataPlane;
 import io.weir.node.dataplane.accept.SystemdNotifier;
+import io.weir.node.dataplane.loop.NetworkMemory;
+import io.weir.node.dataplane.loop.NodeCapacity;
 import io.weir.node.dataplane.tls.BackendTlsCompiler;
 import io.weir.node.dataplane.tls.TlsEngine;
 import io.weir.node.dataplane.tls.TlsResources;
@@ -179,9 +182,10 @@ final class WeirNode implements RejoinLoop.Node {
                 .join();
         own.whenEnded().thenRun(AdminUrlFile.write(settings.name(), settings.admin(), admin.address()));
         settings.healthAddress().ifPresent(wanted -> serveHealth(admin, wanted));
-        SystemdNotifier.ofEnvironment().ifPresent(systemd -> own.system()
-                .scheduler()
-                .scheduleWithFixedDelay(
+        SystemdNotifier.ofEnvironment()
+                .ifPresent(systemd -> Periodic.start(
+                        own.system(),
+                        "systemd",
                         NOTIFY_INTERVAL,
                         NOTIFY_INTERVAL,
                         () -> systemd.report(
@@ -210,13 +214,13 @@ final class WeirNode implements RejoinLoop.Node {
             DataPlane dataPlane = open(own, control, telemetry, admin);
             control.tokens().announce(settings.name(), listening.token().digest());
             lifecycle.started();
-            own.system()
-                    .scheduler()
-                    .scheduleAtFixedRate(
-                            Duration.ZERO,
-                            CONTACT_INTERVAL,
-                            () -> recordContact(own),
-                            own.system().dispatchers().lookup(DispatcherSelector.blocking()));
+            Periodic.start(
+                    own.system(),
+                    "last-contact",
+                    Duration.ZERO,
+                    CONTACT_INTERVAL,
+                    () -> recordContact(own),
+                    own.system().dispatchers().lookup(DispatcherSelector.blocking()));
             ended.join();
             dataPlane.stop().toCompletableFuture().join();
         }
@@ -254,13 +258,20 @@ final class WeirNode implements RejoinLoop.Node {
         NodeCertificates certificates = keys.certificates();
         Secrets secrets = keys.secrets();
         TlsResources tls = new TlsResources(TlsEngine.best(), certificates, keys.tickets(), secrets);
+        int loops = Runtime.getRuntime().availableProcessors();
         DataPlane dataPlane = DataPlane.start(
                 new DataPlane.Settings(
-                        settings.transport(), Runtime.getRuntime().availableProcessors(), settings.portOffset()),
+                        settings.transport(),
+                        loops,
+                        settings.portOffset(),
+                        new NetworkMemory(NetworkBudget.bytes(), loops),
+                        NodeCapacity.ofProcess()),
                 snapshots,
                 new EndpointPickers(control.signer(), settings.zone()),
                 telemetry,
                 tls);
+        lifecycle.watchLoops(dataPlane::stall);
+        telemetry.watchResources(dataPlane::resources);
         try {
             fill(dataPlane, own, control, telemetry, admin, keys, tls);
             return dataPlane;
@@ -290,15 +301,22 @@ final class WeirNode implements RejoinLoop.Node {
         };
         ExecutionContextExecutor blocking = own.system().dispatchers().lookup(DispatcherSelector.blocking());
         BackendTlsCompiler backendTls = new BackendTlsCompiler(tls, blocking);
-        own.system()
-                .scheduler()
-                .scheduleAtFixedRate(FILE_POLL_INTERVAL, FILE_POLL_INTERVAL, backendTls::refresh, blocking);
-        own.system()
-                .scheduler()
-                .scheduleAtFixedRate(FILE_POLL_INTERVAL, FILE_POLL_INTERVAL, dataPlane::refreshTls, blocking);
-        adminTls.ifPresent(ownTls -> own.system()
-                .scheduler()
-                .scheduleAtFixedRate(FILE_POLL_INTERVAL, FILE_POLL_INTERVAL, ownTls::refresh, blocking));
+        Periodic.start(
+                own.system(),
+                "backend-tls-files",
+                FILE_POLL_INTERVAL,
+                FILE_POLL_INTERVAL,
+                backendTls::refresh,
+                blocking);
+        Periodic.start(
+                own.system(),
+                "listener-tls-files",
+                FILE_POLL_INTERVAL,
+                FILE_POLL_INTERVAL,
+                dataPlane::refreshTls,
+                blocking);
+        adminTls.ifPresent(ownTls -> Periodic.start(
+                own.system(), "admin-tls-files", FILE_POLL_INTERVAL, FILE_POLL_INTERVAL, ownTls::refresh, blocking));
         HttpCalls calls = new OutboundCalls();
         IdentityProviders providers = new IdentityProviders(
                 calls, secrets, keys.sealing(), blocking, (name, forget, by) -> control.revocations()
@@ -329,9 +347,13 @@ final class WeirNode implements RejoinLoop.Node {
                 dataPlane,
                 snapshots,
                 own.system().dispatchers().lookup(DispatcherSelector.blocking()));
-        own.system()
-                .scheduler()
-                .scheduleWithFixedDelay(WatchedFiles.INTERVAL, WatchedFiles.INTERVAL, stager::reloadFiles, blocking);
+        Periodic.start(
+                own.system(),
+                "configuration-files",
+                WatchedFiles.INTERVAL,
+                WatchedFiles.INTERVAL,
+                stager::reloadFiles,
+                blocking);
         own.beforeLeaving("drain", () -> {
             control.endWaiting();
             control.caches().leave();

@@ -2,7 +2,6 @@ package io.weir.node.dataplane;
 
 import io.netty.channel.EventLoop;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.EventExecutor;
 import io.weir.config.formation.NodeSettings.Transport;
 import io.weir.config.model.GatewayConfig;
@@ -12,8 +11,12 @@ import io.weir.config.model.Upstream.Health;
 import io.weir.node.dataplane.accept.ListenerSet;
 import io.weir.node.dataplane.accept.ListenerSet.PeerListener;
 import io.weir.node.dataplane.exchange.LoopExchanges;
+import io.weir.node.dataplane.loop.EventLoops;
 import io.weir.node.dataplane.loop.IoTransport;
 import io.weir.node.dataplane.loop.LoopContext;
+import io.weir.node.dataplane.loop.NetworkMemory;
+import io.weir.node.dataplane.loop.NodeCapacity;
+import io.weir.node.dataplane.loop.Sockets;
 import io.weir.node.dataplane.tls.ListenerTlsManager;
 import io.weir.node.dataplane.tls.PeerTls;
 import io.weir.node.dataplane.tls.TlsResources;
@@ -26,6 +29,7 @@ import io.weir.node.state.EndpointStatus;
 import io.weir.node.state.ExplainService;
 import io.weir.node.state.LimitQuery;
 import io.weir.node.state.NodeCalls;
+import io.weir.node.state.NodeResources;
 import io.weir.node.state.Probes;
 import io.weir.node.state.RecentRequests;
 import io.weir.node.state.Snapshot;
@@ -56,7 +60,8 @@ public final class DataPlane implements EndpointObservations, Probes {
     private static final long POLL_MILLIS = 5;
     private static final long CLOSING_NANOS = 500_000_000L;
 
-    private final IoTransport transport;
+    private final Sockets sockets;
+    private final int maxRequests;
     private final TlsResources tls;
     private final MultiThreadIoEventLoopGroup group;
     private final List<LoopExchanges> traffic = new ArrayList<>();
@@ -74,11 +79,10 @@ public final class DataPlane implements EndpointObservations, Probes {
             TlsResources tls) {
         this.tls = tls;
         this.pickers = pickers;
-        IoTransport.Loops loops = IoTransport.start(
-                settings.transport,
-                wanted -> new MultiThreadIoEventLoopGroup(
-                        settings.loops, new DefaultThreadFactory("weir-loop"), wanted.handlers()));
-        transport = loops.transport();
+        IoTransport.Loops loops =
+                IoTransport.start(settings.transport, wanted -> new EventLoops(settings.loops, wanted.handlers()));
+        sockets = new Sockets(loops.transport(), settings.memory, settings.capacity.sockets());
+        maxRequests = settings.capacity.requests();
         group = loops.group();
         UpstreamPools.ConnectionLimits gates = new UpstreamPools.ConnectionLimits();
         for (EventExecutor executor : group) {
@@ -86,13 +90,13 @@ public final class DataPlane implements EndpointObservations, Probes {
             LoopContext loop = new LoopContext(
                     index,
                     (EventLoop) executor,
-                    transport,
+                    sockets,
                     snapshots,
                     pickers.forLoop(index),
                     recorders.forLoop(index),
                     endpoint -> ejectionListeners.forEach(listener -> listener.accept(endpoint)));
             loop.start();
-            traffic.add(new LoopExchanges(loop, gates, tls.certificates()));
+            traffic.add(new LoopExchanges(loop, gates, tls.certificates(), maxRequests / settings.loops));
         }
         fronts = new ListenerTlsManager(tls);
         listeners = new ListenerSet(traffic, settings.portOffset, fronts);
@@ -110,7 +114,8 @@ public final class DataPlane implements EndpointObservations, Probes {
      * @param loops event loops, usually one per core
      * @param portOffset added to each listener's port
      */
-    public record Settings(Transport transport, int loops, int portOffset) {}
+    public record Settings(
+            Transport transport, int loops, int portOffset, NetworkMemory memory, NodeCapacity capacity) {}
 
     /** @throws IllegalStateException if the requested transport is unavailable */
     public static DataPlane start(
@@ -124,7 +129,22 @@ public final class DataPlane implements EndpointObservations, Probes {
 
     /** {@code io_uring}, {@code epoll} or {@code nio}. */
     public String transport() {
-        return transport.name();
+        return sockets.transport().name();
+    }
+
+    /** Any thread. */
+    public NodeResources resources() {
+        NetworkMemory memory = sockets.memory();
+        int requests = traffic.stream().mapToInt(LoopExchanges::requests).sum();
+        return new NodeResources(memory.used(), memory.limit(), sockets.open(), sockets.limit(), requests, maxRequests);
+    }
+
+    /** The longest time for which one of the loops has not turned. Any thread. */
+    public Duration stall() {
+        return Duration.ofNanos(traffic.stream()
+                .mapToLong(one -> one.loop().stalledNanos())
+                .max()
+                .orElse(0));
     }
 
     /** The display name of the TLS provider. */
@@ -195,8 +215,13 @@ public final class DataPlane implements EndpointObservations, Probes {
      * Never call on an event loop.
      */
     public CompletionStage<Void> drain(Duration grace) {
+        return drain(grace, grace);
+    }
+
+    /** @param tunnelGrace WebSockets are closed during its second half */
+    public CompletionStage<Void> drain(Duration grace, Duration tunnelGrace) {
         listeners.close();
-        traffic.forEach(one -> one.loop().events().execute(one::drain));
+        traffic.forEach(one -> one.loop().events().execute(() -> one.drain(tunnelGrace.toNanos())));
         CompletableFuture<Void> done = new CompletableFuture<>();
         awaitIdle(LoopExchanges::connections, System.nanoTime() + grace.toNanos(), done);
         return done;

@@ -91,7 +91,9 @@ public interface TrafficRecorder {
         /** The per-address connection rate was exceeded. */
         NEW_CONNECTIONS_PER_ADDRESS,
         /** A PROXY header was required, but the peer is untrusted or sent no valid one. */
-        PROXY_PROTOCOL
+        PROXY_PROTOCOL,
+        /** The node is low on sockets or memory. */
+        OVERLOADED
     }
 
     /** How a client's TLS handshake ended. */

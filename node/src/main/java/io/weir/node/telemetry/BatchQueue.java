@@ -1,5 +1,6 @@
 package io.weir.node.telemetry;
 
+import io.weir.node.state.EssentialThreads;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,7 +37,7 @@ final class BatchQueue<T> {
         this.batchSize = Math.min(MAX_BATCH, (capacity + 1) / 2);
         this.delayNanos = delay.toNanos();
         this.sender = sender;
-        thread = new Thread(this::run, name);
+        thread = new Thread(() -> EssentialThreads.run(this::run), name);
         thread.setDaemon(true);
         thread.start();
     }

@@ -1,5 +1,6 @@
 package io.weir.node.telemetry;
 
+import io.weir.node.state.EssentialThreads;
 import java.io.Closeable;
 import java.io.IOException;
 import java.lang.invoke.MethodHandles;
@@ -26,7 +27,7 @@ final class LineWriter implements Runnable {
     private final List<LineRing> rings = new CopyOnWriteArrayList<>();
     private final ByteBuffer chunk = ByteBuffer.allocateDirect(CHUNK_BYTES);
     private final LineSink sink;
-    private final Thread thread = new Thread(this, "weir-access-log");
+    private final Thread thread = new Thread(() -> EssentialThreads.run(this), "weir-access-log");
     private volatile boolean closing;
     private final AtomicBoolean reopens = new AtomicBoolean();
     private volatile long lost;

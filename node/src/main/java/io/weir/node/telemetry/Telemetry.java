@@ -11,6 +11,7 @@ import io.weir.node.state.ConfigService;
 import io.weir.node.state.ExchangeRecord;
 import io.weir.node.state.HealthService;
 import io.weir.node.state.LimitQuery.LimitCounters;
+import io.weir.node.state.NodeResources;
 import io.weir.node.state.ProviderCounters;
 import io.weir.node.state.RecentRequests;
 import io.weir.node.state.TrafficRecorder;
@@ -195,6 +196,28 @@ public final class Telemetry implements TrafficRecorder.Factory, AutoCloseable {
     /** Registers the gauge of stored replay marks. Call once. */
     public void watchMarks(LongSupplier marks) {
         gauge("weir.signature.marks", "Signed requests recorded on this node for replay protection", marks);
+    }
+
+    /** Registers the gauges of what the data plane holds. Call once. */
+    public void watchResources(Supplier<NodeResources> resources) {
+        gauge("weir.network.buffers.bytes", "Network buffers in use", () -> resources
+                .get()
+                .bufferBytes());
+        gauge("weir.network.buffers.max.bytes", "The budget for network buffers", () -> resources
+                .get()
+                .maxBufferBytes());
+        gauge("weir.sockets", "Connections to clients and endpoints", () -> resources
+                .get()
+                .sockets());
+        gauge("weir.sockets.max", "Connections that the node can hold", () -> resources
+                .get()
+                .maxSockets());
+        gauge("weir.requests.in.progress", "Requests in progress, including WebSockets", () -> resources
+                .get()
+                .requests());
+        gauge("weir.requests.in.progress.max", "Requests that the node can hold", () -> resources
+                .get()
+                .maxRequests());
     }
 
     public void watchUsage(LongSupplier dropped) {

@@ -118,7 +118,12 @@ final class FakeNode implements LimitQuery, ClusterView, ConfigService, HealthSe
         extensions.add(DiagnosticsTest.resource(logCalls));
         extensions.add(new ConsumerLimitsResource());
         extensions.add(new UsageResource(usage, InstantSource.system()));
-        extensions.add(new StatusResource(usage, errors, TestErrors.NO_ALERTS, InstantSource.system()));
+        extensions.add(new StatusResource(
+                usage,
+                errors,
+                TestErrors.NO_ALERTS,
+                () -> CompletableFuture.completedFuture(Map.of()),
+                InstantSource.system()));
         extensions.add(new LogResource(logCalls, telemetry.recentRequests(), Runnable::run));
         extensions.add(new RegistrationResource(new NoRegistrations(), InstantSource.system()));
         extensions.add(new ExplainResource(new NoExplanations()));

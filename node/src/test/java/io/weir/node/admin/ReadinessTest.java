@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -38,6 +39,36 @@ class ReadinessTest {
 
             membership.join(settings);
             Await.until(() -> "the node is ready", () -> status(server, "/health/ready") == 200);
+        } finally {
+            membership.leave().toCompletableFuture().get(30, TimeUnit.SECONDS);
+        }
+    }
+
+    @Test
+    void aStalledLoopFailsLivenessAndReadiness(@TempDir Path directory) throws Exception {
+        NodeSettings settings = settings(directory);
+        Membership membership = Membership.start(settings);
+        try {
+            AtomicReference<Duration> stall = new AtomicReference<>(Duration.ofSeconds(9));
+            NodeLifecycle lifecycle = new NodeLifecycle();
+            lifecycle.watchLoops(stall::get);
+            lifecycle.started();
+            AdminServer server = AdminServer.bind(
+                            membership.system(),
+                            AdminListenerSettings.plain(
+                                    settings.admin().address(),
+                                    AdminToken.inFile(settings.admin().tokenFile())),
+                            lifecycle)
+                    .toCompletableFuture()
+                    .join();
+            server.open(new FakeNode().ports());
+            membership.join(settings);
+            Await.until(() -> "the node is ready", () -> status(server, "/health/ready") == 200);
+            assertThat(status(server, "/health/live")).isEqualTo(200);
+
+            stall.set(Duration.ofSeconds(10));
+            assertThat(status(server, "/health/live")).isEqualTo(503);
+            assertThat(status(server, "/health/ready")).isEqualTo(503);
         } finally {
             membership.leave().toCompletableFuture().get(30, TimeUnit.SECONDS);
         }

@@ -7,6 +7,7 @@ import io.weir.node.decide.certificate.ExpiryLevel;
 import io.weir.node.state.AdminRole;
 import io.weir.node.state.CertificateService;
 import io.weir.node.state.HealthService;
+import io.weir.node.state.NodeResources;
 import io.weir.policy.api.testkit.Await;
 import io.weir.protocol.admin.AlertsReport;
 import io.weir.protocol.admin.ClusterReport;
@@ -19,6 +20,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -40,6 +42,21 @@ class StatusResourceTest {
 
     private static HealthService.Outage outage(String upstream, int endpoints) {
         return new HealthService.Outage(upstream, endpoints, Map.of("b:80", "connection refused"), NOW);
+    }
+
+    @Test
+    void namesTheNodesThatAreLowOnMemoryOrSockets() {
+        long mib = 1 << 20;
+        Map<String, NodeResources> nodes = new TreeMap<>(Map.of(
+                "calm", new NodeResources(96 * mib, 128 * mib, 10, 1000, 10, 1000),
+                "crowded", new NodeResources(0, 128 * mib, 800, 1000, 900, 1000),
+                "full", new NodeResources(120 * mib, 128 * mib, 10, 1000, 10, 1000)));
+        assertThat(Findings.ofResources(nodes))
+                .map(finding -> finding.severity() + " " + finding.name() + ": " + finding.text())
+                .containsExactly(
+                        "critical crowded: low on memory: 900 of the 1000 requests that its heap holds are in progress",
+                        "warning crowded: low on sockets: 800 of 1000 are open",
+                        "critical full: low on memory: 120 of 128 MiB of network buffers in use");
     }
 
     @Test

@@ -233,6 +233,25 @@ final class GrpcOnTheWireTest {
     }
 
     @Test
+    void aDeadlineTakesThePlaceOfTheResponseTimeout() {
+        try (GrpcBackend backend = new GrpcBackend(text -> text);
+                TestGateway gateway = TestGateway.start(to(backend.address())
+                        .upstream("protocol: h2, timeouts: { response: 50ms }")
+                        .toString())) {
+            ManagedChannel channel = channel(gateway);
+            try {
+                failure(channel, CallOptions.DEFAULT, GrpcBackend.SILENCE);
+                failure(channel, CallOptions.DEFAULT.withDeadlineAfter(1, TimeUnit.SECONDS), GrpcBackend.SILENCE);
+                Await.until(() -> "ended", () -> gateway.ended().size() == 2);
+                assertThat(gateway.ended().get(0).problem()).isEqualTo("answer-timeout");
+                assertThat(gateway.ended().get(1).problem()).isNotEqualTo("answer-timeout");
+            } finally {
+                channel.shutdownNow();
+            }
+        }
+    }
+
+    @Test
     void aClientThatCancelsEndsTheCallAtTheBackend() {
         try (GrpcBackend backend = new GrpcBackend(text -> text);
                 TestGateway gateway = TestGateway.start(to(backend.address()).toString())) {

@@ -2,6 +2,7 @@ package io.weir.node.dataplane;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weir.node.dataplane.loop.StreamWindow;
 import io.weir.node.testkit.Documents;
 import io.weir.node.testkit.FrameBackend;
 import io.weir.node.testkit.FrameWire;
@@ -26,8 +27,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Who is slow holds nobody else, and costs no more than its window (RFC 9113 §5.2). */
 @ExtendWith(NoLeaks.class)
 final class Http2FlowTest {
-    private static final int STREAM_WINDOW = 128 * 1024;
-    private static final int PART = 16_000;
+    private static final int STREAM_WINDOW = StreamWindow.MIN_BYTES;
+    private static final int PART = 8_000;
 
     private static TestGateway gateway(TestBackend backend) {
         return TestGateway.single(Documents.to(backend)

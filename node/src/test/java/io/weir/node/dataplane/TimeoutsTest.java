@@ -130,6 +130,34 @@ final class TimeoutsTest {
         }
     }
 
+    @Test
+    void byDefaultASilentEndpointIsLeftEarlyOnlyForAnother() throws IOException {
+        List<Socket> queue = new ArrayList<>();
+        try (ServerSocket full = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+                TestBackend other = TestBackend.saying("other");
+                TestGateway alone = TestGateway.start(Documents.toAddresses("127.0.0.1:" + full.getLocalPort())
+                        .toString());
+                TestGateway pair =
+                        TestGateway.start(Documents.toAddresses("127.0.0.1:" + full.getLocalPort(), other.address())
+                                .upstream("balance: first")
+                                .toString());
+                WireClient waiting = alone.client();
+                WireClient first = pair.client();
+                WireClient second = pair.client()) {
+            fill(full, queue);
+            waiting.send(GET);
+            assertThat(first.get("/").body()).isEqualTo("other");
+            assertThat(second.get("/").body()).isEqualTo("other");
+            assertThat(alone.ended())
+                    .as("two failovers take less than one connect timeout")
+                    .isEmpty();
+        } finally {
+            for (Socket socket : queue) {
+                socket.close();
+            }
+        }
+    }
+
     /** Nobody accepts, and the kernel's queue is full: further attempts get no answer. */
     private static void fill(ServerSocket full, List<Socket> queue) throws IOException {
         for (int i = 0; i < 16; i++) {

@@ -288,7 +288,7 @@ final class TunnelTest {
             client.send(own.substring(0, 9));
             assertThat(client.bytes(5)).isEqualTo(frame.substring(0, 5));
             CompletableFuture<Void> drained =
-                    gateway.plane().drain(Duration.ofSeconds(20)).toCompletableFuture();
+                    gateway.plane().drain(Duration.ofSeconds(20), Duration.ZERO).toCompletableFuture();
             everyLoopHasBeenTold(gateway);
             half.countDown();
             assertThat(client.bytes(frame.length() - 5)).isEqualTo(frame.substring(5));
@@ -322,7 +322,7 @@ final class TunnelTest {
                 WireClient client = open(gateway)) {
             assertThat(client.frame().code()).isEqualTo(1000);
             CompletableFuture<Void> drained =
-                    gateway.plane().drain(Duration.ofSeconds(20)).toCompletableFuture();
+                    gateway.plane().drain(Duration.ofSeconds(20), Duration.ZERO).toCompletableFuture();
             everyLoopHasBeenTold(gateway);
             client.send(Frames.masked(Frames.CLOSE, Frames.code(1000)));
             assertThat(client.isAtItsEnd()).isTrue();

@@ -136,8 +136,9 @@ final class WebSocketTest {
                 TestGateway gateway = TestGateway.start(Documents.to(backend).toString());
                 WireClient client = gateway.client().send(plainHandshake())) {
             Await.until(() -> "asked", () -> backend.requests().size() == 1);
-            CompletableFuture<Void> drained =
-                    gateway.plane().drain(Duration.ofSeconds(20)).toCompletableFuture();
+            CompletableFuture<Void> drained = gateway.plane()
+                    .drain(Duration.ofSeconds(20), Duration.ofMillis(200))
+                    .toCompletableFuture();
             CompletableFuture<Object> told = new CompletableFuture<>();
             gateway.plane().collect(told::complete);
             told.join(); // by every loop
@@ -147,6 +148,19 @@ final class WebSocketTest {
             client.send(Frames.masked(Frames.CLOSE, Frames.code(1001))).endOutput();
             drained.join();
             allIsOver(gateway, backend);
+        }
+    }
+
+    @Test
+    void goesOnDuringTheFirstHalfOfTheGraceTime() {
+        try (TestBackend backend = WebSocketBackend.echo();
+                TestGateway gateway = TestGateway.start(Documents.to(backend).toString());
+                WireClient client = gateway.client()) {
+            assertThat(client.send(plainHandshake()).head().status()).isEqualTo(101);
+            gateway.plane().drain(Duration.ofHours(1));
+            gateway.observations(); // every loop is draining now
+            assertThat(client.send(Frames.maskedText("still here")).frame().text())
+                    .isEqualTo("still here");
         }
     }
 
@@ -163,7 +177,7 @@ final class WebSocketTest {
                 WireClient client = gateway.client()) {
             assertThat(client.send(plainHandshake()).head().status()).isEqualTo(101);
             CompletableFuture<Void> drained =
-                    gateway.plane().drain(Duration.ofSeconds(20)).toCompletableFuture();
+                    gateway.plane().drain(Duration.ofSeconds(20), Duration.ZERO).toCompletableFuture();
             Frames.Frame goodbye = client.frame();
             assertThat(goodbye.opcode()).isEqualTo(Frames.CLOSE);
             assertThat(goodbye.code()).isEqualTo(1001);

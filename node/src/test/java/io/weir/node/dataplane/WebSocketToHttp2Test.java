@@ -203,7 +203,7 @@ final class WebSocketToHttp2Test {
                 WireClient client = gateway.client()) {
             assertThat(client.send(OPEN).head().status()).isEqualTo(101);
             CompletableFuture<Void> drained =
-                    gateway.plane().drain(Duration.ofSeconds(20)).toCompletableFuture();
+                    gateway.plane().drain(Duration.ofSeconds(20), Duration.ZERO).toCompletableFuture();
             assertThat(client.frame().code()).isEqualTo(1001);
             assertThat(heard.join()).startsWith("\u0088\u0082");
             client.send(Frames.masked(Frames.CLOSE, Frames.code(1001)));

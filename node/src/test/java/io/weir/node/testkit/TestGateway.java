@@ -8,6 +8,8 @@ import io.weir.config.parse.ConfigReader;
 import io.weir.node.control.secret.LocalSecrets;
 import io.weir.node.dataplane.DataPlane;
 import io.weir.node.dataplane.accept.ListenerSet;
+import io.weir.node.dataplane.loop.NetworkMemory;
+import io.weir.node.dataplane.loop.NodeCapacity;
 import io.weir.node.dataplane.tls.BackendTlsCompiler;
 import io.weir.node.dataplane.tls.PeerTls;
 import io.weir.node.dataplane.tls.TlsEngine;
@@ -51,6 +53,7 @@ public final class TestGateway implements AutoCloseable {
     private final EndpointStatuses statuses = new EndpointStatuses();
     private final Snapshots snapshots;
     private volatile Consumer<ExchangeRecord> observer = exchange -> {};
+    private volatile Runnable upstreamOpened = () -> {};
     private final List<EndedExchange> ended = new CopyOnWriteArrayList<>();
     private final List<TlsHandshakeOutcome> handshakes = new CopyOnWriteArrayList<>();
     private final List<TlsHandshakeOutcome> backendHandshakes = new CopyOnWriteArrayList<>();
@@ -85,12 +88,57 @@ public final class TestGateway implements AutoCloseable {
             Snapshots snapshots,
             HostResolver resolver,
             TrafficRecorder.@Nullable Factory recorders) {
+        this(
+                transport,
+                loops,
+                limiters,
+                tls,
+                change,
+                snapshots,
+                resolver,
+                recorders,
+                new Resources(new NetworkMemory(128 << 20, loops), NodeCapacity.ofProcess()));
+    }
+
+    private record Resources(NetworkMemory memory, NodeCapacity capacity) {}
+
+    /** With one loop, and its own limits. */
+    public static TestGateway limited(
+            Transport transport,
+            NetworkMemory memory,
+            NodeCapacity capacity,
+            Certificates certificates,
+            String document) {
+        return start(
+                new TestGateway(
+                        transport,
+                        1,
+                        FakePorts.NO_LIMITS,
+                        tls(certificates),
+                        UnaryOperator.identity(),
+                        new Snapshots(),
+                        HostResolver.NONE,
+                        null,
+                        new Resources(memory, capacity)),
+                document);
+    }
+
+    private TestGateway(
+            Transport transport,
+            int loops,
+            Limiters limiters,
+            TlsResources tls,
+            UnaryOperator<CompilerPorts> change,
+            Snapshots snapshots,
+            HostResolver resolver,
+            TrafficRecorder.@Nullable Factory recorders,
+            Resources resources) {
         this.snapshots = snapshots;
         backendTls = new BackendTlsCompiler(tls, Runnable::run);
         compiler = new SnapshotCompiler(
                 change.apply(FakePorts.compiler(statuses, limiters, resolver, tls.certificates(), backendTls)));
         plane = DataPlane.start(
-                new DataPlane.Settings(transport, loops, 0),
+                new DataPlane.Settings(transport, loops, 0, resources.memory(), resources.capacity()),
                 snapshots,
                 new EndpointPickers(FakePorts.PLAIN_COOKIES, "here"),
                 recorders == null ? loop -> new Recording() : recorders,
@@ -112,6 +160,9 @@ public final class TestGateway implements AutoCloseable {
         @Override
         public void upstreamConnection(EndpointPlan endpoint, boolean opened) {
             upstreamConnections.addAndGet(opened ? 1 : -1);
+            if (opened) {
+                upstreamOpened.run();
+            }
         }
 
         @Override
@@ -339,6 +390,11 @@ public final class TestGateway implements AutoCloseable {
     /** Also passes ended exchanges to {@code added}, on their loop. */
     public void observe(Consumer<ExchangeRecord> added) {
         observer = added;
+    }
+
+    /** Runs {@code action} on the loop whenever it begins a connection to an endpoint. */
+    public void onUpstreamOpened(Runnable action) {
+        upstreamOpened = action;
     }
 
     /** Exchanges that are over, as recorders were told. */

@@ -2,6 +2,7 @@ package io.weir.node.dataplane.accept;
 
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelConfig;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
@@ -16,13 +17,11 @@ import io.weir.node.dataplane.accept.AddressTable.AddressLimits;
 import io.weir.node.dataplane.exchange.ListenerState;
 import io.weir.node.dataplane.exchange.LoopExchanges;
 import io.weir.node.dataplane.http1.Http1ClientConnection;
-import io.weir.node.dataplane.loop.IoTransport;
 import io.weir.node.dataplane.loop.LoopContext;
 import io.weir.node.dataplane.tcp.TcpConnection;
 import io.weir.node.dataplane.tls.ClientHelloHandler;
 import io.weir.node.dataplane.tls.ListenerTlsContext;
 import io.weir.node.dataplane.tls.TlsConnection;
-import io.weir.node.state.TrafficRecorder;
 import io.weir.node.state.TrafficRecorder.ConnectionRefusal;
 import io.weir.policy.api.StagingException;
 import java.io.IOException;
@@ -31,12 +30,14 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Opens a listener's sockets without accepting yet. Blocks; never call on an event loop. */
 final class ListenerBinder {
     private static final int BACKLOG = 4096;
+    private static final long ACCEPT_PAUSE_MILLIS = 200;
 
     private final List<LoopExchanges> traffic;
     private final int portOffset;
@@ -58,7 +59,7 @@ final class ListenerBinder {
         List<Channel> sockets = new ArrayList<>();
         try {
             requireFree(address);
-            boolean shares = traffic.get(0).loop().transport().sharesPorts();
+            boolean shares = traffic.get(0).loop().sockets().transport().sharesPorts();
             InetSocketAddress target = address;
             for (LoopExchanges one : shares ? traffic : traffic.subList(0, 1)) {
                 Channel socket = bind(one, new Initializer(gate, limits, secured), target, shares);
@@ -110,14 +111,13 @@ final class ListenerBinder {
         LoopContext loop = one.loop();
         ServerBootstrap bootstrap = new ServerBootstrap()
                 .group(loop.events(), shares ? loop.events() : loop.events().parent())
-                .channel(loop.transport().server())
+                .channel(loop.sockets().transport().server())
                 .option(ChannelOption.SO_BACKLOG, BACKLOG)
                 .option(ChannelOption.SO_REUSEADDR, true)
                 .option(ChannelOption.AUTO_READ, false)
                 .childOption(ChannelOption.TCP_NODELAY, true)
                 .childOption(ChannelOption.SO_KEEPALIVE, true)
-                .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, IoTransport.WATER_MARK)
-                .handler(new AcceptGuard(initializer.gate, initializer.limits, loop.recorder()))
+                .handler(new AcceptGuard(initializer.gate, initializer.limits, loop))
                 .childHandler(initializer);
         if (shares) {
             bootstrap.option(UnixChannelOption.SO_REUSEPORT, true);
@@ -153,6 +153,7 @@ final class ListenerBinder {
         }
 
         private void addHandlers(Channel channel, LoopExchanges one) {
+            one.loop().sockets().prepare(channel);
             boolean proxied = gate.settings().proxied();
             if (proxied) {
                 channel.pipeline().addLast(new ProxyHeaderHandler(one.loop(), gate, limits));
@@ -183,12 +184,12 @@ final class ListenerBinder {
     private static final class AcceptGuard extends ChannelInboundHandlerAdapter {
         private final ListenerState gate;
         private final AddressLimits limits;
-        private final TrafficRecorder recorder;
+        private final LoopContext loop;
 
-        AcceptGuard(ListenerState gate, AddressLimits limits, TrafficRecorder recorder) {
+        AcceptGuard(ListenerState gate, AddressLimits limits, LoopContext loop) {
             this.gate = gate;
             this.limits = limits;
-            this.recorder = recorder;
+            this.loop = loop;
         }
 
         @Override
@@ -197,7 +198,7 @@ final class ListenerBinder {
             if (connection.remoteAddress() instanceof InetSocketAddress peer) {
                 ConnectionRefusal refusal = refusal(connection, peer.getAddress());
                 if (refusal != null) {
-                    recorder.connectionRefused(gate.name(), refusal);
+                    loop.recorder().connectionRefused(gate.name(), refusal);
                     reset(connection);
                     return;
                 }
@@ -205,8 +206,22 @@ final class ListenerBinder {
             context.fireChannelRead(message);
         }
 
+        /** Accepting failed, usually for lack of file descriptors. Trying again at once would spin. */
+        @Override
+        public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+            loop.sockets().warn(String.valueOf(cause.getMessage()));
+            ChannelConfig config = context.channel().config();
+            if (config.isAutoRead()) {
+                config.setAutoRead(false);
+                loop.events().schedule(() -> config.setAutoRead(true), ACCEPT_PAUSE_MILLIS, TimeUnit.MILLISECONDS);
+            }
+        }
+
         /** Null if admitted. */
         private @Nullable ConnectionRefusal refusal(Channel connection, InetAddress peer) {
+            if (!loop.sockets().admitsClient()) {
+                return ConnectionRefusal.OVERLOADED;
+            }
             boolean stranger = gate.settings().proxied() && !gate.trusts(peer);
             return stranger ? ConnectionRefusal.PROXY_PROTOCOL : limits.admit(connection, peer);
         }

@@ -8,8 +8,8 @@ import io.netty.channel.ChannelOption;
 import io.weir.node.dataplane.accept.AddressTable.AddressLimits;
 import io.weir.node.dataplane.exchange.ListenerState;
 import io.weir.node.dataplane.exchange.ProxiedAddresses;
-import io.weir.node.dataplane.loop.DirectBuffers;
 import io.weir.node.dataplane.loop.LoopContext;
+import io.weir.node.dataplane.loop.NetworkMemory;
 import io.weir.node.dataplane.loop.TimerEntry;
 import io.weir.node.decide.proxy.ProxyHeader;
 import io.weir.node.decide.proxy.ProxyHeaderReader;
@@ -58,7 +58,7 @@ final class ProxyHeaderHandler extends ChannelInboundHandlerAdapter {
             in.release();
             return;
         }
-        held = held == null ? in : DirectBuffers.join(held, in);
+        held = held == null ? in : NetworkMemory.join(held, in);
         int count = Math.min(held.readableBytes(), ProxyHeaderReader.MAX_BYTES);
         ProxyParseResult reading = ProxyHeaderReader.read(ByteBufUtil.getBytes(held, held.readerIndex(), count));
         if (reading instanceof ProxyParseResult.Complete complete) {

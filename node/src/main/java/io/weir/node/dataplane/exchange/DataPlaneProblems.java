@@ -18,6 +18,8 @@ final class DataPlaneProblems {
             .withDetail("grpc-timeout is invalid: expected up to eight digits and a unit");
     static final Problem BODY_TOO_LARGE = Problem.of(413, "body-too-large", "The request body is too large");
     static final Problem TOO_MANY_BODIES = Problem.of(503, "overloaded", "Too many request bodies in transit");
+    static final Problem LOW_MEMORY = Problem.of(503, "overloaded", "The node is low on memory");
+    private static final Problem NO_SOCKET = Problem.of(503, "overloaded", "The node is low on sockets");
     static final Problem BAD_BODY = Problem.of(400, "bad-request", "The request is malformed")
             .withDetail("The chunks of the body are malformed");
     static final Problem BAD_HANDSHAKE = Problem.of(400, "bad-request", "The request is malformed");
@@ -59,6 +61,8 @@ final class DataPlaneProblems {
             case CONNECT_TIMEOUT -> CONNECT_TIMEOUT;
             case TLS -> BACKEND_TLS_FAILED;
             case OVERLOADED -> OVERLOADED;
+            case NO_SOCKET -> NO_SOCKET;
+            case NO_MEMORY -> LOW_MEMORY;
             case REFUSED -> REFUSED;
             case TOO_LARGE -> TOO_LARGE;
             case RESET -> CONNECTION_LOST;

@@ -82,13 +82,14 @@ public final class DryRunner {
                 new LoopContext(
                         0,
                         events,
-                        like.transport(),
+                        like.sockets(),
                         own,
                         picker,
                         record -> current().ended(record),
                         endpoint -> {}),
                 new UpstreamPools.ConnectionLimits(),
-                Certificates.NONE);
+                Certificates.NONE,
+                Integer.MAX_VALUE);
     }
 
     private Run current() {

@@ -125,6 +125,9 @@ public final class Exchange implements CoreContext, FilterContext.Background {
     Consumer<ParsedResponse> headListener;
 
     private int nextFilter;
+    /** How many requests this one counts as in the heap. */
+    private int weight;
+
     private boolean expectsContinue;
     private boolean keepAlive;
     private boolean decided;
@@ -166,7 +169,13 @@ public final class Exchange implements CoreContext, FilterContext.Background {
         decided = false;
         awaited = false;
         nextFilter = 0;
+        setWeight(1);
         enter(Phase.READ_HEAD);
+    }
+
+    private void setWeight(int newWeight) {
+        traffic.countRequests(newWeight - weight);
+        weight = newWeight;
     }
 
     Phase phase() {
@@ -208,6 +217,13 @@ public final class Exchange implements CoreContext, FilterContext.Background {
         ListenerState.Settings terms = client().settings();
         while (in.isReadable()) {
             int count = Math.min(in.readableBytes(), HEAD_PART);
+            if (parser.limit() >= weight * HEAD_PART) {
+                setWeight(weight + 1);
+                if (!traffic.hasMemory()) {
+                    reject(DataPlaneProblems.LOW_MEMORY);
+                    return;
+                }
+            }
             parser.reserve(count);
             in.readBytes(parser.buffer(), parser.limit(), count);
             parser.added(count);
@@ -337,10 +353,13 @@ public final class Exchange implements CoreContext, FilterContext.Background {
             record.trace.sample(plan.name());
         }
         Problem handshake = fields.upgrade() < 0 ? null : RequestChecks.checkUpgrade(this, plan);
-        if (handshake == null) {
+        if (handshake != null) {
+            respondWithProblem(handshake);
+        } else if (traffic.hasMemory()) {
             runFilters();
         } else {
-            respondWithProblem(handshake);
+            response.addHeader("Retry-After", "1");
+            respondWithProblem(DataPlaneProblems.LOW_MEMORY);
         }
     }
 
@@ -630,6 +649,7 @@ public final class Exchange implements CoreContext, FilterContext.Background {
 
     /** Returns this object to the pool, unless a pending filter may still call back. */
     private void recycle() {
+        setWeight(0);
         traffic.identified().leave(this);
         held.clear();
         response.live = null; // these may hold a whole body
@@ -704,7 +724,7 @@ public final class Exchange implements CoreContext, FilterContext.Background {
     /** Ends unbounded exchanges when the node drains. */
     public void onDrain() {
         if (phase == Phase.TUNNEL) {
-            forwarding.tunnel().startClose();
+            forwarding.tunnel().closeAt(traffic.tunnelEndNanos());
         }
     }
 

@@ -5,7 +5,6 @@ import io.weir.node.dataplane.body.BodyReader;
 import io.weir.node.dataplane.exchange.LoopExchanges.ForwardingRules;
 import io.weir.node.dataplane.exchange.ResponseHeadWriter.EventStream;
 import io.weir.node.dataplane.exchange.ResponseHeadWriter.RelocatedHead;
-import io.weir.node.dataplane.loop.DirectBuffers;
 import io.weir.node.dataplane.loop.LoopContext;
 import io.weir.node.dataplane.upstream.BoundConnections;
 import io.weir.node.dataplane.upstream.Http1UpstreamConnection;
@@ -26,9 +25,12 @@ import io.weir.protocol.http.Problem;
 import io.weir.protocol.http.WebSocketHandshake;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The upstream half of an exchange: attempts endpoints and streams the request and response. Reused; confined to its loop. */
 final class Forwarder implements ConnectionRequester, ResponseSink {
+    private static final Logger LOG = LoggerFactory.getLogger(Forwarder.class);
     private static final long MAX_TRANSLATING_NANOS = 5_000_000_000L;
 
     /** Grace period for responses of unknown length, which may be streams. Most finish much sooner. */
@@ -58,6 +60,8 @@ final class Forwarder implements ConnectionRequester, ResponseSink {
 
     private long endBefore;
     private long attemptEndsBefore;
+    /** What remains of the connect timeout after the time for a failover. */
+    private long restToConnectNanos;
     /** The connection is authenticated for this client. */
     private boolean bound;
 
@@ -125,7 +129,9 @@ final class Forwarder implements ConnectionRequester, ResponseSink {
             span = exchange.record.trace.beginAttempt(endpoint, now);
         }
         attemptEndsBefore = rules.perTryNanos == 0 ? Long.MAX_VALUE : now + rules.perTryNanos;
-        setDeadline(Math.min(now + rules.connectNanos, attemptEndsBefore));
+        long toConnect = rules.perTryNanos == 0 ? rules.connectNanos : Math.min(rules.connectNanos, rules.perTryNanos);
+        restToConnectNanos = Math.max(0, toConnect - rules.failoverNanos);
+        setDeadline(now + toConnect - restToConnectNanos);
         if (own == null) {
             traffic.pools().acquire(rules.plan, endpoint, this, ticket);
         } else {
@@ -210,7 +216,8 @@ final class Forwarder implements ConnectionRequester, ResponseSink {
 
     /** Whether to keep reading. A response that others need is buffered for a slow client while memory allows. */
     boolean canReadMore() {
-        return exchange.client().isWritable() || exchange.isNeededByOthers() && DirectBuffers.hasRoom();
+        return exchange.client().isWritable()
+                || exchange.isNeededByOthers() && loop.memory().hasRoom();
     }
 
     /** Called when translations have processed all they can. {@code waits}: asynchronous work is pending. */
@@ -244,7 +251,11 @@ final class Forwarder implements ConnectionRequester, ResponseSink {
             long perTry = rules().perTryNanos == 0
                     ? Long.MAX_VALUE
                     : attemptEndsBefore + now - exchange.record.upstreamStartNanos;
-            setDeadline(Math.min(now + rules().responseNanos, perTry));
+            // A call's own deadline replaces the response timeout, and is part of endBefore.
+            setDeadline(
+                    exchange.call.deadline() == Long.MAX_VALUE
+                            ? Math.min(now + rules().responseNanos, perTry)
+                            : perTry);
         }
     }
 
@@ -346,7 +357,12 @@ final class Forwarder implements ConnectionRequester, ResponseSink {
         exchange.record.status = head.status();
         exchange.record.streamed = !ended && (head.headers().contentLength() < 0 || EventStream.is(head));
         exchange.record.bytesOut = length;
-        exchange.client().sendHead(head, framing, in, start, length, ended);
+        try {
+            exchange.client().sendHead(head, framing, in, start, length, ended);
+        } catch (OutOfMemoryError e) {
+            notSent(ended, e);
+            return;
+        }
         if (watch != null) {
             watch.data(in, start, length, ended);
         }
@@ -401,7 +417,10 @@ final class Forwarder implements ConnectionRequester, ResponseSink {
         exchange.client().sendHead(head, BodyReader.Framing.FRAMES, in, start, 0, false);
         WebSocketTunnel begun = new WebSocketTunnel(exchange, this, taken);
         tunnel = begun;
-        begun.begin(in, start, length, traffic.draining());
+        begun.begin(in, start, length);
+        if (traffic.draining()) {
+            begun.closeAt(traffic.tunnelEndNanos());
+        }
     }
 
     WebSocketTunnel tunnel() {
@@ -440,7 +459,12 @@ final class Forwarder implements ConnectionRequester, ResponseSink {
             return;
         }
         exchange.record.bytesOut += length;
-        exchange.client().sendPart(in, start, length, ended);
+        try {
+            exchange.client().sendPart(in, start, length, ended);
+        } catch (OutOfMemoryError e) {
+            notSent(ended, e);
+            return;
+        }
         WatchedResponse watch = exchange.response.watched;
         if (watch != null) {
             watch.data(in, start, length, ended);
@@ -459,6 +483,17 @@ final class Forwarder implements ConnectionRequester, ResponseSink {
             watch.end();
         }
         afterPart(true);
+    }
+
+    /** No buffer could be allocated for the client. If the response has {@code ended}, its connection is back in the pool. */
+    private void notSent(boolean ended, OutOfMemoryError cause) {
+        LOG.error("a response is cut off: {}", cause.toString());
+        if (ended) {
+            connection = null;
+        }
+        abandon();
+        exchange.record.resetBy(ExchangeRecord.Reset.GATEWAY);
+        exchange.client().abort();
     }
 
     private void afterPart(boolean ended) {
@@ -518,6 +553,9 @@ final class Forwarder implements ConnectionRequester, ResponseSink {
         }
         if (exchange.phase() == Phase.TUNNEL) {
             tunnel().onBackendGone();
+        } else if (exchange.phase() == Phase.RESPOND && failure == UpstreamFailure.NO_MEMORY) {
+            abandon();
+            exchange.abortResponse(GrpcCode.UNAVAILABLE, DataPlaneProblems.LOW_MEMORY.title());
         } else if (exchange.phase() == Phase.RESPOND) {
             attemptFailed();
             leave();
@@ -535,7 +573,8 @@ final class Forwarder implements ConnectionRequester, ResponseSink {
             span.error = DataPlaneProblems.of(failure).type();
         }
         switch (failure) {
-            case OVERLOADED, REFUSED, TOO_LARGE -> releaseEndpoint(); // no evidence about endpoint health
+            case OVERLOADED, NO_SOCKET, NO_MEMORY, REFUSED, TOO_LARGE ->
+                releaseEndpoint(); // no evidence about endpoint health
             case CONNECT, CONNECT_TIMEOUT, TLS, RESET, MALFORMED, TIMEOUT -> {}
         }
         attemptFailed();
@@ -572,6 +611,7 @@ final class Forwarder implements ConnectionRequester, ResponseSink {
 
     private void attemptAfter(long delay) {
         long waiting = ++ticket;
+        restToConnectNanos = 0;
         setDeadline(System.nanoTime() + delay + rules().connectNanos);
         loop.events()
                 .schedule(
@@ -610,11 +650,18 @@ final class Forwarder implements ConnectionRequester, ResponseSink {
                     exchange.client().isWritable()
                             ? ExchangeRecord.Reset.UPSTREAM_TIMEOUT
                             : ExchangeRecord.Reset.CLIENT_STALLED);
-            exchange.abortResponse(total ? GrpcCode.DEADLINE_EXCEEDED : GrpcCode.UNAVAILABLE, "The call took too long");
+            if (total) {
+                exchange.abortResponse(GrpcCode.DEADLINE_EXCEEDED, "The call took too long");
+            } else {
+                exchange.abortResponse(GrpcCode.UNAVAILABLE, "The stream was idle for longer than timeouts.idle");
+            }
         } else if (System.nanoTime() >= endBefore) {
             giveUp(DataPlaneProblems.TOTAL_TIMEOUT);
         } else if (translated != null && (taken == null || translated.waits()) || taken != null && upload.waits()) {
             giveUp(DataPlaneProblems.OVERLOADED);
+        } else if (taken == null && restToConnectNanos > 0 && !attempts.hasAlternative(endpoint())) {
+            setDeadline(System.nanoTime() + restToConnectNanos);
+            restToConnectNanos = 0;
         } else if (taken == null) {
             // A timeout in the pool queue is no evidence about endpoint health.
             boolean queued = traffic.pools().cancel(endpoint(), this, ticket);

@@ -5,6 +5,7 @@ import io.weir.config.model.Upstream.UpstreamTimeouts;
 import io.weir.node.dataplane.fields.HeaderListReader;
 import io.weir.node.dataplane.fields.HeaderListWriter;
 import io.weir.node.dataplane.loop.LoopContext;
+import io.weir.node.dataplane.loop.NetworkMemory;
 import io.weir.node.dataplane.upstream.UpstreamPools;
 import io.weir.node.decide.retry.RetryBudget;
 import io.weir.node.decide.retry.RetryRules;
@@ -26,11 +27,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The exchanges of one event loop and their shared resources. Confined to that loop. */
 public final class LoopExchanges {
+    private static final Logger LOG = LoggerFactory.getLogger(LoopExchanges.class);
     private static final int MAX_SPARE = 1024;
+    private static final long LOG_NANOS = 60_000_000_000L;
 
     private final LoopContext loop;
     private final UpstreamPools pools;
@@ -43,11 +49,23 @@ public final class LoopExchanges {
     private final HeaderListReader fieldsReader = new HeaderListReader();
     private final HeaderListWriter fieldsWriter = new HeaderListWriter();
     private final IdentifiedExchanges identified = new IdentifiedExchanges(this);
-    private boolean draining;
+    private final int maxRequests;
+    /** Read by other threads, for metrics. */
+    private final AtomicInteger requests = new AtomicInteger();
 
-    /** @param certificates supplies pending ACME challenges */
-    public LoopExchanges(LoopContext loop, UpstreamPools.ConnectionLimits gates, Certificates certificates) {
+    private boolean draining;
+    private long drainStartNanos;
+    private long graceNanos;
+    private long quietUntilNanos = System.nanoTime();
+
+    /**
+     * @param certificates supplies pending ACME challenges
+     * @param maxRequests how many requests in progress the heap can hold for this loop
+     */
+    public LoopExchanges(
+            LoopContext loop, UpstreamPools.ConnectionLimits gates, Certificates certificates, int maxRequests) {
         this.loop = loop;
+        this.maxRequests = maxRequests;
         this.challenges = new AcmeChallengeResponder(certificates);
         this.pools = new UpstreamPools(loop, gates);
     }
@@ -133,6 +151,29 @@ public final class LoopExchanges {
         return exchange;
     }
 
+    /** Counts requests in progress. One with a large head counts as several. */
+    void countRequests(int change) {
+        requests.setOpaque(requests.getPlain() + change);
+    }
+
+    public int requests() {
+        return requests.getOpaque();
+    }
+
+    /** Whether the node has the memory for the newest request or TCP connection. */
+    public boolean hasMemory() {
+        if (requests.getPlain() <= maxRequests) {
+            return loop.memory().level() != NetworkMemory.Level.EXHAUSTED;
+        }
+        if (System.nanoTime() - quietUntilNanos >= 0) {
+            quietUntilNanos = System.nanoTime() + LOG_NANOS;
+            LOG.warn(
+                    "the node is low on memory: its heap holds {} requests in progress for each event loop. New requests get 503 until others end; raise -Xmx or add nodes",
+                    maxRequests);
+        }
+        return false;
+    }
+
     /** Returns an unreferenced exchange to the pool. */
     void recycle(Exchange exchange) {
         if (spare.size() < MAX_SPARE) {
@@ -162,9 +203,16 @@ public final class LoopExchanges {
     }
 
     /** Closes idle connections now, and the others when their exchanges finish. */
-    public void drain() {
+    public void drain(long newGraceNanos) {
         draining = true;
+        drainStartNanos = System.nanoTime();
+        graceNanos = newGraceNanos;
         new ArrayList<>(connections).forEach(OpenConnection::drain);
+    }
+
+    /** When a WebSocket is closed while the node drains. */
+    long tunnelEndNanos() {
+        return drainStartNanos + WebSocketTunnel.closeAfterNanos(graceNanos, loop.random());
     }
 
     /** Closes all connections now. */
@@ -355,6 +403,7 @@ public final class LoopExchanges {
         final UpstreamPlan plan;
         final RetryRules retries;
         final long connectNanos;
+        final long failoverNanos;
         final long responseNanos;
         final long idleNanos;
         /** 0 means none, as for {@link #perTryNanos}. */
@@ -369,6 +418,7 @@ public final class LoopExchanges {
             UpstreamTimeouts timeouts = overrides.timeouts(plan.model());
             retries = new RetryRules(retry);
             connectNanos = timeouts.connect().toNanos();
+            failoverNanos = timeouts.failover().toNanos();
             responseNanos = timeouts.responseLimit().toNanos();
             idleNanos = timeouts.idle().toNanos();
             totalNanos = timeouts.total().toNanos();

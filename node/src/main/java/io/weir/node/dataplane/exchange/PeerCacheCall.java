@@ -101,7 +101,7 @@ final class PeerCacheCall extends TimerEntry implements ConnectionRequester, Res
 
     @Override
     public void onNoConnection(UpstreamFailure failure) {
-        if (failure == UpstreamFailure.OVERLOADED) {
+        if (failure == UpstreamFailure.OVERLOADED || failure == UpstreamFailure.NO_SOCKET) {
             notAsked();
         } else {
             fail();

@@ -6,6 +6,8 @@ import io.weir.config.model.Upstream.UpstreamProtocol;
 import io.weir.node.dataplane.body.BodyReader;
 import io.weir.node.dataplane.body.BodyReader.Framing;
 import io.weir.node.dataplane.loop.Chunks;
+import io.weir.node.dataplane.loop.NetworkMemory;
+import io.weir.node.dataplane.loop.Pace;
 import io.weir.node.dataplane.upstream.UpstreamStream;
 import io.weir.protocol.http.Problem;
 import java.util.ArrayList;
@@ -145,7 +147,7 @@ final class RequestBodySender implements TranslatedRequestBody.Sink {
     }
 
     private void send(ByteBuf part, boolean last, byte[] trailers) {
-        replay.keep(part);
+        replay.keep(part, exchange.loop.memory());
         stream.part(part, last, trailers);
         if (last) {
             complete();
@@ -213,15 +215,16 @@ final class RequestBodySender implements TranslatedRequestBody.Sink {
             return whole;
         }
 
-        /** Retains {@code part}, or gives up if the limit is exceeded. */
-        void keep(ByteBuf part) {
+        /** Retains {@code part}, or gives up if the limit is exceeded or memory is needed elsewhere. */
+        void keep(ByteBuf part, NetworkMemory memory) {
             if (!whole) {
                 return;
             }
-            if (bytes + part.readableBytes() > MAX) {
+            int total = bytes + part.readableBytes();
+            if (total > MAX || total > Pace.MIN_BYTES && !memory.hasRoom()) {
                 giveUp();
             } else {
-                bytes += part.readableBytes();
+                bytes = total;
                 parts.add(part.retainedDuplicate());
             }
         }

@@ -137,9 +137,28 @@ final class RetryState {
         boolean free = condition == Retry.Condition.CONNECT_FAILURE || condition == Retry.Condition.RESET && reused;
         return failure != UpstreamFailure.MALFORMED
                 && failure != UpstreamFailure.TOO_LARGE
+                && failure != UpstreamFailure.NO_MEMORY
                 && wanted
                 && (free || takesBudget())
                 && (findsAnother() || triesSameAgain(failure));
+    }
+
+    /** Whether another endpoint would be tried if the connection to {@code slow} failed now. */
+    boolean hasAlternative(EndpointPlan slow) {
+        UpstreamPlan plan = rules().plan;
+        boolean retried = RetryRules.triesOtherAddress(slow.origin().addresses(), otherAddresses)
+                || retries()
+                        .afterFailure(
+                                Retry.Condition.CONNECT_FAILURE,
+                                exchange.changes.retriedMethod(),
+                                failures + 1,
+                                false,
+                                true,
+                                false)
+                        .isRetry();
+        return retried
+                && loop.picker().pick(plan, exchange, loop.counters(), excluded | plan.bit(slow), (int) loop.random())
+                        != null;
     }
 
     /** Refused connections on the way to a backup do not count as attempts, so that a request reaches it. */
@@ -210,8 +229,8 @@ final class RetryState {
         return switch (failure) {
             // With TLS 1.3 an endpoint rejects a client certificate only after the request has been sent.
             case TLS -> sent ? Retry.Condition.RESET : Retry.Condition.CONNECT_FAILURE;
-            case CONNECT, CONNECT_TIMEOUT, OVERLOADED, REFUSED, TOO_LARGE -> Retry.Condition.CONNECT_FAILURE;
-            case RESET, MALFORMED -> Retry.Condition.RESET;
+            case CONNECT, CONNECT_TIMEOUT, OVERLOADED, NO_SOCKET, REFUSED, TOO_LARGE -> Retry.Condition.CONNECT_FAILURE;
+            case RESET, MALFORMED, NO_MEMORY -> Retry.Condition.RESET;
             case TIMEOUT -> Retry.Condition.TIMEOUT;
         };
     }

@@ -5,6 +5,7 @@ import io.netty.buffer.Unpooled;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.buffer.UnpooledDirectByteBuf;
 import io.weir.node.dataplane.body.BodyReader;
+import io.weir.node.dataplane.loop.Pace;
 import io.weir.policy.api.ServedResponse;
 import io.weir.policy.api.StoredBody;
 import io.weir.policy.api.StreamingResponse;
@@ -18,8 +19,6 @@ import org.jspecify.annotations.Nullable;
  * copied. Confined to its loop.
  */
 final class StoredResponseSender {
-    /** Bytes written at a time. */
-    private static final int PIECE = 64 * 1024;
 
     private final Exchange exchange;
     private final ParsedResponse head = new ParsedResponse();
@@ -28,6 +27,8 @@ final class StoredResponseSender {
     private long position;
     private long end;
     private long round;
+    private Pace pace = new Pace();
+    private long pausedAtNanos;
     private boolean sending;
     private boolean active;
 
@@ -50,6 +51,10 @@ final class StoredResponseSender {
             left.leave();
         }
         round++;
+        if (pausedAtNanos != 0) {
+            pausedAtNanos = 0;
+            pace = new Pace();
+        }
     }
 
     /** Takes over the retained body and releases it once all is written. The transport retains its own slices. */
@@ -86,20 +91,34 @@ final class StoredResponseSender {
     /** The next available contiguous bytes; may be empty. */
     private ByteBuf next() {
         StreamingResponse.Body source = arriving;
-        int max = (int) Math.min(PIECE, end - position);
+        int max = (int) Math.min(partBytes(), end - position);
         if (max == 0) {
             return Unpooled.EMPTY_BUFFER;
         }
         ByteBuf bytes =
                 source == null ? HeldBytes.of(body, position, max) : Unpooled.wrappedBuffer(source.from(position, max));
         position += bytes.readableBytes();
+        pace.moved(bytes.readableBytes());
         exchange.record.bytesOut += bytes.readableBytes();
         return bytes;
+    }
+
+    /** Parts cost memory only if they are copied: for TLS, or from the heap. */
+    private int partBytes() {
+        boolean large = end - position > Pace.MIN_BYTES;
+        boolean copied = large
+                && (exchange.client().tls() != null
+                        || arriving != null
+                        || !body.from(position, 1).isDirect());
+        return copied ? pace.partBytes(exchange.loop.memory().level()) : Pace.FAST_BYTES;
     }
 
     void resume() {
         if (sending || !active) {
             return;
+        }
+        if (pausedAtNanos != 0) {
+            pace.waited(System.nanoTime() - pausedAtNanos);
         }
         sending = true;
         boolean more = true;
@@ -116,7 +135,8 @@ final class StoredResponseSender {
             return;
         }
         ClientStream client = exchange.client();
-        client.setDeadline(System.nanoTime() + client.settings().bodyNanos());
+        pausedAtNanos = System.nanoTime();
+        client.setDeadline(pausedAtNanos + client.settings().bodyNanos());
         if (!more) {
             awaitMore();
         }

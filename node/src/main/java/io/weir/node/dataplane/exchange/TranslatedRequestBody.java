@@ -3,6 +3,7 @@ package io.weir.node.dataplane.exchange;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.weir.node.dataplane.loop.Chunks;
+import io.weir.node.dataplane.loop.Pace;
 import io.weir.policy.api.RequestTranslation;
 import io.weir.protocol.http.ParsedResponse;
 import io.weir.protocol.http.Problem;
@@ -16,7 +17,7 @@ import java.util.function.Supplier;
  * exchange, across all attempts; confined to its loop.
  */
 final class TranslatedRequestBody implements TranslationChain.Outlet {
-    /** Bytes passed on at a time. */
+    /** The largest input that is translated at a time. */
     static final int PART = 64 * 1024;
 
     private final Sink taker;
@@ -114,7 +115,7 @@ final class TranslatedRequestBody implements TranslationChain.Outlet {
 
     @Override
     public void flush() {
-        if (partsLength >= PART) {
+        if (partsLength >= Pace.SLOW_BYTES) {
             pass(false);
         }
     }

@@ -4,10 +4,12 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.weir.node.dataplane.body.BodyReader;
 import io.weir.node.dataplane.loop.Chunks;
+import io.weir.node.dataplane.loop.Pace;
 import io.weir.node.dataplane.upstream.ResponseSink;
 import io.weir.node.dataplane.upstream.UpstreamFailure;
 import io.weir.node.dataplane.upstream.UpstreamStream;
 import io.weir.policy.api.ResponseTranslation;
+import io.weir.policy.api.support.HeapBudget;
 import io.weir.protocol.http.Method;
 import io.weir.protocol.http.ParsedResponse;
 import java.util.ArrayList;
@@ -22,7 +24,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class TranslatedResponse implements ResponseSink, TranslationChain.Outlet {
     /** Bytes passed on at a time. */
-    private static final int PART = 64 * 1024;
+    private static final int PART = Pace.SLOW_BYTES;
+
+    /** A body is held as it arrives, as one array, and translated. */
+    private static final int COPIES = 3;
 
     private final Exchange exchange;
     private final Forwarder to;
@@ -33,6 +38,10 @@ final class TranslatedResponse implements ResponseSink, TranslationChain.Outlet 
 
     private final List<byte[]> parts = new ArrayList<>(2);
     private int partsLength;
+    /** Input that the translations may hold, because no output has begun. */
+    private long held;
+
+    private long reserved;
     private @Nullable ParsedResponse head;
     private byte @Nullable [] trailers;
     private @Nullable BodyReader chunks;
@@ -116,6 +125,10 @@ final class TranslatedResponse implements ResponseSink, TranslationChain.Outlet 
     }
 
     private void take(ByteBuf in, int start, int length, boolean ended) {
+        if (!begun && !reserve(length)) {
+            overloaded(ended);
+            return;
+        }
         if (length > 0) {
             byte[] data = data(in, start, length);
             if (data.length > 0) {
@@ -127,6 +140,27 @@ final class TranslatedResponse implements ResponseSink, TranslationChain.Outlet 
             onUpstreamComplete(reader == null ? Chunks.NO_TRAILERS : reader.trailers());
         }
         resume();
+    }
+
+    private boolean reserve(int length) {
+        held += length;
+        long missing = held <= Pace.USUAL_BYTES || head != null ? 0 : COPIES * held - reserved;
+        boolean fits =
+                missing == 0 || !exchange.loop.memory().isScarce() && HeapBudget.COLLECTED_BODIES.tryReserve(missing);
+        reserved += fits ? missing : 0;
+        return fits;
+    }
+
+    private void release() {
+        HeapBudget.COLLECTED_BODIES.release(reserved);
+        reserved = 0;
+    }
+
+    /** Rejects the request, which is still possible because nothing was sent to the client. */
+    private void overloaded(boolean ended) {
+        complete |= ended;
+        giveUp();
+        to.onFailure(UpstreamFailure.NO_MEMORY);
     }
 
     private byte[] data(ByteBuf in, int start, int length) {
@@ -203,6 +237,13 @@ final class TranslatedResponse implements ResponseSink, TranslationChain.Outlet 
 
     private void pass() {
         ParsedResponse first = head;
+        if (first != null && reserved > 0) {
+            release();
+            if (exchange.loop.memory().isScarce()) {
+                overloaded(false);
+                return;
+            }
+        }
         byte[] last = trailers;
         ByteBuf bytes = Unpooled.wrappedBuffer(parts.toArray(byte[][]::new));
         boolean ended = last != null && last.length == 0;
@@ -262,6 +303,9 @@ final class TranslatedResponse implements ResponseSink, TranslationChain.Outlet 
 
     /** Called when the attempt ends, with any outcome. */
     void close() {
+        if (reserved > 0) {
+            release();
+        }
         chain.close();
     }
 

@@ -26,7 +26,7 @@ final class WebSocketTunnel {
     private final Forwarder forwarding;
     private final UpstreamStream backend;
     private final long idleNanos;
-    private final long lastNanos;
+    private long lastNanos;
     private final Direction toBackend = new Direction();
     private final Direction toClient = new Direction();
     private byte code = GOING_AWAY;
@@ -53,16 +53,14 @@ final class WebSocketTunnel {
     }
 
     /** Starts the tunnel with any bytes that followed the 101. */
-    void begin(ByteBuf in, int start, int length, boolean draining) {
+    void begin(ByteBuf in, int start, int length) {
         exchange.bodyReader().beginFrames(-1);
         recorder().tunnelOpened(exchange.route());
         touch();
         if (length > 0) {
             fromBackend(in, start, length, false);
         }
-        if (draining) {
-            startClose();
-        }
+
         exchange.client().resume();
     }
 
@@ -147,6 +145,29 @@ final class WebSocketTunnel {
         }
     }
 
+    /**
+     * When a tunnel is closed after the node began to drain: at a random time in the second half of the grace time, so that
+     * clients do not all reconnect at once, and early enough for the closing handshake.
+     */
+    static long closeAfterNanos(long graceNanos, long random) {
+        long half = graceNanos / 2;
+        long spread = half - Math.min(half / 2, CLOSING_NANOS);
+        return half + (random >>> 1) % Math.max(1, spread);
+    }
+
+    /** Closes at this {@link System#nanoTime} value at the latest. */
+    void closeAt(long nanos) {
+        lastNanos = Math.min(lastNanos, nanos);
+        if (over) {
+            return;
+        }
+        if (lastNanos <= System.nanoTime()) {
+            startClose();
+        } else {
+            touch();
+        }
+    }
+
     /** Closes because the client's credential is no longer valid. */
     void closeForPolicy() {
         code = POLICY_VIOLATION;
@@ -154,7 +175,7 @@ final class WebSocketTunnel {
     }
 
     /** Sends Close to both sides at the next frame boundary, on drain or timeout. */
-    void startClose() {
+    private void startClose() {
         if (leaving) {
             return;
         }

@@ -69,6 +69,10 @@ public final class Http1ClientConnection extends ChannelInboundHandlerAdapter im
     private boolean counted;
     private boolean closing;
     private boolean tunnel;
+    /** Whether anything waits until the connection is writable again. */
+    private boolean blocked;
+
+    private boolean wasBlocked;
 
     /** @param tls null for plaintext */
     public Http1ClientConnection(LoopExchanges traffic, ListenerState gate, @Nullable TlsConnection tls) {
@@ -147,6 +151,11 @@ public final class Http1ClientConnection extends ChannelInboundHandlerAdapter im
         return closing;
     }
 
+    /** No request begins while responses are unsent: those of a client that pipelines and never reads would pile up. */
+    boolean takesInput() {
+        return !closing && (exchange != null || isWritable());
+    }
+
     /** The current exchange, started if there is none. */
     Exchange currentExchange() {
         Exchange current = exchange;
@@ -200,9 +209,12 @@ public final class Http1ClientConnection extends ChannelInboundHandlerAdapter im
         exchange = null;
         closing = true;
         requests.drop();
-        setDeadline(System.nanoTime() + LingeringClose.NANOS);
-        if (lingering) {
-            LingeringClose.begin(context(), tls);
+        setDeadline(System.nanoTime() + gate.settings().bodyNanos()); // a slow client still has the end to read
+        if (wasBlocked && !traffic.draining()) {
+            // When the kernel is short of memory, it resets closed sockets that still have data to send.
+            LingeringClose.begin(context(), tls, LingeringClose.MAX_NANOS, LingeringClose.MAX_NANOS, this::setDeadline);
+        } else if (lingering) {
+            LingeringClose.begin(context(), tls, LingeringClose.NANOS, LingeringClose.MAX_NANOS, this::setDeadline);
         } else {
             channel().writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
         }
@@ -213,8 +225,8 @@ public final class Http1ClientConnection extends ChannelInboundHandlerAdapter im
         Exchange current = exchange;
         if (current != null) {
             current.onDrain();
-        } else if (requests.isEmpty()) {
-            channel().close();
+        } else if (requests.isEmpty() && !closing) {
+            closeAfterResponse(false);
         }
     }
 
@@ -257,7 +269,9 @@ public final class Http1ClientConnection extends ChannelInboundHandlerAdapter im
 
     @Override
     public boolean isWritable() {
-        return channel().isWritable();
+        boolean writable = channel().isWritable();
+        blocked |= !writable;
+        return writable;
     }
 
     @Override
@@ -360,7 +374,7 @@ public final class Http1ClientConnection extends ChannelInboundHandlerAdapter im
     private void tunnelInputEnded() {
         Exchange current = exchange;
         if (closing) {
-            channel().close();
+            channel().writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
         } else if (current != null) {
             current.bodyReader().endsAfter(requests.waiting(), Chunks.NO_TRAILERS);
             if (requests.isEmpty()) {
@@ -391,9 +405,16 @@ public final class Http1ClientConnection extends ChannelInboundHandlerAdapter im
 
     @Override
     public void channelWritabilityChanged(ChannelHandlerContext context) {
+        if (!blocked || !context.channel().isWritable()) {
+            return;
+        }
+        blocked = false;
+        wasBlocked = true;
         Exchange current = exchange;
-        if (current != null && context.channel().isWritable()) {
+        if (current != null) {
             current.onClientWritable();
+        } else {
+            resume();
         }
     }
 

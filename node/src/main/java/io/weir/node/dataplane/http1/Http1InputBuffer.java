@@ -2,12 +2,13 @@ package io.weir.node.dataplane.http1;
 
 import io.netty.buffer.ByteBuf;
 import io.weir.node.dataplane.exchange.Exchange;
-import io.weir.node.dataplane.loop.DirectBuffers;
+import io.weir.node.dataplane.loop.NetworkMemory;
+import io.weir.node.dataplane.loop.Pace;
 import org.jspecify.annotations.Nullable;
 
 /** Buffers a connection's unconsumed input and feeds it to successive exchanges. Stops reading when too much is buffered. */
 final class Http1InputBuffer {
-    private static final int MAX_WAITING = 64 * 1024;
+    private static final int MAX_WAITING = Pace.MIN_BYTES;
 
     private final Http1ClientConnection connection;
     private @Nullable ByteBuf pending;
@@ -21,7 +22,7 @@ final class Http1InputBuffer {
     /** Takes ownership of the buffer and returns all pending input. */
     ByteBuf add(ByteBuf in) {
         ByteBuf before = pending;
-        ByteBuf all = before == null ? in : DirectBuffers.join(before, in);
+        ByteBuf all = before == null ? in : NetworkMemory.join(before, in);
         pending = all;
         return all;
     }
@@ -67,7 +68,7 @@ final class Http1InputBuffer {
     @SuppressWarnings("ReferenceEquality") // identity is intended
     private boolean feedOnce() {
         ByteBuf in = pending;
-        if (in == null || connection.isClosing()) {
+        if (in == null || !connection.takesInput()) {
             return false;
         }
         Exchange current = connection.currentExchange();

@@ -98,7 +98,7 @@ final class Http1ResponseWriter {
         if (form == Form.AS_IS && length > MAX_COPY_BYTES) {
             write(in.retainedSlice(start, length));
         } else if (length > 0 || ended && form == Form.CHUNK) {
-            ByteBuf bytes = client.allocator().buffer(length + Chunks.ROOM);
+            ByteBuf bytes = client.allocator().buffer(form == Form.CHUNK ? length + Chunks.ROOM : length);
             append(bytes, in, start, length, ended);
             write(bytes);
         }

@@ -27,6 +27,8 @@ import io.weir.node.dataplane.http2.Http2ConnectionLifecycle.HeaderTimeout;
 import io.weir.node.dataplane.http2.Http2FloodLimits.FrameInspector;
 import io.weir.node.dataplane.http2.Http2ServerCodec.StreamStateListener;
 import io.weir.node.dataplane.loop.LoopContext;
+import io.weir.node.dataplane.loop.Pace;
+import io.weir.node.dataplane.loop.Sockets;
 import io.weir.node.dataplane.tls.TlsConnection;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -40,6 +42,9 @@ import org.slf4j.LoggerFactory;
  */
 public final class Http2ClientConnection extends Http2ConnectionHandler implements OpenConnection {
     private static final Logger LOG = LoggerFactory.getLogger(Http2ClientConnection.class);
+
+    /** More than body data alone leaves unsent for a slow client. */
+    private static final int MAX_UNSENT_BYTES = 32 * 1024;
 
     private final LoopExchanges traffic;
     private final LoopContext loop;
@@ -57,6 +62,8 @@ public final class Http2ClientConnection extends Http2ConnectionHandler implemen
     private boolean inRead;
     private boolean flushing;
     private boolean closing;
+    private final Pace pace = new Pace();
+    private long unwritableSinceNanos;
 
     /** Takes over from {@code before}; {@code counted} if the listener has already counted the connection. */
     public static Http2ClientConnection after(
@@ -151,6 +158,9 @@ public final class Http2ClientConnection extends Http2ConnectionHandler implemen
         inRead = false;
         discardSomeReadBytes();
         flush(own);
+        if (!closing && own.channel().bytesBeforeWritable() > MAX_UNSENT_BYTES) {
+            own.channel().config().setAutoRead(false); // responses and acknowledgements would pile up
+        }
     }
 
     /** Flushes at the end of this loop iteration, so that streams share a TLS record and a system call. */
@@ -168,17 +178,29 @@ public final class Http2ClientConnection extends Http2ConnectionHandler implemen
         }
     }
 
-    /** Stops reading from a client that does not read its responses, which would otherwise pile up. */
     @Override
     public void channelWritabilityChanged(ChannelHandlerContext own) {
         boolean writable = own.channel().isWritable();
-        own.channel().config().setAutoRead(writable || closing);
         if (writable) {
+            own.channel().config().setAutoRead(true);
+            adaptWaterMark(own.channel());
             flushSoon();
             lifetime.watchIdle();
         } else if (!closing) {
+            unwritableSinceNanos = System.nanoTime();
             lifetime.setDeadline(gate.settings().bodyNanos());
         }
+    }
+
+    /** Only a client that keeps up gets a large output buffer. */
+    private void adaptWaterMark(Channel channel) {
+        pace.moved(channel.config().getWriteBufferHighWaterMark());
+        if (unwritableSinceNanos != 0) {
+            pace.waited(System.nanoTime() - unwritableSinceNanos);
+        }
+        unwritableSinceNanos = 0;
+        boolean fast = pace.isFast() && !loop.memory().isScarce();
+        channel.config().setWriteBufferWaterMark(fast ? Sockets.SHARED_WATER_MARK : Sockets.WATER_MARK);
     }
 
     void streamOpened(int id) {
@@ -245,7 +267,7 @@ public final class Http2ClientConnection extends Http2ConnectionHandler implemen
                         error.code(),
                         io.netty.buffer.ByteBufUtil.writeUtf8(own.alloc(), reason),
                         own.newPromise());
-        closeAfterSending();
+        close(LingeringClose.NANOS);
     }
 
     @Override
@@ -260,11 +282,16 @@ public final class Http2ClientConnection extends Http2ConnectionHandler implemen
 
     /** Closes when all is sent. */
     void closeAfterSending() {
+        close(gate.settings().bodyNanos());
+    }
+
+    private void close(long flushNanos) {
         if (!closing) {
             closing = true;
             flow().close(); // nothing may be sent after this
-            lifetime.setDeadline(LingeringClose.NANOS);
-            LingeringClose.begin(context(), tls);
+            lifetime.setDeadline(flushNanos);
+            LingeringClose.begin(context(), tls, LingeringClose.NANOS, LingeringClose.NANOS, nanos -> loop.timer()
+                    .set(lifetime, nanos));
             loop.events().execute(wire::closeStreams);
         }
     }
@@ -289,7 +316,7 @@ public final class Http2ClientConnection extends Http2ConnectionHandler implemen
         flushSoon();
     }
 
-    /** Enlarges the stream's receive window. */
+    /** Changes the stream's receive window. */
     void widen(Http2Stream stream, int bytes) {
         if (closing) {
             return;

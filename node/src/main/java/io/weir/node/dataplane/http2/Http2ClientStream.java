@@ -36,7 +36,9 @@ final class Http2ClientStream extends TimerEntry implements ClientStream {
     private final OutboundQueue out;
     private final Http2RequestBody request;
     private final Http2ResponseWriter response;
-    private final StreamWindow window = new StreamWindow(Http2CodecUtil.DEFAULT_WINDOW_SIZE);
+    /** Null until request data arrives. */
+    private @Nullable StreamWindow window;
+
     private @Nullable Exchange exchange;
     private boolean unread;
     private boolean gone;
@@ -48,7 +50,7 @@ final class Http2ClientStream extends TimerEntry implements ClientStream {
         this.connection = connection;
         this.stream = stream;
         this.request = new Http2RequestBody(stream.id(), webSocket);
-        this.out = new OutboundQueue(stream, window, this::hasRoomAgain);
+        this.out = new OutboundQueue(stream, connection.traffic().loop().memory(), window, this::hasRoomAgain);
         this.response = new Http2ResponseWriter(connection, out);
     }
 
@@ -85,12 +87,19 @@ final class Http2ClientStream extends TimerEntry implements ClientStream {
     }
 
     private void widen(int taken) {
-        int more = gone
-                ? 0
-                : window.taken(
-                        taken, !request.isWaiting(), connection.lifetime().roundTripNanos());
-        if (more > 0) {
-            connection.widen(stream, more);
+        if (gone) {
+            return;
+        }
+        if (window == null) {
+            window = new StreamWindow(connection.traffic().loop().memory(), Http2CodecUtil.DEFAULT_WINDOW_SIZE);
+        }
+        int change =
+                window.taken(taken, !request.isWaiting(), connection.lifetime().roundTripNanos());
+        if (request.isWaiting()) {
+            window.held();
+        }
+        if (change != 0) {
+            connection.widen(stream, change);
         }
     }
 
@@ -103,8 +112,8 @@ final class Http2ClientStream extends TimerEntry implements ClientStream {
     public void resume() {
         int taken = request.resume(exchange, tunnel);
         if (taken > 0 && !gone) {
-            connection.consumed(stream, taken);
             widen(taken);
+            connection.consumed(stream, taken);
         }
     }
 
@@ -231,7 +240,9 @@ final class Http2ClientStream extends TimerEntry implements ClientStream {
             return;
         }
         gone = true;
-        window.close();
+        if (window != null) {
+            window.close();
+        }
         response.mute();
         connection.traffic().loop().timer().remove(this);
         if (isResponseSent() && !unread) {

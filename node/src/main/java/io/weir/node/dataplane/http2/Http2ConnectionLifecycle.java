@@ -59,7 +59,7 @@ final class Http2ConnectionLifecycle extends TimerEntry {
     }
 
     void streamOpened() {
-        if (settled) {
+        if (settled && draining != Draining.ANNOUNCED && connection.reads()) {
             timer.clear(this);
         }
     }

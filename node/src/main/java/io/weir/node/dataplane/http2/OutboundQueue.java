@@ -5,6 +5,8 @@ import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2Stream;
 import io.weir.node.dataplane.fields.PriorityHeader;
+import io.weir.node.dataplane.loop.NetworkMemory;
+import io.weir.node.dataplane.loop.Pace;
 import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
@@ -14,9 +16,13 @@ final class OutboundQueue {
     static final int MAX_COPY_BYTES = 16 * 1024;
 
     /** The high-water mark; writing resumes at half of it. */
-    static final int MAX_WAITING = 64 * 1024;
+    static final int MAX_WAITING = Pace.MIN_BYTES;
+
+    /** The same for a stream that is to go before others, which needs its next bytes at hand. */
+    private static final int MAX_PREFERRED_WAITING = Pace.FAST_BYTES;
 
     final Http2Stream stream;
+    private final NetworkMemory memory;
     private final Runnable onRoom;
     private final ArrayDeque<ByteBuf> parts = new ArrayDeque<>(0);
     private @Nullable ByteBuf open;
@@ -38,8 +44,9 @@ final class OutboundQueue {
     long sent;
 
     /** @param onRoom called when the queue falls to the low-water mark */
-    OutboundQueue(Http2Stream stream, int window, Runnable onRoom) {
+    OutboundQueue(Http2Stream stream, NetworkMemory memory, int window, Runnable onRoom) {
         this.stream = stream;
+        this.memory = memory;
         this.window = window;
         this.onRoom = onRoom;
     }
@@ -54,8 +61,13 @@ final class OutboundQueue {
     }
 
     boolean hasRoom() {
-        full = waiting >= MAX_WAITING;
+        full = waiting >= maxWaiting();
         return !full;
+    }
+
+    private int maxWaiting() {
+        boolean preferred = !incremental || urgency < PriorityHeader.DEFAULT_URGENCY;
+        return preferred && memory.hasRoom() ? MAX_PREFERRED_WAITING : MAX_WAITING;
     }
 
     void add(ByteBufAllocator allocator, ByteBuf in, int start, int length) {
@@ -67,7 +79,7 @@ final class OutboundQueue {
         }
         ByteBuf to = open;
         if (to == null || to.writableBytes() < length) {
-            to = allocator.buffer(Math.max(length, parts.isEmpty() ? length : MAX_COPY_BYTES));
+            to = allocator.buffer(Math.max(length, parts.isEmpty() ? length : MAX_WAITING));
             open = to;
             parts.addLast(to);
         }
@@ -90,7 +102,7 @@ final class OutboundQueue {
 
     /** Signals free space after a send. */
     void signalSpace() {
-        if (full && waiting <= MAX_WAITING / 2) {
+        if (full && waiting <= maxWaiting() / 2) {
             full = false;
             onRoom.run();
         }

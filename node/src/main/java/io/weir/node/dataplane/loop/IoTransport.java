@@ -1,11 +1,7 @@
 package io.weir.node.dataplane.loop;
 
-import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelFuture;
-import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelOption;
-import io.netty.channel.EventLoop;
 import io.netty.channel.IoHandle;
 import io.netty.channel.IoHandler;
 import io.netty.channel.IoHandlerContext;
@@ -14,8 +10,8 @@ import io.netty.channel.IoOps;
 import io.netty.channel.IoRegistration;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.ServerChannel;
-import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.epoll.Epoll;
+import io.netty.channel.epoll.EpollChannelOption;
 import io.netty.channel.epoll.EpollDomainSocketChannel;
 import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.epoll.EpollIoOps;
@@ -29,13 +25,14 @@ import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.channel.unix.DomainSocketAddress;
 import io.netty.channel.unix.UnixChannel;
 import io.netty.channel.uring.IoUring;
+import io.netty.channel.uring.IoUringChannelOption;
 import io.netty.channel.uring.IoUringDomainSocketChannel;
 import io.netty.channel.uring.IoUringIoHandler;
+import io.netty.channel.uring.IoUringIoHandlerConfig;
 import io.netty.channel.uring.IoUringServerSocketChannel;
 import io.netty.channel.uring.IoUringSocketChannel;
 import io.netty.util.concurrent.ThreadAwareExecutor;
 import io.weir.config.formation.NodeSettings.Transport;
-import io.weir.node.state.EndpointPlan;
 import java.io.IOException;
 import java.net.SocketAddress;
 import java.net.UnixDomainSocketAddress;
@@ -44,6 +41,7 @@ import java.nio.channels.ReadableByteChannel;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -58,41 +56,37 @@ public record IoTransport(
         String name,
         IoHandlerFactory handlers,
         Class<? extends ServerChannel> server,
-        Class<? extends Channel> client,
-        Class<? extends Channel> unixClient,
+        Supplier<Channel> client,
+        Supplier<Channel> unixClient,
         boolean sharesPorts) {
 
     private static final Logger LOG = LoggerFactory.getLogger(IoTransport.class);
 
-    /** How much output is buffered for a slow peer before reading from the other side pauses. */
-    public static final WriteBufferWaterMark WATER_MARK = new WriteBufferWaterMark(64 * 1024, 256 * 1024);
+    /** A smaller queue overflows when thousands of connections are ready at once. */
+    private static final int MAX_COMPLETIONS = 32 * 1024;
 
-    /** Opens a connection to an endpoint. After a failure, the next one goes to its other loopback address, if it has one. */
-    public ChannelFuture connect(EventLoop loop, EndpointPlan endpoint, int timeoutMillis, ChannelHandler handler) {
-        Bootstrap bootstrap = new Bootstrap()
-                .group(loop)
-                .option(ChannelOption.WRITE_BUFFER_WATER_MARK, WATER_MARK)
-                .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, timeoutMillis)
-                .handler(handler);
-        if (endpoint.address() instanceof UnixDomainSocketAddress unix) {
-            return bootstrap
-                    .channel(unixClient)
-                    .connect(
-                            unixClient == NioDomainSocketChannel.class
-                                    ? unix
-                                    : new DomainSocketAddress(unix.getPath().toString()));
+    private static final int MAX_UNSENT_BYTES = 64 * 1024;
+    private static final int NIO_SEND_BUFFER_BYTES = 256 * 1024;
+
+    /**
+     * Limits what the kernel buffers for a slow peer. By default that is megabytes, and the socket only becomes writable
+     * when a third is gone, so a peer that reads slowly would time out. NIO can only limit the whole send buffer.
+     */
+    void limitUnsent(Channel channel) {
+        if (channel instanceof IoUringSocketChannel) {
+            channel.config().setOption(IoUringChannelOption.TCP_NOTSENT_LOWAT, (long) MAX_UNSENT_BYTES);
+        } else if (channel instanceof EpollSocketChannel) {
+            channel.config().setOption(EpollChannelOption.TCP_NOTSENT_LOWAT, (long) MAX_UNSENT_BYTES);
+        } else if (channel instanceof NioSocketChannel) {
+            channel.config().setOption(ChannelOption.SO_SNDBUF, NIO_SEND_BUFFER_BYTES);
         }
-        bootstrap.channel(client).option(ChannelOption.TCP_NODELAY, true).option(ChannelOption.SO_KEEPALIVE, true);
-        SocketAddress fallback = endpoint.origin().fallback();
-        if (fallback == null) {
-            return bootstrap.connect(endpoint.address());
-        }
-        boolean second = endpoint.status().usesFallback();
-        return bootstrap.connect(second ? fallback : endpoint.address()).addListener(done -> {
-            if (!done.isSuccess()) {
-                endpoint.status().setUsesFallback(!second);
-            }
-        });
+    }
+
+    /** The native transports have their own type for Unix addresses. */
+    SocketAddress nativeAddress(SocketAddress address) {
+        return address instanceof UnixDomainSocketAddress unix && server != NioServerSocketChannel.class
+                ? new DomainSocketAddress(unix.getPath().toString())
+                : address;
     }
 
     /**
@@ -171,12 +165,16 @@ public record IoTransport(
     }
 
     private static IoTransport ioUring() {
+        IoUringIoHandlerConfig config = new IoUringIoHandlerConfig();
+        if (IoUring.isAvailable()) {
+            config.setCqSize(MAX_COMPLETIONS);
+        }
         return new IoTransport(
                 "io_uring",
-                IoUringIoHandler.newFactory(),
+                IoUringIoHandler.newFactory(config),
                 IoUringServerSocketChannel.class,
-                IoUringSocketChannel.class,
-                IoUringDomainSocketChannel.class,
+                IoUringSocketChannel::new,
+                IoUringDomainSocketChannel::new,
                 true);
     }
 
@@ -185,8 +183,8 @@ public record IoTransport(
                 "epoll",
                 PatchedEpollHandler.newFactory(),
                 EpollServerSocketChannel.class,
-                EpollSocketChannel.class,
-                EpollDomainSocketChannel.class,
+                EpollSocketChannel::new,
+                EpollDomainSocketChannel::new,
                 true);
     }
 
@@ -195,8 +193,8 @@ public record IoTransport(
                 "nio",
                 NioIoHandler.newFactory(),
                 NioServerSocketChannel.class,
-                NioSocketChannel.class,
-                NioDomainSocketChannel.class,
+                NioSocketChannel::new,
+                NioDomainSocketChannel::new,
                 false);
     }
 

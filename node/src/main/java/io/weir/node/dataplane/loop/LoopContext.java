@@ -15,9 +15,12 @@ import java.util.function.Consumer;
 
 /** One event loop and its resources. All but {@link #events()} is confined to that loop. */
 public final class LoopContext {
+    /** A longer interval between two ticks means that the loop was late. */
+    private static final long LATE_NANOS = 100_000_000;
+
     private final int index;
     private final EventLoop events;
-    private final IoTransport transport;
+    private final Sockets sockets;
     private final Snapshots snapshots;
     private final EndpointPicker picker;
     private final TrafficRecorder recorder;
@@ -28,19 +31,20 @@ public final class LoopContext {
     private final DateLine dateLine = new DateLine();
     private final Consumer<EndpointStatus> ejected;
     private long random;
+    private volatile long turnedAt = System.nanoTime();
 
     /** @param ejected called on the loop when an endpoint reaches its consecutive-failure threshold */
     public LoopContext(
             int index,
             EventLoop events,
-            IoTransport transport,
+            Sockets sockets,
             Snapshots snapshots,
             EndpointPicker picker,
             TrafficRecorder recorder,
             Consumer<EndpointStatus> ejected) {
         this.index = index;
         this.events = events;
-        this.transport = transport;
+        this.sockets = sockets;
         this.snapshots = snapshots;
         this.picker = picker;
         this.recorder = recorder;
@@ -51,7 +55,19 @@ public final class LoopContext {
     /** Starts the timer. Call once, from any thread. */
     public void start() {
         long tick = LoopTimer.tickNanos();
-        events.scheduleWithFixedDelay(() -> timer.advance(System.nanoTime()), tick, tick, TimeUnit.NANOSECONDS);
+        events.scheduleWithFixedDelay(this::tick, tick, tick, TimeUnit.NANOSECONDS);
+    }
+
+    private void tick() {
+        long now = System.nanoTime();
+        timer.postpone(Math.max(0, now - turnedAt - LATE_NANOS));
+        turnedAt = now;
+        timer.advance(now);
+    }
+
+    /** The time since the loop last ran its timers. Any thread. */
+    public long stalledNanos() {
+        return System.nanoTime() - turnedAt;
     }
 
     public int index() {
@@ -62,17 +78,26 @@ public final class LoopContext {
         return events;
     }
 
-    public IoTransport transport() {
-        return transport;
+    public Sockets sockets() {
+        return sockets;
     }
 
-    /** Opens a connection for traffic. */
+    public NetworkMemory memory() {
+        return sockets.memory();
+    }
+
+    /** Opens a connection for traffic. Fails with {@link Sockets.NoSocketException} if the node has no socket left. */
     public ChannelFuture connect(EndpointPlan endpoint, int timeoutMillis, ChannelHandler handler) {
-        ChannelFuture connecting = transport.connect(events, endpoint, timeoutMillis, handler);
+        ChannelFuture connecting = sockets.connect(this, endpoint, timeoutMillis, handler, true);
         if (!connecting.isDone() || connecting.isSuccess()) {
             channels.add(connecting.channel(), endpoint.status());
         }
         return connecting;
+    }
+
+    /** Probes may exceed the limit on sockets, so that a full node does not take its endpoints for dead. */
+    public ChannelFuture connectProbe(EndpointPlan endpoint, int timeoutMillis, ChannelHandler handler) {
+        return sockets.connect(this, endpoint, timeoutMillis, handler, false);
     }
 
     public EndpointChannels channels() {

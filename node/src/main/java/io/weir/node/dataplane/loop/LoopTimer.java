@@ -1,6 +1,8 @@
 package io.weir.node.dataplane.loop;
 
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A hashed timing wheel (Varghese and Lauck, 1987) with lazy rescheduling. Extending a deadline, the usual case, only
@@ -8,6 +10,8 @@ import org.jspecify.annotations.Nullable;
  * loop.
  */
 public final class LoopTimer {
+    private static final Logger LOG = LoggerFactory.getLogger(LoopTimer.class);
+
     /** 16.8 ms. */
     static final int TICK_SHIFT = 24;
 
@@ -15,6 +19,7 @@ public final class LoopTimer {
 
     private final TimerEntry[] heads = new TimerEntry[SLOTS];
     private long current;
+    private long postponedNanos;
 
     public LoopTimer(long nowNanos) {
         current = nowNanos >> TICK_SHIFT;
@@ -43,6 +48,7 @@ public final class LoopTimer {
     /** @param deadline on the clock that {@link #advance} is given */
     public void set(TimerEntry timed, long deadline) {
         timed.deadline = deadline;
+        timed.postponedNanos = postponedNanos;
         long tick = turn(deadline);
         if (timed.tick < 0) {
             link(timed, tick);
@@ -95,6 +101,11 @@ public final class LoopTimer {
         return linked;
     }
 
+    /** Extends all deadlines by the time that the loop was late, in which it could not have noticed any progress. */
+    public void postpone(long nanos) {
+        postponedNanos += nanos;
+    }
+
     /** Fires all expired deadlines. */
     public void advance(long nowNanos) {
         long target = nowNanos >> TICK_SHIFT;
@@ -109,12 +120,25 @@ public final class LoopTimer {
         while (timed != head) {
             unlink(timed);
             if (timed.deadline <= nowNanos) {
+                timed.deadline += postponedNanos - timed.postponedNanos;
+                timed.postponedNanos = postponedNanos;
+            }
+            if (timed.deadline <= nowNanos) {
                 timed.deadline = TimerEntry.NEVER;
-                timed.onDeadline(nowNanos);
+                fire(timed, nowNanos);
             } else if (timed.deadline != TimerEntry.NEVER) {
                 link(timed, turn(timed.deadline));
             }
             timed = known(head.next);
+        }
+    }
+
+    /** A failure must not stop the timeouts of all other connections. */
+    private static void fire(TimerEntry timed, long nowNanos) {
+        try {
+            timed.onDeadline(nowNanos);
+        } catch (RuntimeException | Error e) {
+            LOG.error("a timeout could not be handled", e);
         }
     }
 }

@@ -1,12 +1,10 @@
 package io.weir.node.dataplane.loop;
 
-import io.netty.util.internal.PlatformDependent;
-import java.util.concurrent.atomic.AtomicLong;
-
 /**
  * The adaptive receive window of an HTTP/2 stream (RFC 9113 §5.2). While the receiver keeps up, it grows to cover the
- * bandwidth-delay product: the rate at which the last half window arrived, times the connection's round trip. Total
- * growth across streams is capped, to bound buffering if receivers slow down. Confined to its loop.
+ * bandwidth-delay product: the rate at which the last half window arrived, times the connection's round trip. A peer may
+ * fill the window at any time, so all beyond {@link #MIN_BYTES} is reserved in the node's memory, and is given back when
+ * the receiver stalls. Confined to its loop.
  */
 public final class StreamWindow {
     /** Used until the peer has acknowledged the SETTINGS. The first upload of a connection starts before that. */
@@ -21,50 +19,78 @@ public final class StreamWindow {
     private static final int MAX_BYTES = 8 * 1024 * 1024;
     /** The limit on short paths, where more would only be buffered. */
     private static final int MAX_NEAR_BYTES = 4 * 1024 * 1024;
-    /** The limit on total growth across all streams. */
-    private static final long MAX_ALL_BYTES = PlatformDependent.maxDirectMemory() / 4;
+    /** What a stream with a slow receiver holds. */
+    public static final int MIN_BYTES = 16 * 1024;
+    /** The first step, so that a medium body needs few round trips. */
+    private static final int USUAL_BYTES = 128 * 1024;
     /** Twice because updates are sent at half the window, and twice to stay ahead of TCP slow start. */
     private static final int HEADROOM = 4;
 
-    private static final AtomicLong ALL = new AtomicLong();
+    private final NetworkMemory memory;
+    private final Pace pace = new Pace();
 
     private int size;
-    private int grown;
+    private int reserved;
+    private boolean closed;
+    private long heldSinceNanos;
     private long taken;
     private long sampleStartNanos;
 
     /** @param size the advertised initial window */
-    public StreamWindow(int size) {
+    public StreamWindow(NetworkMemory memory, int size) {
+        this.memory = memory;
         this.size = size;
     }
 
+    /** Records that data has arrived which the receiver cannot take yet. */
+    public void held() {
+        if (heldSinceNanos == 0) {
+            heldSinceNanos = System.nanoTime();
+        }
+    }
+
     /**
-     * Records consumed bytes and returns the window growth, usually 0.
+     * Records consumed bytes and returns the change of the window, usually 0. Apply it before the bytes are acknowledged.
      *
      * @param idle whether the receiver has consumed everything and awaits more
      */
     public int taken(int bytes, boolean idle, long roundTripNanos) {
+        if (closed || bytes == 0) {
+            return 0;
+        }
+        if (heldSinceNanos != 0) {
+            pace.waited(System.nanoTime() - heldSinceNanos);
+            heldSinceNanos = 0;
+        }
+        pace.moved(bytes);
+        if (pace.isSlow()) {
+            taken = 0;
+            return resize(MIN_BYTES);
+        }
         if (taken == 0) {
             sampleStartNanos = System.nanoTime();
         }
         taken += bytes;
-        if (!idle || taken < size / 2 || size >= MAX_BYTES) {
-            return 0;
+        if (!idle || taken < size / 2) {
+            return resize(size);
         }
         int wanted = wanted(size, taken, System.nanoTime() - sampleStartNanos, roundTripNanos);
         taken = 0;
-        // Half of the rest at most, so that later streams can grow too.
-        int more = (int) Math.min(wanted - size, (MAX_ALL_BYTES - ALL.get()) / 2);
-        if (more <= 0 || !DirectBuffers.hasRoom()) {
-            return 0;
+        return resize(size == MIN_BYTES ? Math.max(wanted, USUAL_BYTES) : wanted);
+    }
+
+    /** Comes as close to {@code wanted} as the memory allows, and returns the change. */
+    private int resize(int wanted) {
+        int missing = wanted - MIN_BYTES - reserved;
+        if (missing > 0) {
+            reserved += memory.reserveWindow(missing);
+        } else if (missing < 0) {
+            memory.releaseWindow(-missing);
+            reserved += missing;
         }
-        if (ALL.addAndGet(more) > MAX_ALL_BYTES) {
-            ALL.addAndGet(-more);
-            return 0;
-        }
-        grown += more;
-        size += more;
-        return more;
+        int before = size;
+        size = MIN_BYTES + reserved;
+        return size - before;
     }
 
     /** The window for a path that delivered {@code bytes} in {@code nanos}; never less than {@code size}. */
@@ -75,10 +101,9 @@ public final class StreamWindow {
         return (int) Math.max(size, Math.min(limit, (long) (HEADROOM * product)));
     }
 
-    /** Returns this window's growth to the shared budget. */
+    /** Gives back the reserved memory. */
     public void close() {
-        ALL.addAndGet(-grown);
-        grown = 0;
-        size = MAX_BYTES;
+        closed = true;
+        resize(MIN_BYTES);
     }
 }

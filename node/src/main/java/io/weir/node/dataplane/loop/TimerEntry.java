@@ -8,6 +8,8 @@ public abstract class TimerEntry {
 
     long deadline = NEVER;
     long tick = -1;
+    /** The total delay of the timer when the deadline was set. */
+    long postponedNanos;
 
     @Nullable
     TimerEntry next;

@@ -5,7 +5,7 @@ import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
-import io.weir.node.dataplane.loop.DirectBuffers;
+import io.weir.node.dataplane.loop.NetworkMemory;
 import io.weir.node.dataplane.tls.ClientHelloHandler.TlsAlert;
 import io.weir.node.dataplane.tls.TlsConnection;
 import io.weir.node.decide.tls.ClientHelloParser;
@@ -98,7 +98,7 @@ final class SniRouter {
                 return;
             }
             ByteBuf before = held;
-            held = before == null ? in : DirectBuffers.join(before, in);
+            held = before == null ? in : NetworkMemory.join(before, in);
             HelloParseResult reading = ClientHelloParser.read(ByteBufUtil.getBytes(held));
             if (reading instanceof HelloParseResult.Complete complete) {
                 done = true;

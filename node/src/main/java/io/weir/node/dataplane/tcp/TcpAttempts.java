@@ -9,9 +9,11 @@ import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
 import io.weir.config.model.Upstream.ProxyProtocol;
 import io.weir.config.model.Upstream.Retry;
+import io.weir.config.model.Upstream.UpstreamTimeouts;
 import io.weir.node.dataplane.exchange.LoopExchanges;
 import io.weir.node.dataplane.exchange.ProxiedAddresses;
 import io.weir.node.dataplane.loop.LoopContext;
+import io.weir.node.dataplane.loop.Sockets;
 import io.weir.node.dataplane.tls.EndpointTls;
 import io.weir.node.dataplane.tls.TlsFailure;
 import io.weir.node.dataplane.upstream.Handshakes;
@@ -23,7 +25,6 @@ import io.weir.node.state.TcpRecord.TcpCloseReason;
 import io.weir.node.state.UpstreamPlan;
 import io.weir.protocol.http.Method;
 import java.net.InetSocketAddress;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** Tries endpoints in turn until one connects. Failed attempts sent no data, so retrying is always safe. Confined to its loop. */
@@ -42,6 +43,9 @@ final class TcpAttempts {
     private int failures;
     private int otherAddresses;
     private int begun;
+    /** What remains of the connect timeout after the time for a failover. */
+    private long restToConnectNanos;
+
     private @Nullable EndpointPlan reached;
 
     /**
@@ -95,7 +99,8 @@ final class TcpAttempts {
             if (isOver()) {
                 connecting.channel().close();
             } else if (!connecting.isSuccess()) {
-                failed(this, TcpCloseReason.CONNECT_FAILED);
+                boolean own = connecting.cause() instanceof Sockets.NoSocketException;
+                failed(this, own ? TcpCloseReason.OVERLOADED : TcpCloseReason.CONNECT_FAILED);
             } else if (known == null) {
                 UpstreamProxyHeader.send(header, connecting.channel());
                 side.allowHalfClosure();
@@ -155,7 +160,9 @@ final class TcpAttempts {
             return;
         }
         loop.counters().begun(target.status());
-        connection.setDeadline(System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(connectMillis()));
+        UpstreamTimeouts timeouts = upstream.model().timeouts();
+        restToConnectNanos = timeouts.connect().minus(timeouts.failover()).toNanos();
+        connection.setDeadline(System.nanoTime() + timeouts.failover().toNanos());
         Attempt attempt = new Attempt(target);
         current = attempt;
         EndpointTls tls = (EndpointTls) target.tls();
@@ -175,7 +182,11 @@ final class TcpAttempts {
         EndpointPlan target = attempt.target;
         traffic.pools().closed(target);
         int max = upstream.model().health().passive().consecutiveFailures();
-        loop.counters().failed(target, max, loop.ejected());
+        if (why == TcpCloseReason.OVERLOADED) {
+            loop.counters().ended(target.status());
+        } else {
+            loop.counters().failed(target, max, loop.ejected());
+        }
         retry(target, why);
     }
 
@@ -190,9 +201,7 @@ final class TcpAttempts {
         }
         excluded |= upstream.bit(target);
         failures++;
-        boolean wanted = retries.afterFailure(Retry.Condition.CONNECT_FAILURE, Method.GET, failures, false, true, false)
-                .isRetry();
-        if (wanted) {
+        if (isRetried(failures)) {
             next();
         } else {
             connection.onUnreachable(why);
@@ -213,10 +222,27 @@ final class TcpAttempts {
     /** Times out the current attempt. */
     void onTimeout() {
         Attempt attempt = current;
-        if (attempt != null) {
-            attempt.abandon();
+        if (attempt != null && restToConnectNanos > 0 && !hasAlternative(attempt.target)) {
+            connection.setDeadline(System.nanoTime() + restToConnectNanos);
+            restToConnectNanos = 0;
+        } else if (attempt != null) {
             failed(attempt, TcpCloseReason.CONNECT_FAILED);
+            attempt.abandon();
         }
+    }
+
+    private boolean hasAlternative(EndpointPlan slow) {
+        boolean retried =
+                RetryRules.triesOtherAddress(slow.origin().addresses(), otherAddresses) || isRetried(failures + 1);
+        return retried
+                && loop.picker().pickFor(upstream, client, loop.counters(), excluded | upstream.bit(slow), (int)
+                                loop.random())
+                        != null;
+    }
+
+    private boolean isRetried(int failed) {
+        return retries.afterFailure(Retry.Condition.CONNECT_FAILURE, Method.GET, failed, false, true, false)
+                .isRetry();
     }
 
     /** Releases the endpoint without affecting its health. */

@@ -9,8 +9,8 @@ import io.weir.node.dataplane.exchange.ListenerState;
 import io.weir.node.dataplane.exchange.LoopExchanges;
 import io.weir.node.dataplane.exchange.LoopExchanges.OpenConnection;
 import io.weir.node.dataplane.exchange.ProxiedAddresses;
-import io.weir.node.dataplane.loop.DirectBuffers;
 import io.weir.node.dataplane.loop.LoopContext;
+import io.weir.node.dataplane.loop.NetworkMemory;
 import io.weir.node.dataplane.loop.TimerEntry;
 import io.weir.node.dataplane.tcp.TcpAttempts.UpstreamProxyHeader;
 import io.weir.node.dataplane.tls.ClientHelloHandler.TlsAlert;
@@ -97,6 +97,11 @@ public final class TcpConnection implements OpenConnection {
             return;
         }
         summary.begin(peer.getAddress());
+        if (!traffic.hasMemory()) {
+            loop.recorder().connectionRefused(gate.name(), ConnectionRefusal.OVERLOADED);
+            finish(TcpCloseReason.OVERLOADED);
+            return;
+        }
         counted = gate.enter();
         if (counted) {
             setDeadline(System.nanoTime() + gate.settings().headNanos());
@@ -177,7 +182,7 @@ public final class TcpConnection implements OpenConnection {
         phase = Phase.CONNECT;
         recordServerName(serverName);
         client.setReading(false);
-        idleNanos = upstream.model().timeouts().idle().toNanos();
+        idleNanos = upstream.model().timeouts().tcpIdle().toNanos();
         meter = loop.recorder().tcpBegun(gate.name(), upstream.name());
         TcpAttempts begun = new TcpAttempts(
                 this,
@@ -209,7 +214,7 @@ public final class TcpConnection implements OpenConnection {
     /** Handles bytes received before or after relaying. */
     void onBytes(TcpSide side, ByteBuf in) {
         if (side == client && (phase == Phase.START || phase == Phase.CONNECT)) {
-            pending = pending == null ? in : DirectBuffers.join(pending, in);
+            pending = pending == null ? in : NetworkMemory.join(pending, in);
         } else {
             in.release();
         }

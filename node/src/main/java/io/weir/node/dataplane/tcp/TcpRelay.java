@@ -75,6 +75,9 @@ final class TcpRelay {
         TcpSide to = other(from);
         to.write(in);
         if (!to.isWritable()) {
+            to.flush();
+        }
+        if (!to.isWritable()) {
             from.setReading(false);
         }
     }

@@ -7,7 +7,7 @@ import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.ssl.SslHandler;
-import io.weir.node.dataplane.loop.DirectBuffers;
+import io.weir.node.dataplane.loop.NetworkMemory;
 import io.weir.node.dataplane.tls.TlsResources.ChallengeCertificates;
 import io.weir.node.decide.tls.ClientHello;
 import io.weir.node.decide.tls.ClientHelloParser;
@@ -45,7 +45,7 @@ public final class ClientHelloHandler extends ChannelInboundHandlerAdapter {
             return;
         }
         ByteBuf before = held;
-        held = before == null ? in : DirectBuffers.join(before, in);
+        held = before == null ? in : NetworkMemory.join(before, in);
         HelloParseResult reading = ClientHelloParser.read(ByteBufUtil.getBytes(held));
         if (reading instanceof HelloParseResult.Complete complete) {
             choose(context, complete.hello());

@@ -19,7 +19,9 @@ final class ConnectionKeepAlive {
     private boolean suspect;
     private long pingSentAt;
     private long receivedAt;
-    private long activityAt;
+    /** Whether only ping acks have arrived since the last ping. */
+    private boolean still;
+
     private long since;
 
     enum Action {
@@ -34,7 +36,7 @@ final class ConnectionKeepAlive {
 
     ConnectionKeepAlive(long now) {
         receivedAt = now;
-        activityAt = now;
+
         since = now;
     }
 
@@ -59,9 +61,11 @@ final class ConnectionKeepAlive {
         return relieved;
     }
 
-    /** Records data other than a ping ack. */
-    void onActivity() {
-        activityAt = receivedAt;
+    /** Records a response head or data. Returns whether {@link #next} has become earlier. */
+    boolean onActivity() {
+        boolean earlier = still;
+        still = false;
+        return earlier;
     }
 
     /** Whether to withhold new exchanges until data arrives. */
@@ -81,6 +85,7 @@ final class ConnectionKeepAlive {
 
     /** Records a sent ping. */
     void pingSent(long now) {
+        still = true;
         if (!pingSent) {
             pingSent = true;
             pingSentAt = now;
@@ -96,7 +101,7 @@ final class ConnectionKeepAlive {
             return since + idleNanos;
         }
         long quietSince = receivedAt - since > 0 ? receivedAt : since;
-        return quietSince + (activityAt == receivedAt ? QUIET_NANOS : STILL_NANOS);
+        return quietSince + (still ? STILL_NANOS : QUIET_NANOS);
     }
 
     Action check(long now, long idleNanos) {

@@ -99,18 +99,14 @@ public final class HealthProbe extends ChannelInboundHandlerAdapter {
             return;
         }
         loop.timer().set(clock, System.nanoTime() + settings.timeout().toNanos());
-        ChannelFuture connecting = loop.transport()
-                .connect(
-                        loop.events(),
-                        endpoint,
-                        (int) Math.max(1, settings.timeout().toMillis()),
-                        new ChannelInitializer<Channel>() {
-                            @Override
-                            protected void initChannel(Channel created) {
-                                secure(created);
-                                created.pipeline().addLast(NAME, HealthProbe.this);
-                            }
-                        });
+        ChannelFuture connecting = loop.connectProbe(
+                endpoint, (int) Math.max(1, settings.timeout().toMillis()), new ChannelInitializer<Channel>() {
+                    @Override
+                    protected void initChannel(Channel created) {
+                        secure(created);
+                        created.pipeline().addLast(NAME, HealthProbe.this);
+                    }
+                });
         channel = connecting.channel();
         connecting.addListener(connected -> {
             if (!connected.isSuccess()) {

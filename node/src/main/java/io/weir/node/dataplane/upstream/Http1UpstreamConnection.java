@@ -9,8 +9,9 @@ import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
-import io.netty.channel.ConnectTimeoutException;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
+import io.netty.channel.socket.ChannelOutputShutdownEvent;
+import io.netty.channel.socket.ChannelOutputShutdownException;
 import io.netty.channel.socket.DuplexChannel;
 import io.netty.channel.socket.DuplexChannelConfig;
 import io.netty.handler.ssl.SslCloseCompletionEvent;
@@ -30,6 +31,8 @@ import io.weir.node.state.EndpointPlan;
 import io.weir.protocol.http.ParsedRequest;
 import io.weir.protocol.http.ParsedResponse;
 import java.nio.ByteBuffer;
+import java.nio.channels.ClosedChannelException;
+import java.nio.channels.NotYetConnectedException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -58,6 +61,9 @@ public final class Http1UpstreamConnection extends ChannelInboundHandlerAdapter 
     private boolean inputEnded;
     private boolean closedHere;
     private boolean bound;
+    private boolean blocked;
+    private boolean outputFailed;
+    private boolean outOfMemory;
     private @Nullable Channel client;
     /** Of the pool when it was opened. */
     final int generation;
@@ -84,7 +90,7 @@ public final class Http1UpstreamConnection extends ChannelInboundHandlerAdapter 
     public void handlerAdded(ChannelHandlerContext own) {
         if (tls != null && context != null) {
             ssl = tls.handler(context, own.alloc());
-            own.pipeline().addFirst(ssl);
+            own.pipeline().addBefore(own.name(), null, ssl);
         }
     }
 
@@ -101,6 +107,7 @@ public final class Http1UpstreamConnection extends ChannelInboundHandlerAdapter 
 
     void opened(Channel newChannel) {
         channel = newChannel;
+        channel.config().setAutoClose(false); // a failed write must not discard a response that has arrived
     }
 
     TimerEntry idle() {
@@ -214,12 +221,14 @@ public final class Http1UpstreamConnection extends ChannelInboundHandlerAdapter 
 
     @Override
     public boolean isWritable() {
-        return channel().isWritable();
+        boolean writable = channel().isWritable();
+        blocked |= !writable;
+        return writable;
     }
 
     @Override
     public void setReading(boolean newReading) {
-        if (reading != newReading) {
+        if (reading != newReading && (newReading || !outputFailed)) {
             reading = newReading;
             channel().config().setAutoRead(newReading);
         }
@@ -262,6 +271,7 @@ public final class Http1UpstreamConnection extends ChannelInboundHandlerAdapter 
     /** Enables half-close. Over TLS, closing one direction closes both. */
     void becomesTunnel() {
         requestSent = false;
+        channel().config().setAutoClose(true);
         if (ssl == null && channel().config() instanceof DuplexChannelConfig duplex) {
             duplex.setAllowHalfClosure(true);
         }
@@ -270,7 +280,7 @@ public final class Http1UpstreamConnection extends ChannelInboundHandlerAdapter 
     /** Ends the exchange; {@code keeps} if the endpoint allows reuse. */
     void responseCompleted(boolean keeps) {
         used = true;
-        if (keeps && requestSent && isOpen()) {
+        if (keeps && requestSent && !outputFailed && isOpen()) {
             setReading(true);
             Channel owner = client;
             client = null;
@@ -296,7 +306,11 @@ public final class Http1UpstreamConnection extends ChannelInboundHandlerAdapter 
         if (whose == null) {
             return;
         }
-        if (response.endsWithConnection() && !cutOff && (ssl == null || endedInOrder)) {
+        if (outOfMemory) {
+            whose.onFailure(UpstreamFailure.NO_MEMORY);
+        } else if (outOfMemory) {
+            whose.onFailure(UpstreamFailure.NO_MEMORY);
+        } else if (response.endsWithConnection() && !cutOff && (ssl == null || endedInOrder)) {
             whose.onBody(Unpooled.EMPTY_BUFFER, 0, 0, true);
         } else {
             whose.onFailure(refused && !response.isBegun() ? UpstreamFailure.TLS : UpstreamFailure.RESET);
@@ -312,15 +326,29 @@ public final class Http1UpstreamConnection extends ChannelInboundHandlerAdapter 
         } else if (event instanceof ChannelInputShutdownEvent && response.isTunnel() && !inputEnded) {
             inputEnded = true;
             response.endTunnel();
+        } else if (event instanceof ChannelOutputShutdownEvent && !response.isTunnel()) {
+            onOutputFailed();
         }
     }
 
     @Override
     public void channelWritabilityChanged(ChannelHandlerContext context) {
-        ResponseSink whose = response.sink();
-        if (whose != null && context.channel().isWritable()) {
-            whose.onUpstreamWritable();
+        if (blocked && context.channel().isWritable()) {
+            blocked = false;
+            ResponseSink whose = response.sink();
+            if (whose != null) {
+                whose.onUpstreamWritable();
+            }
         }
+    }
+
+    /**
+     * The endpoint has closed the connection, perhaps after an early response such as 413. Reading goes on to the end of the
+     * input, which is already in the kernel.
+     */
+    private void onOutputFailed() {
+        outputFailed = true;
+        setReading(true);
     }
 
     @Override
@@ -330,7 +358,18 @@ public final class Http1UpstreamConnection extends ChannelInboundHandlerAdapter 
             refused = true;
             pool.tlsFailed(cause);
         }
-        context.close();
+        outOfMemory |= cause instanceof OutOfMemoryError;
+        boolean writeFailed = cause instanceof ChannelOutputShutdownException
+                || cause instanceof ClosedChannelException
+                || cause instanceof NotYetConnectedException;
+        if (writeFailed && response.sink() != null && !response.isTunnel()) {
+            onOutputFailed();
+        } else {
+            // An endpoint that responds early resets the connection by closing it; after a whole request, a reset is a
+            // failure.
+            cutOff |= requestSent;
+            context.close();
+        }
     }
 
     /** Opens an HTTP/1.1 connection: TCP, then TLS if configured, both within the connect timeout. Confined to its loop. */
@@ -371,9 +410,9 @@ public final class Http1UpstreamConnection extends ChannelInboundHandlerAdapter 
         private void connected(ChannelFuture connecting) {
             SslHandler ssl = connection.ssl();
             if (!connecting.isSuccess()) {
-                boolean late = connecting.cause() instanceof ConnectTimeoutException;
+
                 pool.closed(connection); // it was never active
-                wait.fail(late ? UpstreamFailure.CONNECT_TIMEOUT : UpstreamFailure.CONNECT);
+                wait.fail(UpstreamFailure.ofConnect(connecting.cause()));
             } else if (ssl == null) {
                 pool.opened(connection, wait);
             } else {

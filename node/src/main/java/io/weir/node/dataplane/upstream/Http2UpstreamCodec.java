@@ -20,6 +20,7 @@ import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2PromisedRequestVerifier;
 import io.netty.handler.codec.http2.Http2Settings;
 import io.netty.handler.codec.http2.UniformStreamByteDistributor;
+import io.weir.node.dataplane.loop.StreamWindow;
 import io.weir.node.dataplane.upstream.FrameBudget.BudgetedFrameReader;
 
 /**
@@ -28,8 +29,6 @@ import io.weir.node.dataplane.upstream.FrameBudget.BudgetedFrameReader;
  * @param budget limits overhead frames
  */
 record Http2UpstreamCodec(Http2ConnectionDecoder decoder, Http2ConnectionEncoder encoder, FrameBudget budget) {
-    /** Response bytes that an endpoint may send ahead of the client: the memory cost of a slow client. */
-    static final int STREAM_WINDOW = 128 * 1024;
 
     /** The window for all streams together, which the gateway always refills. */
     static final int CONNECTION_WINDOW = 16 * 1024 * 1024;
@@ -62,7 +61,7 @@ record Http2UpstreamCodec(Http2ConnectionDecoder decoder, Http2ConnectionEncoder
     static Http2Settings settings() {
         return new Http2Settings()
                 .pushEnabled(false)
-                .initialWindowSize(STREAM_WINDOW)
+                .initialWindowSize(StreamWindow.MIN_BYTES)
                 .maxHeaderListSize(HeadScratch.MAX_LENGTH);
     }
 

@@ -92,7 +92,7 @@ final class Http2UpstreamConnection {
 
     /** Reserves a stream; requires {@link #hasRoom}. */
     Http2UpstreamStream take() {
-        Http2UpstreamStream taken = new Http2UpstreamStream(this, used && streams == 0);
+        Http2UpstreamStream taken = new Http2UpstreamStream(this, loop.memory(), used && streams == 0);
         if (streams++ == 0) {
             keepAlive.busy(System.nanoTime());
             watch();
@@ -171,7 +171,9 @@ final class Http2UpstreamConnection {
 
     /** Records data other than a ping ack. */
     void onActivity() {
-        keepAlive.onActivity();
+        if (keepAlive.onActivity()) {
+            watch();
+        }
     }
 
     private void checkKeepAlive(long now) {

@@ -133,10 +133,11 @@ final class Http2UpstreamHandler extends Http2ConnectionHandler {
         }
     }
 
-    /** Enlarges the stream's receive window. */
+    /** Changes the stream's receive window. */
     void widen(Http2Stream stream, int bytes) {
         try {
             decoder().flowController().incrementWindowSize(stream, bytes);
+            flushSoon();
         } catch (Http2Exception e) {
             onError(context(), true, e);
         }

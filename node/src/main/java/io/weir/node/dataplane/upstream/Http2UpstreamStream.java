@@ -11,6 +11,8 @@ import io.weir.node.dataplane.body.BodyReader;
 import io.weir.node.dataplane.body.BodyReader.Framing;
 import io.weir.node.dataplane.loop.Chunks;
 import io.weir.node.dataplane.loop.HeadBuffer;
+import io.weir.node.dataplane.loop.NetworkMemory;
+import io.weir.node.dataplane.loop.Pace;
 import io.weir.node.dataplane.loop.StreamWindow;
 import io.weir.protocol.http.ParsedRequest;
 import io.weir.protocol.http.ParsedResponse;
@@ -20,12 +22,12 @@ import org.jspecify.annotations.Nullable;
 /** One exchange on a {@link Http2UpstreamConnection}. Confined to its loop. */
 final class Http2UpstreamStream implements UpstreamStream {
     /** Request bytes that may queue behind flow control or the connection before backpressure applies. */
-    static final int MAX_QUEUED = 32 * 1024;
+    static final int MAX_QUEUED = Pace.SLOW_BYTES;
 
     private final Http2UpstreamConnection connection;
     private final boolean onUsed;
     private final BodyReader body = new BodyReader();
-    private final StreamWindow window = new StreamWindow(Http2UpstreamCodec.STREAM_WINDOW);
+    private final StreamWindow window;
     private @Nullable ResponseSink sink;
     private @Nullable Http2Stream stream;
     private UpstreamFailure reason = UpstreamFailure.RESET;
@@ -43,7 +45,8 @@ final class Http2UpstreamStream implements UpstreamStream {
     private int queued;
 
     /** @param onUsed whether the connection was idle before, and so may be stale */
-    Http2UpstreamStream(Http2UpstreamConnection connection, boolean onUsed) {
+    Http2UpstreamStream(Http2UpstreamConnection connection, NetworkMemory memory, boolean onUsed) {
+        this.window = new StreamWindow(memory, StreamWindow.MIN_BYTES);
         this.connection = connection;
         this.onUsed = onUsed;
     }
@@ -139,8 +142,8 @@ final class Http2UpstreamStream implements UpstreamStream {
         if (newReading && held > 0 && known != null) {
             int back = held;
             held = 0;
-            connection.frames().consumeBytes(known, back);
             widen(back);
+            connection.frames().consumeBytes(known, back);
         }
     }
 
@@ -295,6 +298,7 @@ final class Http2UpstreamStream implements UpstreamStream {
             return all;
         }
         held += all;
+        window.held();
         return 0;
     }
 
@@ -303,7 +307,7 @@ final class Http2UpstreamStream implements UpstreamStream {
         int more = known == null || over
                 ? 0
                 : window.taken(taken, reading, connection.frames().roundTripNanos());
-        if (known != null && more > 0) {
+        if (known != null && more != 0) {
             connection.frames().widen(known, more);
         }
     }

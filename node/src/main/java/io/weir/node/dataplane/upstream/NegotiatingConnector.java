@@ -4,12 +4,12 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.netty.channel.ConnectTimeoutException;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.weir.config.model.Upstream.UpstreamProtocol;
 import io.weir.node.dataplane.loop.LoopContext;
+import io.weir.node.dataplane.loop.Sockets;
 import io.weir.node.dataplane.loop.TimerEntry;
 import io.weir.node.dataplane.tls.EndpointTls;
 import io.weir.node.dataplane.upstream.UpstreamPools.EndpointSettings;
@@ -59,8 +59,7 @@ final class NegotiatingConnector extends ChannelInboundHandlerAdapter {
         ChannelFuture connecting = loop.connect(terms.endpoint(), terms.connectMillis(), this);
         connecting.addListener(done -> {
             if (!done.isSuccess()) {
-                boolean late = done.cause() instanceof ConnectTimeoutException;
-                pool.notOpened(late ? UpstreamFailure.CONNECT_TIMEOUT : UpstreamFailure.CONNECT); // it was never active
+                pool.notOpened(UpstreamFailure.ofConnect(done.cause())); // it was never active
             }
         });
     }
@@ -70,7 +69,7 @@ final class NegotiatingConnector extends ChannelInboundHandlerAdapter {
         EndpointTls tls = terms.tls();
         if (tls != null && context != null) {
             ssl = tls.handler(context, own.alloc());
-            own.pipeline().addFirst(ssl);
+            own.pipeline().addBefore(own.name(), null, ssl);
         }
     }
 
@@ -122,6 +121,8 @@ final class NegotiatingConnector extends ChannelInboundHandlerAdapter {
         loop.timer().remove(clock);
         Http2UpstreamConnection connection = new Http2UpstreamConnection(pool, loop, scratch, context != null);
         loop.timer().set(connection.clock(), deadline);
+        own.channel().config().setWriteBufferWaterMark(Sockets.SHARED_WATER_MARK); // each stream limits its own share
+
         own.pipeline().replace(this, null, connection.frames());
     }
 

@@ -1,5 +1,8 @@
 package io.weir.node.dataplane.upstream;
 
+import io.netty.channel.ConnectTimeoutException;
+import io.weir.node.dataplane.loop.Sockets;
+
 /** Why an upstream attempt failed. */
 public enum UpstreamFailure {
     /** The connection was refused, or the endpoint has no address. Nothing was sent. */
@@ -10,6 +13,10 @@ public enum UpstreamFailure {
     TLS,
     /** All connections are busy and the queue is full. Nothing was sent. */
     OVERLOADED,
+    /** The node could not open a socket. Nothing was sent. */
+    NO_SOCKET,
+    /** The node has no memory for the response. */
+    NO_MEMORY,
     /** The endpoint refused the request without processing it. */
     REFUSED,
     /** The head exceeds the endpoint's limit, which is not an endpoint fault. Nothing was sent. */
@@ -19,5 +26,13 @@ public enum UpstreamFailure {
     /** The response is not valid HTTP. */
     MALFORMED,
     /** The response timed out. */
-    TIMEOUT
+    TIMEOUT;
+
+    /** Classifies the failure of a connection attempt. */
+    static UpstreamFailure ofConnect(Throwable cause) {
+        if (cause instanceof Sockets.NoSocketException) {
+            return NO_SOCKET;
+        }
+        return cause instanceof ConnectTimeoutException ? CONNECT_TIMEOUT : CONNECT;
+    }
 }

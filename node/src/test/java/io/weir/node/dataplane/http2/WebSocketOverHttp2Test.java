@@ -296,7 +296,7 @@ final class WebSocketOverHttp2Test {
                 FrameClient client = client(gateway)) {
             int stream = open(client);
             CompletableFuture<Void> drained =
-                    gateway.plane().drain(Duration.ofSeconds(20)).toCompletableFuture();
+                    gateway.plane().drain(Duration.ofSeconds(20), Duration.ZERO).toCompletableFuture();
             assertThat(frame(client, stream, 0).code()).isEqualTo(1001);
             assertThat(heard.join()).isEqualTo(1001);
             client.data(stream, true, Frames.masked(Frames.CLOSE, Frames.code(1001)));

@@ -93,6 +93,37 @@ final class LoopTimerTest {
     }
 
     @Test
+    void deadlinesLeaveOutTheTimeThatTheLoopWasLate() {
+        Alarm alarm = new Alarm(new Random(2));
+        alarms.add(alarm);
+        timer.postpone(1000 * TICK); // before it was set
+        alarm.setTo(now + 60 * TICK);
+        timer.postpone(170 * TICK);
+        timer.advance(now + 180 * TICK);
+        timer.advance(now + 229 * TICK);
+        assertThat(alarm.rung).isZero();
+        timer.advance(now + 232 * TICK);
+        assertThat(alarm.rung).isEqualTo(1);
+    }
+
+    @Test
+    void aFailingEntryStopsNoOther() {
+        timer.set(
+                new TimerEntry() {
+                    @Override
+                    protected void onDeadline(long nowNanos) {
+                        throw new StackOverflowError();
+                    }
+                },
+                now + TICK);
+        Alarm alarm = new Alarm(new Random(2));
+        alarms.add(alarm);
+        alarm.setTo(now + TICK);
+        timer.advance(now + 3 * TICK);
+        assertThat(alarm.rung).isEqualTo(1);
+    }
+
+    @Test
     void aDeadlineThatIsMovedForwardPassesEarlier() {
         Alarm alarm = new Alarm(new Random(2));
         alarms.add(alarm);

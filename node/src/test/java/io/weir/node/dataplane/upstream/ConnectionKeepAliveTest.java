@@ -34,7 +34,7 @@ final class ConnectionKeepAliveTest {
     }
 
     @Test
-    void whoIsSilentWithExchangesUnderWayIsAskedAndThenGivenUp() {
+    void closesABusyConnectionAfterAPingTimeout() {
         pulse.busy(at(50));
         assertThat(look(69))
                 .as("long silent before, but nothing was wanted then")
@@ -46,7 +46,25 @@ final class ConnectionKeepAliveTest {
     }
 
     @Test
-    void whoOnlyAnswersIsNotAskedAgainBeforeFiveMinutes() {
+    void pingsANewConnectionThatHasOnlySentItsSettings() {
+        pulse.onReceived(at(1));
+        pulse.busy(at(1));
+        assertThat(look(21)).isEqualTo(Action.ASK);
+    }
+
+    @Test
+    void dataAfterAPingBringsTheNextCheckForward() {
+        pulse.busy(at(0));
+        pulse.pingSent(at(20));
+        pulse.onReceived(at(21));
+        pulse.onReceived(at(40));
+        assertThat(pulse.onActivity()).as("the timer must be set again").isTrue();
+        assertThat(pulse.next(IDLE)).isEqualTo(at(60));
+        assertThat(pulse.onActivity()).isFalse();
+    }
+
+    @Test
+    void pingsAStillConnectionOnlyEveryFiveMinutes() {
         pulse.busy(at(0));
         pulse.pingSent(at(20));
         pulse.onReceived(at(21));

@@ -64,7 +64,7 @@ final class ResponseConversion implements ResponseTranslation {
             problem(TransformProblems.TOO_LARGE, to);
         } else {
             conversion = found;
-            body = new ByteArrayOutputStream((int) Math.max(256, lines.length()));
+            body = new ByteArrayOutputStream(1024); // grows with the data, which is what the node budgets
         }
     }
 

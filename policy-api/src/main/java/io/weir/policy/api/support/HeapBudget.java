@@ -7,7 +7,7 @@ public final class HeapBudget {
     /** For responses being received into the caches. */
     public static final HeapBudget ARRIVING_RESPONSES = new HeapBudget();
 
-    /** For request bodies buffered for filters. */
+    /** For request and response bodies that are buffered for filters. */
     public static final HeapBudget COLLECTED_BODIES = new HeapBudget();
 
     private static final int PART = 4;

@@ -3,6 +3,7 @@ package io.weir.policy.api.testkit;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /** Waiting on a condition, with a bound. */
@@ -24,10 +25,14 @@ public final class Await {
 
     /** What a counter that has moved stands at when nothing moves any more. */
     public static long settled(AtomicLong moving) {
+        return settled(moving::get);
+    }
+
+    public static long settled(LongSupplier moving) {
         long[] last = {-1};
         int[] still = {0};
         until(() -> "settled at " + last[0], () -> {
-            long now = moving.get();
+            long now = moving.getAsLong();
             still[0] = now == last[0] && now > 0 ? still[0] + 1 : 0;
             last[0] = now;
             return still[0] == 40;

@@ -1,0 +1,26 @@
+package io.weir.node.dataplane.loop;
+
+import io.netty.channel.IoEventLoop;
+import io.netty.channel.IoHandlerFactory;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.SingleThreadIoEventLoop;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import io.weir.node.state.EssentialThreads;
+import java.util.concurrent.Executor;
+
+/** The event loops of a node. Netty only logs the error that ends a loop; here it ends the process. */
+public final class EventLoops extends MultiThreadIoEventLoopGroup {
+    public EventLoops(int loops, IoHandlerFactory handlers) {
+        super(loops, new DefaultThreadFactory("weir-loop"), handlers);
+    }
+
+    @Override
+    protected IoEventLoop newChild(Executor executor, IoHandlerFactory handlers, Object... args) {
+        return new SingleThreadIoEventLoop(this, executor, handlers) {
+            @Override
+            protected void run() {
+                EssentialThreads.run(super::run);
+            }
+        };
+    }
+}

@@ -1,0 +1,145 @@
+package io.weir.node.dataplane.loop;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.PooledByteBufAllocator;
+import io.netty.util.internal.PlatformDependent;
+import java.util.concurrent.atomic.AtomicLong;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The network buffers of a node and their budget. The budget is kept by reading less and by rejecting new requests, never
+ * by failing an allocation, which would cut off a response. Thread-safe.
+ *
+ * <p>The pooled allocator is used because it can tell the bytes in use from those that it only keeps for reuse.
+ */
+public class NetworkMemory extends PooledByteBufAllocator {
+    private static final Logger LOG = LoggerFactory.getLogger(NetworkMemory.class);
+    private static final int MIB = 1 << 20;
+    private static final int PAGE_BYTES = 8192;
+    /** Chunks of 1 MiB. */
+    private static final int CHUNK_ORDER = 7;
+
+    private static final int MAX_ARENAS = 8;
+    private static final int MAX_CACHED_BUFFERS = 64;
+    private static final long SAMPLE_NANOS = 4_000_000;
+    private static final long LOG_NANOS = 60_000_000_000L;
+
+    private final long limit;
+    private final AtomicLong windows = new AtomicLong();
+    private final AtomicLong sampledAt = new AtomicLong(System.nanoTime() - SAMPLE_NANOS);
+    private volatile Level level = Level.PLENTY;
+    private volatile long loggedAt = System.nanoTime() - LOG_NANOS;
+
+    /** How much of the budget is in use. */
+    public enum Level {
+        /** Below a quarter: buffers may be spent on speed and on retries. */
+        PLENTY,
+        NORMAL,
+        /** From half: reads are small, and no large body is buffered whole. */
+        SCARCE,
+        /** From seven eighths: new requests are rejected. The rest is for those in progress. */
+        EXHAUSTED;
+
+        static Level of(long used, long limit) {
+            if (used < limit / 2) {
+                return used < limit / 4 ? PLENTY : NORMAL;
+            }
+            return used < limit - limit / 8 ? SCARCE : EXHAUSTED;
+        }
+    }
+
+    /** @param limit the budget in bytes */
+    public NetworkMemory(long limit, int loops) {
+        super(
+                true,
+                0,
+                Math.min(loops, MAX_ARENAS),
+                PAGE_BYTES,
+                CHUNK_ORDER,
+                cachedBuffers(limit, loops),
+                cachedBuffers(limit, loops) / 4,
+                false);
+        this.limit = limit;
+    }
+
+    /** For each size and loop. One buffer of every cached size is about 200 KiB. */
+    private static int cachedBuffers(long limit, int loops) {
+        return (int) Math.min(MAX_CACHED_BUFFERS, limit / MIB / loops);
+    }
+
+    public final long limit() {
+        return limit;
+    }
+
+    /** Bytes in buffers that are in use. Visits the whole pool. */
+    public final long used() {
+        return pinnedDirectMemory();
+    }
+
+    /** Costs one counter read while the pool is small. Otherwise the level is at most 4 ms old. */
+    public final Level level() {
+        if (PlatformDependent.usedDirectMemory() < limit / 4) {
+            return Level.PLENTY;
+        }
+        long now = System.nanoTime();
+        long before = sampledAt.get();
+        if (now - before >= SAMPLE_NANOS && sampledAt.compareAndSet(before, now)) {
+            sample(now);
+        }
+        return level;
+    }
+
+    private void sample(long now) {
+        long used = used();
+        level = Level.of(used, limit);
+        if (level == Level.EXHAUSTED && now - loggedAt >= LOG_NANOS) {
+            loggedAt = now;
+            LOG.warn(
+                    "the node is low on memory: network buffers use {} of {} MiB. New requests get 503 until transfers"
+                            + " end; raise -Dio.netty.maxDirectMemory or add nodes",
+                    used / MIB,
+                    limit / MIB);
+        }
+    }
+
+    /** Whether there is room for optional buffering. */
+    public final boolean hasRoom() {
+        return level() == Level.PLENTY;
+    }
+
+    public final boolean isScarce() {
+        Level now = level();
+        return now == Level.SCARCE || now == Level.EXHAUSTED;
+    }
+
+    /**
+     * Reserves up to {@code wanted} bytes for an HTTP/2 window, which a peer may fill at any time. All windows share a
+     * quarter of the budget, and each gets at most half of what is left.
+     */
+    final int reserveWindow(int wanted) {
+        long max = limit / 4;
+        int granted = (int) Math.min(wanted, (max - windows.get()) / 2);
+        if (granted <= 0 || isScarce()) {
+            return 0;
+        }
+        if (windows.addAndGet(granted) > max) {
+            windows.addAndGet(-granted);
+            return 0;
+        }
+        return granted;
+    }
+
+    final void releaseWindow(int bytes) {
+        windows.addAndGet(-bytes);
+    }
+
+    /** Concatenates into a new buffer and releases both. Slices of the old one may still be in flight. */
+    public static ByteBuf join(ByteBuf before, ByteBuf more) {
+        ByteBuf both = before.alloc().buffer(before.readableBytes() + more.readableBytes());
+        both.writeBytes(before).writeBytes(more);
+        before.release();
+        more.release();
+        return both;
+    }
+}
