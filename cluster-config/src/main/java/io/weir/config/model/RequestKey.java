@@ -28,4 +28,9 @@ public record RequestKey(Kind kind, String name) {
         String word = kind.name().toLowerCase(java.util.Locale.ROOT);
         return name.isEmpty() ? word : word + ":" + name;
     }
+
+    /** Whether a value of this key is often enough to impersonate the client. */
+    public boolean mayBeSecret() {
+        return kind == Kind.HEADER || kind == Kind.COOKIE || kind == Kind.QUERY;
+    }
 }

@@ -2,9 +2,8 @@ package io.weir.node.admin;
 
 import org.apache.pekko.actor.typed.ActorSystem;
 
-/** A group of admin routes that brings its own services. */
-public abstract class AdminExtension {
-    AdminExtension() {}
-
-    abstract void register(AdminRoutes routes, AdminServices ports, ActorSystem<?> system);
+/** The admin routes of one feature. */
+public interface AdminExtension {
+    /** @param ports what all features share */
+    void register(AdminRoutes routes, AdminServices ports, ActorSystem<?> system);
 }

@@ -87,7 +87,7 @@ final class AdminRequestHandler {
 
     /** After an absence the node might accept a revoked token, so it synchronizes first. */
     private CompletionStage<Done> currentTokens() {
-        StalenessGuard freshness = ports.revocations().freshness();
+        StalenessGuard freshness = ports.tokenFreshness();
         long now = System.nanoTime();
         if (!freshness.isStale(now)) {
             return CompletableFuture.completedFuture(Done.getInstance());

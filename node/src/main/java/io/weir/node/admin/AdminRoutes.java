@@ -14,7 +14,7 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.jspecify.annotations.Nullable;
 
 /** The endpoint table: method, path, required role, summary and handler. It has a few dozen entries and is searched linearly. */
-final class AdminRoutes {
+public final class AdminRoutes {
     private final List<Resource> resources = new ArrayList<>();
     private final Set<Resource> forParts = new HashSet<>();
 

@@ -3,45 +3,33 @@ package io.weir.node.admin;
 import io.weir.node.state.AdminIssuer;
 import io.weir.node.state.AdminTokens;
 import io.weir.node.state.AuditLog;
-import io.weir.node.state.CertificateService;
 import io.weir.node.state.ClusterView;
 import io.weir.node.state.ConfigService;
-import io.weir.node.state.HealthService;
-import io.weir.node.state.LimitQuery;
 import io.weir.node.state.Limiter.Limiters;
-import io.weir.node.state.MaintenanceService;
-import io.weir.node.state.PurgeService;
-import io.weir.node.state.RevocationService;
-import io.weir.node.state.SessionService.SessionQuery;
-import io.weir.node.state.TrafficService;
-import io.weir.node.state.UsageService;
+import io.weir.node.state.StalenessGuard;
 import io.weir.protocol.admin.NodeReport;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
- * The services used by the admin API.
+ * What the admin server needs, and the resources of all features.
+ *
+ * @param tokenFreshness holds requests back while a revoked token might still count as valid here
+ * @param caughtUp whether the node has the revocations, tokens and switches of the cluster
  */
 public record AdminServices(
         NodeInfo node,
         ClusterView cluster,
         ConfigService config,
-        HealthService health,
-        SessionQuery sessions,
-        LimitQuery limits,
-        RevocationService revocations,
-        PurgeService purges,
         AdminTokens tokens,
         AdminIssuer issuer,
         AuditLog audit,
         Limiters limiters,
-        CertificateService certificates,
-        TrafficService traffic,
-        UsageService usage,
-        MaintenanceService maintenance,
+        StalenessGuard tokenFreshness,
+        BooleanSupplier caughtUp,
         Metrics metrics,
-        List<AdminExtension> extensions) {
+        AdminExtension resources) {
 
     /** This node's metrics. */
     public interface Metrics {

@@ -1,5 +1,6 @@
 package io.weir.node.admin;
 
+import io.weir.node.state.AdminRole;
 import io.weir.node.state.AuditLog;
 import io.weir.protocol.admin.AuditReport;
 import java.time.OffsetDateTime;
@@ -11,10 +12,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
+import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
 /** {@code /v1/audit}: admin API actions on all nodes, oldest first. */
-final class AuditResource {
+public final class AuditResource implements AdminExtension {
     private static final int MAX = 1000;
     private static final int USUALLY = 100;
 
@@ -23,8 +25,13 @@ final class AuditResource {
 
     private final AuditLog log;
 
-    AuditResource(AuditLog log) {
+    public AuditResource(AuditLog log) {
         this.log = log;
+    }
+
+    @Override
+    public void register(AdminRoutes routes, AdminServices ports, ActorSystem<?> system) {
+        routes.add("GET", "/v1/audit", AdminRole.VIEWER, "the audit log", this::get);
     }
 
     CompletionStage<HttpResponse> get(AdminRequest call) {

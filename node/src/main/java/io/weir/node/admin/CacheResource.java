@@ -1,6 +1,7 @@
 package io.weir.node.admin;
 
 import io.weir.config.model.EnumNames;
+import io.weir.node.state.AdminRole;
 import io.weir.node.state.PurgeService;
 import io.weir.policy.api.Caches;
 import io.weir.policy.api.Caches.Purge;
@@ -19,10 +20,11 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
 /** {@code /v1/cache}: inspects this node's caches and purges entries on all nodes. */
-final class CacheResource {
+public final class CacheResource implements AdminExtension {
     private static final String EXPECTED = "one of url, prefix, tag and all=true";
     private static final String ADDRESS = "http(s)://HOST/PATH, with the host that clients use";
     private static final int MAX = 5_000;
@@ -35,9 +37,16 @@ final class CacheResource {
     private final Executor blocking;
 
     /** @param blocking runs cache scans, which are slow on a large cache */
-    CacheResource(PurgeService desk, Executor blocking) {
+    public CacheResource(PurgeService desk, Executor blocking) {
         this.desk = desk;
         this.blocking = blocking;
+    }
+
+    @Override
+    public void register(AdminRoutes routes, AdminServices ports, ActorSystem<?> system) {
+        routes.add("GET", "/v1/cache", AdminRole.VIEWER, "cache statistics of this node", this::get)
+                .add("GET", "/v1/cache/lookup", AdminRole.VIEWER, "this node's cache entries for a URL", this::lookup)
+                .add("DELETE", "/v1/cache", AdminRole.OPERATOR, "purges cached responses on all nodes", this::purge);
     }
 
     CompletionStage<HttpResponse> get(AdminRequest call) {

@@ -5,6 +5,7 @@ import io.weir.config.parse.ValueParsers;
 import io.weir.node.decide.certificate.CertificateHosts;
 import io.weir.node.decide.certificate.CertificateRules.KeyKind;
 import io.weir.node.decide.certificate.ExpiryLevel;
+import io.weir.node.state.AdminRole;
 import io.weir.node.state.CertificateService;
 import io.weir.node.state.CertificateService.Outcome;
 import io.weir.node.state.CertificateService.Status;
@@ -26,15 +27,39 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.jspecify.annotations.Nullable;
 
 /** {@code /v1/certificates}: lists, uploads, deletes and orders certificates. */
-final class CertificateResource {
+public final class CertificateResource implements AdminExtension {
     private final ActorSystem<?> system;
     private final CertificateService desk;
     private final ConfigService config;
 
-    CertificateResource(ActorSystem<?> system, CertificateService desk, ConfigService config) {
+    public CertificateResource(ActorSystem<?> system, CertificateService desk, ConfigService config) {
         this.system = system;
         this.desk = desk;
         this.config = config;
+    }
+
+    @Override
+    public void register(AdminRoutes routes, AdminServices ports, ActorSystem<?> system) {
+        routes.add("GET", "/v1/certificates", AdminRole.VIEWER, "lists certificates, without their keys", this::list)
+                .add("GET", "/v1/certificates/{name}", AdminRole.VIEWER, "one of them", this::get)
+                .addWithBody(
+                        "PUT",
+                        "/v1/certificates/{name}",
+                        AdminRole.ADMIN,
+                        "uploads a certificate to all nodes",
+                        this::put)
+                .add(
+                        "DELETE",
+                        "/v1/certificates/{name}",
+                        AdminRole.ADMIN,
+                        "deletes an uploaded certificate",
+                        this::delete)
+                .add(
+                        "POST",
+                        "/v1/certificates/{name}/order",
+                        AdminRole.ADMIN,
+                        "renews a certificate with ACME",
+                        this::order);
     }
 
     CompletionStage<HttpResponse> list(AdminRequest call) {

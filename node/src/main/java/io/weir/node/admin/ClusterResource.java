@@ -1,6 +1,8 @@
 package io.weir.node.admin;
 
+import io.weir.node.state.AdminRole;
 import io.weir.node.state.ClusterView;
+import io.weir.node.state.HealthService;
 import io.weir.protocol.admin.ClusterReport;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -9,17 +11,31 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.jspecify.annotations.Nullable;
 
 /** {@code /v1/cluster}. */
-final class ClusterResource {
+public final class ClusterResource implements AdminExtension {
     private static final long REVISIONS_TIMEOUT_MILLIS = 3000;
 
     private final AdminServices ports;
+    private final HealthService health;
 
-    ClusterResource(AdminServices ports) {
+    public ClusterResource(AdminServices ports, HealthService health) {
         this.ports = ports;
+        this.health = health;
+    }
+
+    @Override
+    public void register(AdminRoutes routes, AdminServices unused, ActorSystem<?> system) {
+        routes.add("GET", "/v1/cluster", AdminRole.VIEWER, "the cluster members and their state", this::get)
+                .add(
+                        "DELETE",
+                        "/v1/cluster/cut-off/{name}",
+                        AdminRole.OPERATOR,
+                        "confirms that a cut-off node has stopped",
+                        this::forget);
     }
 
     CompletionStage<HttpResponse> get(AdminRequest call) {
@@ -53,9 +69,9 @@ final class ClusterResource {
     ClusterReport report(Map<String, Long> told, List<String> cutOff) {
         List<ClusterView.Node> members = ports.cluster().members();
         Map<String, Long> revisions = new HashMap<>(told);
-        Map<String, String> views = new HashMap<>(ports.health().viewHashes());
+        Map<String, String> views = new HashMap<>(health.viewHashes());
         revisions.put(ports.node().name(), ports.config().live().revision());
-        views.put(ports.node().name(), ports.health().viewHash());
+        views.put(ports.node().name(), health.viewHash());
         Set<@Nullable Object> knownRevisions = new HashSet<>();
         Set<@Nullable Object> knownViews = new HashSet<>();
         for (ClusterView.Node member : members) {

@@ -16,6 +16,8 @@ import io.weir.config.parse.UnknownNames;
 import io.weir.config.parse.Warnings;
 import io.weir.node.admin.AdminRequest.AdminCaller;
 import io.weir.node.admin.ConfigChange.Applied;
+import io.weir.node.state.CertificateService;
+import io.weir.node.state.ClusterView;
 import io.weir.node.state.ConfigService;
 import io.weir.node.state.ConfigService.Live;
 import io.weir.node.state.ConfigService.Outcome;
@@ -47,7 +49,7 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
  * Turns this node's requested changes into revisions, one revision at a time. Changes of single objects that are waiting share the next one. Each proposal
  * names its base revision; if another node was first, the edits are made again on top of its revision. Thread-safe.
  */
-final class ConfigChanges {
+public final class ConfigChanges {
     static final int MAX_PARTS = 1_000;
 
     private static final int MAX_WAITING = 256;
@@ -56,7 +58,7 @@ final class ConfigChanges {
     private static final Duration CATCH_UP = Duration.ofSeconds(2);
     private static final Duration BASELINE = Duration.ofMinutes(2);
 
-    private final AdminServices ports;
+    private final Services ports;
     private final ConfigService config;
     private final PartIndex index;
     private final Executor blocking;
@@ -69,9 +71,13 @@ final class ConfigChanges {
 
     private record Edited(Waiting waiting, String diff) {}
 
-    ConfigChanges(AdminServices ports, PartIndex index, Executor blocking) {
+    /** What a change consults besides the configuration. */
+    public record Services(
+            ClusterView cluster, UsageService usage, CertificateService certificates, RevocationService revocations) {}
+
+    ConfigChanges(ConfigService config, Services ports, PartIndex index, Executor blocking) {
         this.ports = ports;
-        this.config = ports.config();
+        this.config = config;
         this.index = index;
         this.blocking = blocking;
     }

@@ -3,6 +3,7 @@ package io.weir.node.admin;
 import io.weir.config.parse.ParseResult.InvalidTextException;
 import io.weir.config.parse.Parts.Pending;
 import io.weir.config.size.HeapGuard.HeapFullException;
+import io.weir.node.state.ConfigService;
 import io.weir.node.state.ConfigService.Outcome;
 import io.weir.protocol.admin.ProblemReport;
 import io.weir.protocol.http.Problem;
@@ -97,5 +98,17 @@ final class ConfigProblems {
 
     static ProblemReport unusable(String reason) {
         return ProblemReport.of(new Problem(409, "cannot-be-staged", "A node cannot use the configuration", reason));
+    }
+
+    /** @throws AdminException while the node is starting and has not received the cluster's configuration */
+    static ConfigService.Live requireLive(ConfigService config) {
+        ConfigService.Live live = config.live();
+        if (live.revision() == 0 && !config.ready()) {
+            String reason = config.failure().isEmpty()
+                    ? "it has not received the configuration of the cluster yet"
+                    : config.failure();
+            throw AdminException.of(503, "starting", "The node is starting", sentence(reason));
+        }
+        return live;
     }
 }

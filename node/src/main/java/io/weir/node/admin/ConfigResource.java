@@ -24,7 +24,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
 /** {@code /v1/config} and its parts. */
-final class ConfigResource {
+public final class ConfigResource implements AdminExtension {
     private static final String PART = "/v1/config/parts/{name}";
 
     private final ActorSystem<?> system;
@@ -34,15 +34,17 @@ final class ConfigResource {
     private final ConfigChanges changes;
 
     /** @param blocking parses and renders configurations, which is slow for large ones */
-    ConfigResource(ActorSystem<?> system, AdminServices ports, Executor blocking) {
+    public ConfigResource(
+            ActorSystem<?> system, ConfigService config, ConfigChanges.Services services, Executor blocking) {
         this.system = system;
-        this.config = ports.config();
+        this.config = config;
         this.blocking = blocking;
-        changes = new ConfigChanges(ports, index, blocking);
+        changes = new ConfigChanges(config, services, index, blocking);
     }
 
     /** Adds everything below {@code /v1/config}. */
-    void register(AdminRoutes routes) {
+    @Override
+    public void register(AdminRoutes routes, AdminServices ports, ActorSystem<?> unused) {
         routes.add("GET", "/v1/config", AdminRole.VIEWER, "the live configuration", this::get)
                 .addWithBody(
                         "PUT",
@@ -69,18 +71,6 @@ final class ConfigResource {
         new ObjectResource(system, config, changes, index, blocking).register(routes);
     }
 
-    /** @throws AdminException while the node is starting and has not received the cluster's configuration */
-    static ConfigService.Live live(ConfigService desk) {
-        ConfigService.Live live = desk.live();
-        if (live.revision() == 0 && !desk.ready()) {
-            String reason = desk.failure().isEmpty()
-                    ? "it has not received the configuration of the cluster yet"
-                    : desk.failure();
-            throw AdminException.of(503, "starting", "The node is starting", ConfigProblems.sentence(reason));
-        }
-        return live;
-    }
-
     /** The configuration schema of this node's release. */
     private CompletionStage<HttpResponse> schema(AdminRequest call) {
         call.allowQuery();
@@ -94,7 +84,7 @@ final class ConfigResource {
 
     private CompletionStage<HttpResponse> get(AdminRequest call) {
         call.allowQuery();
-        Live live = live(config);
+        Live live = ConfigProblems.requireLive(config);
         String part = part(call);
         return CompletableFuture.supplyAsync(
                 () -> {
@@ -133,7 +123,7 @@ final class ConfigResource {
 
     private CompletionStage<HttpResponse> list(AdminRequest call) {
         call.allowQuery();
-        Live live = live(config);
+        Live live = ConfigProblems.requireLive(config);
         return CompletableFuture.supplyAsync(
                 () -> {
                     Parts parts = live.configuration().parts();
@@ -191,7 +181,7 @@ final class ConfigResource {
     /** The configuration that a PUT of this request would result in. */
     CompletionStage<GatewayConfig> candidate(AdminRequest call) {
         call.allowQuery("part");
-        Live live = live(config);
+        Live live = ConfigProblems.requireLive(config);
         String part = PartAccess.named(call).orElse(Parts.MAIN);
         return body(call, part)
                 .thenApplyAsync(
@@ -208,7 +198,7 @@ final class ConfigResource {
         ChangeOptions options = ChangeOptions.of(call);
         String part = part(call);
         PartAccess.require(call.caller(), part);
-        live(config);
+        ConfigProblems.requireLive(config);
         return changes.submit(call, new ConfigChange(options, Optional.empty(), parts -> {
             options.checkPreconditions(existing(parts, part));
             return without(parts, part);

@@ -27,14 +27,22 @@ import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
 
 /** {@code /v1/limits/consumers}: who is near a limit. Buckets cannot be listed, so those of the busiest consumers are looked up. */
-public final class ConsumerLimitsResource extends AdminExtension {
+public final class ConsumerLimitsResource implements AdminExtension {
     private static final UsageService.Selection BUSIEST = new UsageService.Selection(
             List.of(Dimension.CONSUMER, Dimension.ROUTE), Map.of(), UsageService.Sort.REQUESTS, 200);
 
     private record Bucket(String consumer, Policy.RateLimit policy, List<String> key) {}
 
+    private final LimitQuery limits;
+    private final UsageService usage;
+
+    public ConsumerLimitsResource(LimitQuery limits, UsageService usage) {
+        this.limits = limits;
+        this.usage = usage;
+    }
+
     @Override
-    void register(AdminRoutes routes, AdminServices ports, ActorSystem<?> system) {
+    public void register(AdminRoutes routes, AdminServices ports, ActorSystem<?> system) {
         routes.add(
                 "GET",
                 "/v1/limits/consumers",
@@ -42,10 +50,10 @@ public final class ConsumerLimitsResource extends AdminExtension {
                 "how much of their limits the busiest consumers have used",
                 call -> {
                     call.allowQuery();
-                    return busiest(ports.usage(), Duration.ofMinutes(5))
-                            .thenCombine(busiest(ports.usage(), Duration.ofDays(31)), Stream::concat)
+                    return busiest(usage, Duration.ofMinutes(5))
+                            .thenCombine(busiest(usage, Duration.ofDays(31)), Stream::concat)
                             .thenCompose(rows ->
-                                    lookUp(buckets(rows, ports.config().live().document()), ports.limits()))
+                                    lookUp(buckets(rows, ports.config().live().document()), limits))
                             .thenCompose(AdminResponses::ok);
                 });
     }

@@ -36,7 +36,7 @@ import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
 
 /** {@code /v1/diagnostics}: each node examines its machine and its connections to the others. */
-public final class DiagnosticsResource extends AdminExtension {
+public final class DiagnosticsResource implements AdminExtension {
     private static final NodeCalls.Topic<Time, Time> CLOCK = new NodeCalls.Topic<>("clock", Time.class, Time.class);
     private static final NodeCalls.Topic<Time, DiagnosticsReport> CHECKS =
             new NodeCalls.Topic<>("diagnostics", Time.class, DiagnosticsReport.class);
@@ -46,6 +46,7 @@ public final class DiagnosticsResource extends AdminExtension {
     record Time(long epochMillis) {}
 
     private final NodeCalls calls;
+    private final HostResolver resolver;
     private final NodeSettings.Cluster cluster;
     private final Path dataDir;
     private final InstantSource clock;
@@ -53,8 +54,14 @@ public final class DiagnosticsResource extends AdminExtension {
     private final NodeChecks judge;
 
     public DiagnosticsResource(
-            NodeCalls calls, NodeSettings.Cluster cluster, Path dataDir, InstantSource clock, Executor blocking) {
+            NodeCalls calls,
+            HostResolver resolver,
+            NodeSettings.Cluster cluster,
+            Path dataDir,
+            InstantSource clock,
+            Executor blocking) {
         this.calls = calls;
+        this.resolver = resolver;
         this.cluster = cluster;
         this.dataDir = dataDir;
         this.clock = clock;
@@ -63,7 +70,7 @@ public final class DiagnosticsResource extends AdminExtension {
     }
 
     @Override
-    void register(AdminRoutes routes, AdminServices ports, ActorSystem<?> system) {
+    public void register(AdminRoutes routes, AdminServices ports, ActorSystem<?> system) {
         calls.serve(CLOCK, request -> CompletableFuture.completedFuture(new Time(clock.millis())));
         calls.serve(CHECKS, request -> calls.gather(this::readClock)
                 .thenCombineAsync(lookUpSeeds(), (peers, seeds) -> examine(ports, peers, seeds), blocking));
@@ -116,7 +123,7 @@ public final class DiagnosticsResource extends AdminExtension {
     private DiagnosticsReport examine(
             AdminServices ports, NodeCalls.Replies<ClockReading> peers, Map<String, String> seeds) {
         Map<String, String> names = new TreeMap<>(seeds);
-        HostResolver resolver = ports.health().names();
+
         ports.config().live().document().upstreams().stream()
                 .flatMap(upstream -> upstream.endpoints().stream())
                 .flatMap(endpoint -> endpoint.dnsName().stream())

@@ -2,7 +2,6 @@ package io.weir.node.admin;
 
 import io.weir.config.parse.Units;
 import io.weir.node.state.AdminRole;
-import io.weir.node.state.AlertService;
 import io.weir.node.state.ErrorService;
 import io.weir.node.state.ErrorService.Action;
 import io.weir.protocol.admin.ErrorsReport;
@@ -18,28 +17,23 @@ import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
-/** {@code /v1/errors} and {@code /v1/alerts}. */
-public final class ErrorResource extends AdminExtension {
+/** {@code /v1/errors}. */
+public final class ErrorResource implements AdminExtension {
     private static final int MAX_COMMENT = 2000;
 
     private final ErrorService errors;
-    private final AlertService alerts;
+    private final NameCheck names;
     private final InstantSource clock;
 
-    public ErrorResource(ErrorService errors, AlertService alerts, InstantSource clock) {
+    public ErrorResource(ErrorService errors, NameCheck names, InstantSource clock) {
         this.errors = errors;
-        this.alerts = alerts;
+        this.names = names;
         this.clock = clock;
     }
 
     @Override
-    void register(AdminRoutes routes, AdminServices ports, ActorSystem<?> system) {
-        routes.add(
-                        "GET",
-                        "/v1/errors",
-                        AdminRole.VIEWER,
-                        "the error groups of all nodes",
-                        call -> list(call, new NameCheck(ports)))
+    public void register(AdminRoutes routes, AdminServices ports, ActorSystem<?> system) {
+        routes.add("GET", "/v1/errors", AdminRole.VIEWER, "the error groups of all nodes", this::list)
                 .add("GET", "/v1/errors/{id}", AdminRole.VIEWER, "an error group with its samples", this::find)
                 .add(
                         "POST",
@@ -59,12 +53,10 @@ public final class ErrorResource extends AdminExtension {
                         "/v1/errors/{id}/comments",
                         AdminRole.OPERATOR,
                         "comment on a group",
-                        call -> comment(call, system))
-                .add("GET", "/v1/alerts", AdminRole.VIEWER, "the state of all alerts", this::alerts)
-                .add("POST", "/v1/alerts/{name}/test", AdminRole.OPERATOR, "send a test notification", this::test);
+                        call -> comment(call, system));
     }
 
-    private CompletionStage<HttpResponse> list(AdminRequest call, NameCheck names) {
+    private CompletionStage<HttpResponse> list(AdminRequest call) {
         call.allowQuery("state", "status", "route", "upstream", "consumer", "from", "to", "limit", "zone");
         Instant now = clock.instant();
         Instant from = call.query("from")
@@ -148,19 +140,5 @@ public final class ErrorResource extends AdminExtension {
                 200,
                 detail.orElseThrow(() ->
                         AdminException.notFound("id", "There is no such error group.", "an id from GET /v1/errors")));
-    }
-
-    private CompletionStage<HttpResponse> alerts(AdminRequest call) {
-        call.allowQuery();
-        return alerts.report().thenCompose(AdminResponses::ok);
-    }
-
-    private CompletionStage<HttpResponse> test(AdminRequest call) {
-        call.allowQuery();
-        return alerts.test(call.segment("name"), call.caller().name())
-                .thenApply(result -> AdminResponses.json(
-                        200,
-                        result.orElseThrow(() -> AdminException.notFound(
-                                "name", "There is no such alert.", "a name from GET /v1/alerts"))));
     }
 }

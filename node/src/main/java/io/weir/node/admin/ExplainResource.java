@@ -18,17 +18,15 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.Executor;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.jspecify.annotations.Nullable;
 
 /** {@code /v1/explain} and {@code /v1/what-if}: what the gateway would do with requests. */
-public final class ExplainResource extends AdminExtension {
+public final class ExplainResource implements AdminExtension {
     /** Not {@code java.net.URI}, which rejects much that clients send. */
     private static final Pattern URL =
             Pattern.compile("(?i)(?:(https?)://([^/?#@\\s]+?(?::(\\d{1,5}))?))?([/?][^#\\s]*)?(?:#.*)?");
@@ -39,25 +37,26 @@ public final class ExplainResource extends AdminExtension {
     private static final int MAX_TEXT = 32 * 1024;
 
     private final ExplainService explainer;
+    private final ConfigResource config;
 
-    public ExplainResource(ExplainService explainer) {
+    public ExplainResource(ExplainService explainer, ConfigResource config) {
+        this.config = config;
         this.explainer = explainer;
     }
 
     @Override
-    void register(AdminRoutes routes, AdminServices ports, ActorSystem<?> system) {
+    public void register(AdminRoutes routes, AdminServices ports, ActorSystem<?> system) {
         routes.addQuery("/v1/explain", AdminRole.VIEWER, "what would happen to a request, without sending it", call -> {
             call.allowQuery();
             return JsonBody.read(call, system, "method", "url", "headers", "body", "client", "listener", "consumer")
-                    .thenCompose(body -> explainer.explain(
-                            request(body, ConfigResource.live(ports.config()).document())))
+                    .thenCompose(body -> explainer.explain(request(
+                            body, ConfigProblems.requireLive(ports.config()).document())))
                     .thenApply(report -> call.caller().role().includes(AdminRole.ADMIN)
                             ? report
                             : report.withBackendRequest(withoutCredentials(report.backendRequest())))
                     .thenCompose(AdminResponses::ok);
         });
-        Executor blocking = system.dispatchers().lookup(DispatcherSelector.blocking());
-        ConfigResource config = new ConfigResource(system, ports, blocking);
+
         routes.addQuery(
                         "/v1/what-if",
                         AdminRole.ADMIN,

@@ -129,10 +129,7 @@ final class HealthResource {
         lifecycle.stalled().ifPresent(missing::add);
         addConfiguration(opened, missing);
         // An isolated node cannot synchronize, so it serves with the revocations and tokens it has.
-        boolean told = opened.revocations().caughtUp()
-                && opened.tokens().caughtUp()
-                && opened.maintenance().caughtUp();
-        if (!told && !opened.cluster().isolated()) {
+        if (!opened.caughtUp().getAsBoolean() && !opened.cluster().isolated()) {
             missing.add("the cluster's revocations");
         }
         if (!opened.node().listening().getAsBoolean()) {

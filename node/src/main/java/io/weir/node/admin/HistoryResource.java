@@ -173,16 +173,16 @@ final class HistoryResource {
 
     private CompletionStage<HttpResponse> pending(AdminRequest call) {
         call.allowQuery();
-        return AdminResponses.ok(new ConfigReport.Confirmation(
-                Parts.pendingOf(ConfigResource.live(config).configuration().text())
-                        .map(ConfigChanges::report)
-                        .orElse(null)));
+        return AdminResponses.ok(new ConfigReport.Confirmation(Parts.pendingOf(
+                        ConfigProblems.requireLive(config).configuration().text())
+                .map(ConfigChanges::report)
+                .orElse(null)));
     }
 
     private CompletionStage<HttpResponse> decide(AdminRequest call, String verb, UnaryOperator<Parts> decision) {
         call.allowQuery("dry-run", "base");
         int base = call.number("base", 0, Integer.MAX_VALUE, -1);
-        ConfigResource.live(config);
+        ConfigProblems.requireLive(config);
         long shown = base >= 0
                 ? base
                 : Parts.pendingOf(config.live().configuration().text())

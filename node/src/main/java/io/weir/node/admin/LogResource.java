@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  * {@code /v1/logs}: the recent requests of all nodes. A stream polls each node on its own and only as fast as the client reads, so
  * neither a slow client nor a slow node holds up anything else.
  */
-public final class LogResource extends AdminExtension {
+public final class LogResource implements AdminExtension {
     private static final ContentType NDJSON = ContentTypes.parse("application/x-ndjson");
     private static final ContentType EVENTS = ContentTypes.parse("text/event-stream");
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
@@ -57,23 +57,25 @@ public final class LogResource extends AdminExtension {
     private static final int MAX_NODES = 1024;
 
     private final NodeCalls calls;
+    private final NameCheck names;
     private final AtomicInteger streams = new AtomicInteger();
 
     /** Also serves this node's requests to the other nodes. */
-    public LogResource(NodeCalls calls, RecentRequests recent, Executor blocking) {
+    public LogResource(NodeCalls calls, RecentRequests recent, NameCheck names, Executor blocking) {
+        this.names = names;
         this.calls = calls;
         LogReader reader = new LogReader(calls.self(), recent);
         calls.serve(LogReader.TOPIC, query -> CompletableFuture.supplyAsync(() -> reader.read(query), blocking));
     }
 
     @Override
-    void register(AdminRoutes routes, AdminServices ports, ActorSystem<?> system) {
+    public void register(AdminRoutes routes, AdminServices ports, ActorSystem<?> system) {
         routes.add(
                 "GET",
                 "/v1/logs",
                 AdminRole.VIEWER,
                 "recent requests of all nodes, or a stream of new ones",
-                call -> get(call, new NameCheck(ports), system.executionContext()));
+                call -> get(call, names, system.executionContext()));
     }
 
     private CompletionStage<HttpResponse> get(AdminRequest call, NameCheck names, Executor executor) {

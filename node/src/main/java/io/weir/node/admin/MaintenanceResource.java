@@ -1,22 +1,47 @@
 package io.weir.node.admin;
 
 import io.weir.config.model.Policy;
+import io.weir.node.state.AdminRole;
 import io.weir.node.state.ConfigService;
 import io.weir.node.state.MaintenanceService;
 import io.weir.protocol.admin.RoutesReport.Maintenance;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
+import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
 /** {@code /v1/maintenance}: switches {@code maintenance} policies on all nodes. */
-final class MaintenanceResource {
+public final class MaintenanceResource implements AdminExtension {
     private final ConfigService config;
     private final MaintenanceService service;
 
-    MaintenanceResource(ConfigService config, MaintenanceService service) {
+    public MaintenanceResource(ConfigService config, MaintenanceService service) {
         this.config = config;
         this.service = service;
+    }
+
+    @Override
+    public void register(AdminRoutes routes, AdminServices ports, ActorSystem<?> system) {
+        routes.add("GET", "/v1/maintenance", AdminRole.VIEWER, "maintenance policies and their state", this::get)
+                .add(
+                        "POST",
+                        "/v1/maintenance/{policy}/on",
+                        AdminRole.OPERATOR,
+                        "starts maintenance on all nodes",
+                        this::on)
+                .add(
+                        "POST",
+                        "/v1/maintenance/{policy}/off",
+                        AdminRole.OPERATOR,
+                        "ends maintenance on all nodes",
+                        this::off)
+                .add(
+                        "DELETE",
+                        "/v1/maintenance/{policy}",
+                        AdminRole.OPERATOR,
+                        "returns to the configured state",
+                        this::reset);
     }
 
     CompletionStage<HttpResponse> get(AdminRequest call) {
@@ -43,7 +68,7 @@ final class MaintenanceResource {
     }
 
     private Stream<Policy.Maintenance> policies() {
-        return ConfigResource.live(config).document().policies().stream()
+        return ConfigProblems.requireLive(config).document().policies().stream()
                 .filter(Policy.Maintenance.class::isInstance)
                 .map(Policy.Maintenance.class::cast);
     }

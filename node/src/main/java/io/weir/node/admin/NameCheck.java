@@ -6,6 +6,7 @@ import io.weir.config.model.EnumNames;
 import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.Upstream;
 import io.weir.config.parse.Suggestion;
+import io.weir.node.state.ConfigService;
 import io.weir.node.state.UsageService;
 import io.weir.node.state.UsageService.Dimension;
 import io.weir.protocol.http.value.Unicode;
@@ -26,15 +27,17 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
  * Tells a misspelled name from one without traffic. A name is known if it is configured or has had requests: deleted objects stay
  * in reports, and consumers from tokens are not configured.
  */
-final class NameCheck {
+public final class NameCheck {
     private static final Duration RECENT = Duration.ofDays(31);
     private static final List<Dimension> NAMED =
             List.of(Dimension.API, Dimension.VERSION, Dimension.ROUTE, Dimension.UPSTREAM, Dimension.CONSUMER);
 
-    private final AdminServices ports;
+    private final ConfigService config;
+    private final UsageService usage;
 
-    NameCheck(AdminServices ports) {
-        this.ports = ports;
+    public NameCheck(ConfigService config, UsageService usage) {
+        this.config = config;
+        this.usage = usage;
     }
 
     /**
@@ -61,7 +64,7 @@ final class NameCheck {
     /** A sentence if the name is unknown. */
     CompletionStage<Optional<String>> of(Dimension dimension, String name, Instant from) {
         List<String> configured =
-                configured(ports.config().live().document(), dimension).toList();
+                configured(config.live().document(), dimension).toList();
         if (configured.contains(name)) {
             return CompletableFuture.completedFuture(Optional.empty());
         }
@@ -75,8 +78,7 @@ final class NameCheck {
                         : Suggestion.didYouMean(name, configured));
         Instant now = Instant.now();
         Instant recent = now.minus(RECENT);
-        return ports.usage()
-                .report(new UsageService.Query(
+        return usage.report(new UsageService.Query(
                         from.isBefore(recent) ? from : recent,
                         now,
                         UsageService.Selection.of(Map.of(dimension, name)),

@@ -84,7 +84,7 @@ final class ObjectResource {
     private CompletionStage<HttpResponse> list(AdminRequest call) {
         call.allowQuery("part");
         String section = section(call);
-        Live live = ConfigResource.live(config);
+        Live live = ConfigProblems.requireLive(config);
         return CompletableFuture.supplyAsync(
                 () -> AdminResponses.json(
                         200,
@@ -116,7 +116,7 @@ final class ObjectResource {
     private CompletionStage<HttpResponse> get(AdminRequest call) {
         call.allowQuery();
         Target target = target(call);
-        Live live = ConfigResource.live(config);
+        Live live = ConfigProblems.requireLive(config);
         return CompletableFuture.supplyAsync(
                 () -> read(call, target, live.configuration().parts()), blocking);
     }
@@ -178,7 +178,7 @@ final class ObjectResource {
     private ChangeOptions options(AdminRequest call) {
         call.allowQuery("dry-run", "confirm", "part");
         section(call);
-        ConfigResource.live(config);
+        ConfigProblems.requireLive(config);
         return ChangeOptions.of(call);
     }
 

@@ -23,7 +23,7 @@ import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
 /** Endpoints with a time to live. They need the role admin, because they decide where requests go. */
-public final class RegistrationResource extends AdminExtension {
+public final class RegistrationResource implements AdminExtension {
     private static final String PATH = "/v1/upstreams/{upstream}/registrations/{address}";
     private static final int MAX = 2_000;
 
@@ -37,7 +37,7 @@ public final class RegistrationResource extends AdminExtension {
     }
 
     @Override
-    void register(AdminRoutes routes, AdminServices ports, ActorSystem<?> system) {
+    public void register(AdminRoutes routes, AdminServices ports, ActorSystem<?> system) {
         Executor blocking = system.dispatchers().lookup(DispatcherSelector.blocking());
         routes.add("GET", "/v1/registrations", AdminRole.VIEWER, "the registered endpoints", this::list)
                 .add(
@@ -67,7 +67,7 @@ public final class RegistrationResource extends AdminExtension {
     private void requireOwner(AdminRequest call, ConfigService config) {
         String upstream = call.segment("upstream");
         if (index.of(
-                        ConfigResource.live(config).configuration().parts(),
+                        ConfigProblems.requireLive(config).configuration().parts(),
                         call.caller().part())
                 .find("upstreams", upstream)
                 .isEmpty()) {

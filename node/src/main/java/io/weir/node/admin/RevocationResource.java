@@ -2,6 +2,7 @@ package io.weir.node.admin;
 
 import io.weir.config.model.Consumer;
 import io.weir.config.model.EnumNames;
+import io.weir.node.state.AdminRole;
 import io.weir.node.state.ConfigService;
 import io.weir.node.state.ReplicationResult;
 import io.weir.node.state.RevocationService;
@@ -31,7 +32,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** {@code /v1/revocations}: revokes credentials on all nodes before they expire. */
-final class RevocationResource {
+public final class RevocationResource implements AdminExtension {
     private static final Logger LOG = LoggerFactory.getLogger(RevocationResource.class);
 
     /** Tokens and login sessions expire anyway; none that Weir accepts should outlive this. */
@@ -49,11 +50,23 @@ final class RevocationResource {
     private final ConfigService config;
     private final NameCheck names;
 
-    RevocationResource(ActorSystem<?> system, AdminServices ports) {
+    public RevocationResource(ActorSystem<?> system, ConfigService config, RevocationService desk, NameCheck names) {
         this.system = system;
-        this.desk = ports.revocations();
-        this.config = ports.config();
-        this.names = new NameCheck(ports);
+        this.desk = desk;
+        this.config = config;
+        this.names = names;
+    }
+
+    @Override
+    public void register(AdminRoutes routes, AdminServices ports, ActorSystem<?> system) {
+        routes.add("GET", "/v1/revocations", AdminRole.VIEWER, "lists revocations", this::list)
+                .addWithBody(
+                        "POST",
+                        "/v1/revocations",
+                        AdminRole.OPERATOR,
+                        "revokes a credential on all nodes",
+                        this::revoke)
+                .add("DELETE", "/v1/revocations/{id}", AdminRole.OPERATOR, "removes a revocation", this::restore);
     }
 
     CompletionStage<HttpResponse> list(AdminRequest call) {

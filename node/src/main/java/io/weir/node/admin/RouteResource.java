@@ -13,19 +13,25 @@ import java.time.LocalDate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
 /** {@code /v1/routes}: the live routes and API versions, in configuration order. */
-final class RouteResource {
+public final class RouteResource implements AdminExtension {
     private final ConfigService config;
 
-    RouteResource(ConfigService config) {
+    public RouteResource(ConfigService config) {
         this.config = config;
+    }
+
+    @Override
+    public void register(AdminRoutes routes, AdminServices ports, ActorSystem<?> system) {
+        routes.add("GET", "/v1/routes", AdminRole.VIEWER, "routes and API versions", this::get);
     }
 
     CompletionStage<HttpResponse> get(AdminRequest call) {
         call.allowQuery();
-        ConfigService.Live live = ConfigResource.live(config);
+        ConfigService.Live live = ConfigProblems.requireLive(config);
         List<RoutesReport.Route> routes = new ArrayList<>();
         ConfigText.Secrets secrets =
                 call.caller().role().includes(AdminRole.ADMIN) ? ConfigText.Secrets.SHOWN : ConfigText.Secrets.HIDDEN;

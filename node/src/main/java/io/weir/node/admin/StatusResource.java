@@ -3,7 +3,10 @@ package io.weir.node.admin;
 import io.weir.config.parse.Parts;
 import io.weir.node.state.AdminRole;
 import io.weir.node.state.AlertService;
+import io.weir.node.state.CertificateService;
 import io.weir.node.state.ErrorService;
+import io.weir.node.state.HealthService;
+import io.weir.node.state.NodeCalls;
 import io.weir.node.state.NodeResources;
 import io.weir.node.state.UsageService;
 import io.weir.protocol.admin.ClusterReport;
@@ -32,7 +35,10 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.jspecify.annotations.Nullable;
 
 /** {@code /v1/status}, the same as a stream in {@code /v1/events}, and {@code /v1/whoami}. */
-public final class StatusResource extends AdminExtension {
+public final class StatusResource implements AdminExtension {
+    private static final NodeCalls.Topic<Integer, NodeResources> RESOURCES =
+            new NodeCalls.Topic<>("resources", Integer.class, NodeResources.class);
+    private static final Duration RESOURCES_TIMEOUT = Duration.ofSeconds(1);
     private static final Duration TICK = Duration.ofMillis(250);
     private static final Duration MAX_AGE = Duration.ofSeconds(2);
     private static final Duration PART_TIMEOUT = Duration.ofSeconds(5);
@@ -47,6 +53,8 @@ public final class StatusResource extends AdminExtension {
             20);
 
     private final InstantSource clock;
+    private final HealthService health;
+    private final CertificateService certificates;
     private final Part<LastMinute> lastMinute;
     private final Map<String, Part<List<Finding>>> checks = new TreeMap<>();
 
@@ -55,10 +63,14 @@ public final class StatusResource extends AdminExtension {
             UsageService usage,
             ErrorService errors,
             AlertService alerts,
+            HealthService health,
+            CertificateService certificates,
             Supplier<CompletionStage<Map<String, NodeResources>>> resources,
             InstantSource clock) {
         checks.put("resources", new Part<>(() -> resources.get().thenApply(Findings::ofResources)));
         this.clock = clock;
+        this.health = health;
+        this.certificates = certificates;
         lastMinute = new Part<>(() -> readLastMinute(usage, clock.instant()));
         checks.put("errors", new Part<>(() -> errors.list(FAILURES)
                 .thenApply(report -> Findings.ofErrors(report, clock.instant()))));
@@ -66,11 +78,11 @@ public final class StatusResource extends AdminExtension {
     }
 
     @Override
-    void register(AdminRoutes routes, AdminServices ports, ActorSystem<?> system) {
-        Part<ClusterReport> cluster = new Part<>(new ClusterResource(ports)::report);
+    public void register(AdminRoutes routes, AdminServices ports, ActorSystem<?> system) {
+        Part<ClusterReport> cluster = new Part<>(new ClusterResource(ports, health)::report);
         checks.put(
                 "certificates",
-                new Part<>(() -> CompletableFuture.completedFuture(ports.certificates().list().stream()
+                new Part<>(() -> CompletableFuture.completedFuture(certificates.list().stream()
                         .flatMap(certificate -> Findings.ofCertificate(certificate, clock.instant()).stream())
                         .toList())));
         routes.add("GET", "/v1/status", AdminRole.VIEWER, "members, revision, and what is wrong now", call -> {
@@ -88,6 +100,13 @@ public final class StatusResource extends AdminExtension {
                     call.caller().roleWord(),
                     call.caller().part()));
         });
+    }
+
+    /** Serves this node's figures, and returns a reader for those of all nodes that reply, by name. */
+    public static Supplier<CompletionStage<Map<String, NodeResources>>> share(
+            NodeCalls calls, Supplier<NodeResources> own) {
+        calls.serve(RESOURCES, request -> CompletableFuture.completedFuture(own.get()));
+        return () -> calls.callAll(RESOURCES, 0, RESOURCES_TIMEOUT).thenApply(NodeCalls.Replies::byNode);
     }
 
     /** Does not wait for the parts: a slow node or disk must not delay the report of a dead endpoint. */
@@ -109,7 +128,8 @@ public final class StatusResource extends AdminExtension {
     private StatusReport report(AdminServices ports, Part<ClusterReport> cluster) {
         String self = ports.node().name();
         long revision = ports.config().live().revision();
-        ClusterReport members = cluster.latest.orElseGet(() -> new ClusterResource(ports).report(Map.of(), List.of()));
+        ClusterReport members =
+                cluster.latest.orElseGet(() -> new ClusterResource(ports, health).report(Map.of(), List.of()));
         List<Finding> problems =
                 new ArrayList<>(Findings.ofCluster(members, ports.cluster().lost()));
         if (!ports.config().failure().isEmpty()) {
@@ -122,8 +142,8 @@ public final class StatusResource extends AdminExtension {
         }
         Parts.pendingOf(ports.config().live().configuration().text())
                 .ifPresent(pending -> problems.add(Findings.ofPending(pending, clock.instant())));
-        ports.health().outages().forEach(outage -> problems.add(Findings.ofOutage(outage)));
-        problems.addAll(Findings.ofDrained(ports.health().endpoints()));
+        health.outages().forEach(outage -> problems.add(Findings.ofOutage(outage)));
+        problems.addAll(Findings.ofDrained(health.endpoints()));
         checks.forEach((name, part) -> problems.addAll(part.latest.orElseGet(
                 () -> List.of(Findings.ofNode(Findings.WARNING, self, "cannot read the " + name + " now")))));
         problems.sort(Comparator.comparing(Finding::severity)

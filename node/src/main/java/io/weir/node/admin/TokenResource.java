@@ -17,7 +17,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
 /** {@code /v1/tokens}: manages admin API tokens. */
-final class TokenResource {
+public final class TokenResource implements AdminExtension {
     private static final int MAX = 1000;
     private static final int MAX_NAME_LENGTH = 64;
     private static final int MAX_PART_LENGTH = 100;
@@ -29,10 +29,22 @@ final class TokenResource {
     private final AdminTokens tokens;
     private final ClusterView cluster;
 
-    TokenResource(ActorSystem<?> system, AdminTokens tokens, ClusterView cluster) {
+    public TokenResource(ActorSystem<?> system, AdminTokens tokens, ClusterView cluster) {
         this.cluster = cluster;
         this.system = system;
         this.tokens = tokens;
+    }
+
+    @Override
+    public void register(AdminRoutes routes, AdminServices ports, ActorSystem<?> system) {
+        routes.add("GET", "/v1/tokens", AdminRole.ADMIN, "lists admin tokens", this::list)
+                .addWithBody(
+                        "POST",
+                        "/v1/tokens",
+                        AdminRole.ADMIN,
+                        "creates a token; its secret is returned only once",
+                        this::create)
+                .add("DELETE", "/v1/tokens/{id}", AdminRole.ADMIN, "revokes a token on all nodes", this::revoke);
     }
 
     CompletionStage<HttpResponse> list(AdminRequest call) {

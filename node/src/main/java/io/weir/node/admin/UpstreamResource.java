@@ -3,6 +3,7 @@ package io.weir.node.admin;
 import io.weir.config.model.EnumNames;
 import io.weir.config.model.Upstream;
 import io.weir.node.decide.health.DrainMode;
+import io.weir.node.state.AdminRole;
 import io.weir.node.state.ConfigService;
 import io.weir.node.state.HealthService;
 import io.weir.node.state.HealthService.EndpointHealth;
@@ -13,25 +14,43 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
+import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
 /** {@code /v1/upstreams}: endpoint health and draining. */
-final class UpstreamResource {
+public final class UpstreamResource implements AdminExtension {
     private static final String SESSIONS = "sessions";
 
     private final ConfigService config;
     private final HealthService health;
 
-    UpstreamResource(ConfigService config, HealthService health) {
+    public UpstreamResource(ConfigService config, HealthService health) {
         this.config = config;
         this.health = health;
+    }
+
+    @Override
+    public void register(AdminRoutes routes, AdminServices ports, ActorSystem<?> system) {
+        routes.add("GET", "/v1/upstreams", AdminRole.VIEWER, "endpoints with their health status", this::get)
+                .add(
+                        "POST",
+                        "/v1/upstreams/{upstream}/endpoints/{endpoint}/drain",
+                        AdminRole.OPERATOR,
+                        "drains an endpoint",
+                        this::drain)
+                .add(
+                        "POST",
+                        "/v1/upstreams/{upstream}/endpoints/{endpoint}/undrain",
+                        AdminRole.OPERATOR,
+                        "stops draining an endpoint",
+                        this::undrain);
     }
 
     CompletionStage<HttpResponse> get(AdminRequest call) {
         call.allowQuery();
         Map<String, List<EndpointHealth>> endpoints =
                 health.endpoints().stream().collect(Collectors.groupingBy(EndpointHealth::upstream));
-        List<UpstreamsReport.Upstream> upstreams = ConfigResource.live(config).document().upstreams().stream()
+        List<UpstreamsReport.Upstream> upstreams = ConfigProblems.requireLive(config).document().upstreams().stream()
                 .map(upstream -> upstream(upstream, endpoints.getOrDefault(upstream.name(), List.of())))
                 .toList();
         return AdminResponses.ok(new UpstreamsReport(health.viewHash(), upstreams));

@@ -34,7 +34,7 @@ import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
 /** {@code /v1/usage}: reports on the requests of all nodes, as JSON or CSV. */
-public final class UsageResource extends AdminExtension {
+public final class UsageResource implements AdminExtension {
     private static final List<Dimension> LIVE = List.of(Dimension.values());
     private static final List<Dimension> STORED =
             LIVE.stream().filter(dimension -> dimension != Dimension.ENDPOINT).toList();
@@ -57,16 +57,18 @@ public final class UsageResource extends AdminExtension {
     }
 
     private final UsageService usage;
+    private final NameCheck names;
     private final InstantSource clock;
 
-    public UsageResource(UsageService usage, InstantSource clock) {
+    public UsageResource(UsageService usage, NameCheck names, InstantSource clock) {
+        this.names = names;
         this.usage = usage;
         this.clock = clock;
     }
 
     @Override
-    void register(AdminRoutes routes, AdminServices ports, ActorSystem<?> system) {
-        NameCheck names = new NameCheck(ports);
+    public void register(AdminRoutes routes, AdminServices ports, ActorSystem<?> system) {
+
         routes.add(
                         "GET",
                         "/v1/usage",

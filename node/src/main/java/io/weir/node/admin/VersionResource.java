@@ -3,6 +3,7 @@ package io.weir.node.admin;
 import io.weir.config.model.Api;
 import io.weir.config.model.Api.Adaptation;
 import io.weir.config.model.EnumNames;
+import io.weir.node.state.AdminRole;
 import io.weir.node.state.ConfigService;
 import io.weir.node.state.TrafficService;
 import io.weir.node.state.TrafficService.NodeTraffic;
@@ -18,21 +19,32 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
+import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
 /** {@code /v1/apis/{api}/versions}: the callers of each version, across all nodes. */
-final class VersionResource {
+public final class VersionResource implements AdminExtension {
     private final ConfigService config;
     private final TrafficService traffic;
 
-    VersionResource(ConfigService config, TrafficService traffic) {
+    public VersionResource(ConfigService config, TrafficService traffic) {
         this.config = config;
         this.traffic = traffic;
     }
 
+    @Override
+    public void register(AdminRoutes routes, AdminServices ports, ActorSystem<?> system) {
+        routes.add(
+                "GET",
+                "/v1/apis/{api}/versions",
+                AdminRole.VIEWER,
+                "usage of each version by caller, on all nodes",
+                this::get);
+    }
+
     CompletionStage<HttpResponse> get(AdminRequest call) {
         call.allowQuery();
-        ConfigService.Live live = ConfigResource.live(config);
+        ConfigService.Live live = ConfigProblems.requireLive(config);
         String name = call.segment("api");
         Api api = live.document().apis().stream()
                 .filter(one -> one.name().equals(name))

@@ -3,17 +3,15 @@ package io.weir.node.app;
 import io.weir.config.formation.NodeSettings;
 import io.weir.config.model.Alert;
 import io.weir.config.model.GatewayConfig;
-import io.weir.node.admin.AdminExtension;
-import io.weir.node.admin.ErrorResource;
-import io.weir.node.admin.StatusResource;
 import io.weir.node.control.certificates.NodeCertificates;
 import io.weir.node.control.membership.Membership;
 import io.weir.node.control.secret.LocalSecrets;
 import io.weir.node.outbound.OutboundCalls;
+import io.weir.node.state.AlertService;
 import io.weir.node.state.ConfigService;
+import io.weir.node.state.ErrorService;
 import io.weir.node.state.HealthService;
 import io.weir.node.state.NodeCalls;
-import io.weir.node.state.NodeResources;
 import io.weir.node.state.Snapshots;
 import io.weir.node.state.Stager;
 import io.weir.node.state.UsageService;
@@ -27,12 +25,9 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.slf4j.Logger;
@@ -89,13 +84,12 @@ final class AlertWiring {
         }
     }
 
-    /** Starts the evaluation of alerts and returns the admin routes. */
-    List<AdminExtension> open(
-            ConfigService config,
-            UsageService usage,
-            HealthService health,
-            NodeCertificates certificates,
-            Supplier<CompletionStage<Map<String, NodeResources>>> resources) {
+    ErrorService errors() {
+        return errors;
+    }
+
+    /** Starts the evaluation of alerts. */
+    AlertService open(ConfigService config, UsageService usage, HealthService health, NodeCertificates certificates) {
         InstantSource clock = InstantSource.system();
         AlertSignals signals =
                 new AlertSignals(usage, errors::limited, health::endpoints, certificates::daysLeft, clock);
@@ -107,8 +101,7 @@ final class AlertWiring {
                 .thenCombine(alerts.handOver(), (missing, done) -> Done.getInstance())
                 .toCompletableFuture()
                 .completeOnTimeout(Done.getInstance(), 4, TimeUnit.SECONDS));
-        return List.of(
-                new ErrorResource(errors, alerts, clock), new StatusResource(usage, errors, alerts, resources, clock));
+        return alerts;
     }
 
     private ClusterAlerts.Rules rules(ConfigService config) {

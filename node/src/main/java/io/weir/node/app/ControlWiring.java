@@ -6,16 +6,11 @@ import io.weir.config.model.EnumNames;
 import io.weir.config.model.Policy;
 import io.weir.config.model.Upstream.Sticky;
 import io.weir.config.parse.Configuration;
-import io.weir.node.admin.AdminExtension;
 import io.weir.node.admin.AdminServer;
 import io.weir.node.admin.AdminServices;
 import io.weir.node.admin.AdminServices.NodeInfo;
-import io.weir.node.admin.ConsumerLimitsResource;
 import io.weir.node.admin.DiagnosticsResource;
-import io.weir.node.admin.ExplainResource;
-import io.weir.node.admin.LogResource;
-import io.weir.node.admin.RegistrationResource;
-import io.weir.node.admin.UsageResource;
+import io.weir.node.admin.StatusResource;
 import io.weir.node.app.Main.BuildVersion;
 import io.weir.node.control.access.ClusterTokens;
 import io.weir.node.control.acme.AcmeOrders;
@@ -43,7 +38,6 @@ import io.weir.node.state.AdminIssuer;
 import io.weir.node.state.CookieSigner;
 import io.weir.node.state.HostResolver;
 import io.weir.node.state.MaintenanceService;
-import io.weir.node.state.NodeResources;
 import io.weir.node.state.ReplicationResult;
 import io.weir.node.state.Snapshots;
 import io.weir.node.state.UpstreamPlan;
@@ -55,7 +49,6 @@ import io.weir.protocol.admin.NodeReport;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -252,41 +245,43 @@ final class ControlWiring {
                 () -> dataPlane.listening().size()
                         == snapshots.current().listeners().size(),
                 limits::isPlaced);
-        List<AdminExtension> extensions = new ArrayList<>();
-        extensions.addAll(alerts.open(
-                config, usage, health, keys.certificates(), NodeResources.share(calls, dataPlane::resources)));
-        extensions.add(new DiagnosticsResource(
+        ClusterMaintenance switches = new ClusterMaintenance(maintenance, snapshots.maintenance());
+        AdminResources resources = new AdminResources(
                 calls,
-                settings.cluster(),
-                settings.dataDir(),
-                InstantSource.system(),
-                system.dispatchers().lookup(DispatcherSelector.blocking())));
-        extensions.add(new ConsumerLimitsResource());
-        extensions.add(new UsageResource(usage, InstantSource.system()));
-        extensions.add(new LogResource(
-                calls, telemetry.recentRequests(), system.dispatchers().lookup(DispatcherSelector.blocking())));
-        extensions.add(new RegistrationResource(registrations, InstantSource.system()));
-        extensions.add(
-                new ExplainResource(dataPlane.explainer(limits, telemetry.recentRequests(), calls, stager::candidate)));
-        AdminServices ports = new AdminServices(
-                facts,
-                membership.view(),
-                config,
                 health,
                 sessions,
                 limits,
                 revocations,
                 purges,
+                certificates,
+                traffic,
+                usage,
+                alerts.errors(),
+                alerts.open(config, usage, health, keys.certificates()),
+                switches,
+                registrations,
+                telemetry.recentRequests(),
+                dataPlane.explainer(limits, telemetry.recentRequests(), calls, stager::candidate),
+                StatusResource.share(calls, dataPlane::resources),
+                new DiagnosticsResource(
+                        calls,
+                        health.names(),
+                        settings.cluster(),
+                        settings.dataDir(),
+                        InstantSource.system(),
+                        system.dispatchers().lookup(DispatcherSelector.blocking())));
+        AdminServices ports = new AdminServices(
+                facts,
+                membership.view(),
+                config,
                 tokens,
                 issuer,
                 audit,
                 limits,
-                certificates,
-                traffic,
-                usage,
-                new ClusterMaintenance(maintenance, snapshots.maintenance()),
+                revocations.freshness(),
+                () -> revocations.caughtUp() && tokens.caughtUp() && switches.caughtUp(),
                 telemetry::metricsText,
-                extensions);
+                resources);
         admin.open(ports);
         telemetry.watch(revocations::count, admin::wrongCredentials);
     }

@@ -1,5 +1,6 @@
 package io.weir.node.filter;
 
+import io.weir.node.filter.auth.AuthPorts;
 import io.weir.node.filter.auth.token.IdentityProviders;
 import io.weir.node.state.Certificates;
 import io.weir.node.state.EndpointPlan.BackendTls;
@@ -37,4 +38,5 @@ public record CompilerPorts(
         Executor workers,
         IdentityProviders providers,
         ReplayDetector replays,
-        Caches caches) {}
+        Caches caches)
+        implements AuthPorts {}

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.weir.config.formation.NodeSettings;
 import io.weir.config.model.HostPort;
 import io.weir.node.admin.NodeChecks.ClockReading;
+import io.weir.node.state.HostResolver;
 import io.weir.node.state.NodeCalls;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -21,9 +22,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 class DiagnosticsTest {
     private final NodeChecks checks = new NodeChecks("a");
 
-    static DiagnosticsResource resource(NodeCalls calls) {
+    static DiagnosticsResource resource(NodeCalls calls, HostResolver resolver) {
         return new DiagnosticsResource(
                 calls,
+                resolver,
                 new NodeSettings.Cluster(
                         new HostPort("127.0.0.1", 0),
                         List.of(),

@@ -7,6 +7,7 @@ import io.weir.config.parse.ConfigReader;
 import io.weir.config.parse.Configuration;
 import io.weir.config.parse.ParseResult;
 import io.weir.node.admin.AdminServices.NodeInfo;
+import io.weir.node.app.AdminResources;
 import io.weir.node.decide.health.DrainMode;
 import io.weir.node.state.AdminIssuer;
 import io.weir.node.state.ClusterView;
@@ -31,8 +32,6 @@ import io.weir.protocol.admin.SessionsView;
 import io.weir.protocol.admin.WhatIfReport;
 import io.weir.protocol.cluster.ConfigMark;
 import io.weir.protocol.hash.Sha256;
-import java.time.InstantSource;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -113,40 +112,37 @@ final class FakeNode implements LimitQuery, ClusterView, ConfigService, HealthSe
                 () -> List.of(new NodeReport.Listener("public", "127.0.0.1:8080")),
                 () -> listening,
                 () -> limitsPlaced);
-        List<AdminExtension> extensions = new ArrayList<>();
-        extensions.add(new ErrorResource(errors, TestErrors.NO_ALERTS, InstantSource.system()));
-        extensions.add(DiagnosticsTest.resource(logCalls));
-        extensions.add(new ConsumerLimitsResource());
-        extensions.add(new UsageResource(usage, InstantSource.system()));
-        extensions.add(new StatusResource(
-                usage,
-                errors,
-                TestErrors.NO_ALERTS,
-                () -> CompletableFuture.completedFuture(Map.of()),
-                InstantSource.system()));
-        extensions.add(new LogResource(logCalls, telemetry.recentRequests(), Runnable::run));
-        extensions.add(new RegistrationResource(new NoRegistrations(), InstantSource.system()));
-        extensions.add(new ExplainResource(new NoExplanations()));
-        return new AdminServices(
-                facts,
-                this,
-                config,
+        AdminResources resources = new AdminResources(
+                logCalls,
                 this,
                 (upstream, max) -> CompletableFuture.completedFuture(
                         new SessionsView(upstream, 7, List.of(new SessionsView.Session("k", "127.0.0.1:9001")))),
                 this,
                 revocations,
                 purges,
+                certificates,
+                () -> CompletableFuture.completedFuture(traffic),
+                usage,
+                errors,
+                TestErrors.NO_ALERTS,
+                maintenance,
+                new NoRegistrations(),
+                telemetry.recentRequests(),
+                new NoExplanations(),
+                () -> CompletableFuture.completedFuture(Map.of()),
+                DiagnosticsTest.resource(logCalls, names()));
+        return new AdminServices(
+                facts,
+                this,
+                config,
                 tokens,
                 token -> issuer.holder(token),
                 audit,
                 policy -> guessLimit,
-                certificates,
-                () -> CompletableFuture.completedFuture(traffic),
-                usage,
-                maintenance,
+                revocations.freshness(),
+                () -> revocations.caughtUp() && tokens.caughtUp() && maintenance.caughtUp(),
                 openMetrics -> "weir_requests_total 1\n",
-                extensions);
+                resources);
     }
 
     @Override

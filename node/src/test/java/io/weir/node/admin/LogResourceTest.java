@@ -66,7 +66,9 @@ class LogResourceTest {
 
     private LocalCalls join(String name, Telemetry telemetry) {
         LocalCalls calls = node.logCalls.join(name);
-        var unused = new LogResource(calls, telemetry.recentRequests(), Runnable::run);
+        FakeNode other = new FakeNode();
+        var unused = new LogResource(
+                calls, telemetry.recentRequests(), new NameCheck(other.config, other.usage), Runnable::run);
         return calls;
     }
 

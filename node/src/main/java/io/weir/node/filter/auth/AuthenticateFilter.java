@@ -4,7 +4,6 @@ import io.weir.config.model.Policy;
 import io.weir.config.model.Policy.Requirement;
 import io.weir.node.decide.auth.CredentialRequirement;
 import io.weir.node.decide.auth.CredentialRequirement.State;
-import io.weir.node.filter.CompilerPorts;
 import io.weir.node.filter.auth.Authenticator.AuthenticatorContext;
 import io.weir.node.filter.auth.Authenticator.CredentialStripper;
 import io.weir.node.filter.auth.Authenticator.Result;
@@ -82,7 +81,7 @@ public final class AuthenticateFilter implements Filter {
     }
 
     public static AuthenticateFilter of(
-            Policy.Authenticate policy, ConsumerIndex consumers, CompilerPorts ports, AuthenticationState state) {
+            Policy.Authenticate policy, ConsumerIndex consumers, AuthPorts ports, AuthenticationState state) {
         List<Authenticator> authenticators = new ArrayList<>();
         FailedLoginLimiter guesses = state.guesses(policy.guessing());
         CredentialStripper stripping = new CredentialStripper(policy.forwardCredentials());

@@ -2,7 +2,6 @@ package io.weir.node.filter.auth;
 
 import io.weir.config.model.Consumer;
 import io.weir.config.model.Policy.FailedLoginLimit;
-import io.weir.node.filter.CompilerPorts;
 import io.weir.node.filter.auth.BasicAuthenticator.PasswordChecks;
 import io.weir.node.filter.auth.token.SignatureProvider;
 import io.weir.node.state.Limiter.Limiters;
@@ -28,7 +27,7 @@ public final class AuthenticationState {
     /** Weak, so that a discarded revision takes no memory. */
     private volatile WeakReference<ConsumerIndex> previous = new WeakReference<>(null);
 
-    public AuthenticationState(CompilerPorts ports) {
+    public AuthenticationState(AuthPorts ports) {
         revocations = ports.revocations();
         passwords = new PasswordChecks(ports.workers());
         signatures = new BoundedWork(ports.workers(), SignatureProvider.MAX_THREADS, MAX_WAITING);

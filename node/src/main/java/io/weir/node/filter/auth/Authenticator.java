@@ -1,6 +1,5 @@
 package io.weir.node.filter.auth;
 
-import io.weir.node.filter.CompilerPorts;
 import io.weir.node.filter.auth.FailedLoginLimiter.FailedLogin;
 import io.weir.policy.api.DenialReason;
 import io.weir.policy.api.FilterContext;
@@ -104,7 +103,7 @@ interface Authenticator {
     /** The dependencies of one policy's authenticators. */
     record AuthenticatorContext(
             ConsumerIndex consumers,
-            CompilerPorts ports,
+            AuthPorts ports,
             AuthenticationState state,
             CredentialStripper stripping,
             FailedLoginLimiter guesses) {}

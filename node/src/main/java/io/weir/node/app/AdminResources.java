@@ -1,0 +1,113 @@
+package io.weir.node.app;
+
+import io.weir.node.admin.AdminExtension;
+import io.weir.node.admin.AdminRoutes;
+import io.weir.node.admin.AdminServices;
+import io.weir.node.admin.AlertResource;
+import io.weir.node.admin.AuditResource;
+import io.weir.node.admin.CacheResource;
+import io.weir.node.admin.CertificateResource;
+import io.weir.node.admin.ClusterResource;
+import io.weir.node.admin.ConfigChanges;
+import io.weir.node.admin.ConfigResource;
+import io.weir.node.admin.ConsumerLimitsResource;
+import io.weir.node.admin.DiagnosticsResource;
+import io.weir.node.admin.ErrorResource;
+import io.weir.node.admin.ExplainResource;
+import io.weir.node.admin.LimitResource;
+import io.weir.node.admin.LogResource;
+import io.weir.node.admin.MaintenanceResource;
+import io.weir.node.admin.NameCheck;
+import io.weir.node.admin.RegistrationResource;
+import io.weir.node.admin.RevocationResource;
+import io.weir.node.admin.RouteResource;
+import io.weir.node.admin.SessionResource;
+import io.weir.node.admin.StatusResource;
+import io.weir.node.admin.TokenResource;
+import io.weir.node.admin.UpstreamResource;
+import io.weir.node.admin.UsageResource;
+import io.weir.node.admin.VersionResource;
+import io.weir.node.state.AlertService;
+import io.weir.node.state.CertificateService;
+import io.weir.node.state.ConfigService;
+import io.weir.node.state.ErrorService;
+import io.weir.node.state.ExplainService;
+import io.weir.node.state.HealthService;
+import io.weir.node.state.LimitQuery;
+import io.weir.node.state.MaintenanceService;
+import io.weir.node.state.NodeCalls;
+import io.weir.node.state.NodeResources;
+import io.weir.node.state.PurgeService;
+import io.weir.node.state.RecentRequests;
+import io.weir.node.state.RegistrationService;
+import io.weir.node.state.RevocationService;
+import io.weir.node.state.SessionService.SessionQuery;
+import io.weir.node.state.TrafficService;
+import io.weir.node.state.UsageService;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.DispatcherSelector;
+
+/** The admin resources of all features, each with the services that it uses. */
+public record AdminResources(
+        NodeCalls calls,
+        HealthService health,
+        SessionQuery sessions,
+        LimitQuery limits,
+        RevocationService revocations,
+        PurgeService purges,
+        CertificateService certificates,
+        TrafficService traffic,
+        UsageService usage,
+        ErrorService errors,
+        AlertService alerts,
+        MaintenanceService maintenance,
+        RegistrationService registrations,
+        RecentRequests recent,
+        ExplainService explainer,
+        Supplier<CompletionStage<Map<String, NodeResources>>> resources,
+        DiagnosticsResource diagnostics)
+        implements AdminExtension {
+
+    @Override
+    public void register(AdminRoutes routes, AdminServices ports, ActorSystem<?> system) {
+        Executor blocking = system.dispatchers().lookup(DispatcherSelector.blocking());
+        InstantSource clock = InstantSource.system();
+        ConfigService config = ports.config();
+        NameCheck names = new NameCheck(config, usage);
+        ConfigResource configuration = new ConfigResource(
+                system,
+                config,
+                new ConfigChanges.Services(ports.cluster(), usage, certificates, revocations),
+                blocking);
+        List<AdminExtension> all = List.of(
+                configuration,
+                new RouteResource(config),
+                new ClusterResource(ports, health),
+                new VersionResource(config, traffic),
+                new UpstreamResource(config, health),
+                new MaintenanceResource(config, maintenance),
+                new LimitResource(config, limits),
+                new ConsumerLimitsResource(limits, usage),
+                new SessionResource(config, sessions),
+                new RevocationResource(system, config, revocations, names),
+                new CacheResource(purges, blocking),
+                new TokenResource(system, ports.tokens(), ports.cluster()),
+                new AuditResource(ports.audit()),
+                new CertificateResource(system, certificates, config),
+                new ErrorResource(errors, names, clock),
+                new AlertResource(alerts),
+                new StatusResource(usage, errors, alerts, health, certificates, resources, clock),
+                diagnostics,
+                new UsageResource(usage, names, clock),
+                new LogResource(calls, recent, names, blocking),
+                new RegistrationResource(registrations, clock),
+                new ExplainResource(explainer, configuration));
+        all.forEach(resource -> resource.register(routes, ports, system));
+    }
+}
