@@ -6,7 +6,7 @@
     <target>System.err</target>
     <filter class="io.weir.node.telemetry.RepeatFilter">
       <logger>org.apache.pekko</logger>
-      <logger>io.weir.node.control.membership.NamesakesTrust</logger>
+      <logger>io.weir.node.membership.NamesakesTrust</logger>
     </filter>
     <encoder>
       <charset>UTF-8</charset>

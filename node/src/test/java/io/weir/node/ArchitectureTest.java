@@ -1,27 +1,37 @@
 package io.weir.node;
 
+import static com.tngtech.archunit.base.DescribedPredicate.describe;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.assignableTo;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackages;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
+import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.core.importer.Location;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import io.weir.policy.api.Filter;
 
 /** Which package may use which: {@code docs/architecture.md}, "Packages". */
 @AnalyzeClasses(packages = "io.weir", importOptions = ArchitectureTest.MainClasses.class)
 final class ArchitectureTest {
     private static final String NODE = "io.weir.node.";
-    private static final String DECIDE = NODE + "decide..";
     private static final String STATE = NODE + "state..";
-    private static final String FILTER = NODE + "filter..";
+    private static final String ROUTING = NODE + "routing..";
     private static final String DATAPLANE = NODE + "dataplane..";
-    private static final String CONTROL = NODE + "control..";
     private static final String ADMIN = NODE + "admin..";
-    private static final String APP = NODE + "app..";
     private static final String TELEMETRY = NODE + "telemetry..";
     private static final String OUTBOUND = NODE + "outbound..";
+
+    /** Only a message between nodes is left there, because its name is on the wire. */
+    private static final String WIRE = NODE + "control.session";
+
+    private static final String[] FOUNDATION = {STATE, NODE + "support..", NODE + "cluster..", ADMIN};
 
     @ArchTest
     static final ArchRule protocolsSeeNothingOfTheRest = noClasses()
@@ -40,65 +50,27 @@ final class ArchitectureTest {
             .resideInAPackage("io.weir.node..");
 
     @ArchTest
-    static final ArchRule decisionsUseNoOtherPackage = noClasses()
-            .that()
-            .resideInAPackage(DECIDE)
-            .should()
-            .dependOnClassesThat()
-            .resideInAnyPackage(STATE, FILTER, DATAPLANE, CONTROL, ADMIN, APP, TELEMETRY);
+    static final ArchRule foldersHaveNoCycles =
+            slices().matching(NODE + "(*)..").should().beFreeOfCycles();
 
     @ArchTest
-    static final ArchRule stateSeesDecisionsOnly = noClasses()
+    static final ArchRule theFoundationSeesNoFeature = noClasses()
             .that()
-            .resideInAPackage(STATE)
+            .resideInAnyPackage(FOUNDATION)
             .should()
-            .dependOnClassesThat()
-            .resideInAnyPackage(FILTER, DATAPLANE, CONTROL, ADMIN, APP, TELEMETRY);
+            .dependOnClassesThat(resideInAPackage(NODE + ".").and(resideOutsideOfPackages(FOUNDATION)));
 
     @ArchTest
-    static final ArchRule filtersSeeStateAndDecisionsOnly = noClasses()
+    static final ArchRule decisionsUseOnlyDecisions = noClasses()
             .that()
-            .resideInAPackage(FILTER)
+            .resideInAPackage(NODE + ".decide..")
             .should()
-            .dependOnClassesThat()
-            .resideInAnyPackage(DATAPLANE, CONTROL, ADMIN, APP, TELEMETRY);
+            .dependOnClassesThat(resideInAPackage(NODE + ".").and(resideOutsideOfPackages("..decide..")));
 
     @ArchTest
-    static final ArchRule theDataPlaneSeesNoControlPlane = noClasses()
+    static final ArchRule onlyTheStartSeesOutboundCalls = noClasses()
             .that()
-            .resideInAPackage(DATAPLANE)
-            .should()
-            .dependOnClassesThat()
-            .resideInAnyPackage(CONTROL, ADMIN, APP, TELEMETRY);
-
-    @ArchTest
-    static final ArchRule theControlPlaneSeesNoDataPlane = noClasses()
-            .that()
-            .resideInAPackage(CONTROL)
-            .should()
-            .dependOnClassesThat()
-            .resideInAnyPackage(FILTER, DATAPLANE, ADMIN, APP, TELEMETRY);
-
-    @ArchTest
-    static final ArchRule theAdminApiSeesPortsOnly = noClasses()
-            .that()
-            .resideInAPackage(ADMIN)
-            .should()
-            .dependOnClassesThat()
-            .resideInAnyPackage(FILTER, DATAPLANE, CONTROL, APP, TELEMETRY);
-
-    @ArchTest
-    static final ArchRule outboundCallsSeeTheirPortOnly = noClasses()
-            .that()
-            .resideInAPackage(OUTBOUND)
-            .should()
-            .dependOnClassesThat()
-            .resideInAnyPackage(DECIDE, FILTER, DATAPLANE, CONTROL, ADMIN, APP, TELEMETRY);
-
-    @ArchTest
-    static final ArchRule onlyTheNodeItselfSeesOutboundCalls = noClasses()
-            .that()
-            .resideInAnyPackage(DECIDE, STATE, FILTER, DATAPLANE, CONTROL, ADMIN, TELEMETRY)
+            .resideOutsideOfPackages(OUTBOUND, NODE + "app..")
             .should()
             .dependOnClassesThat()
             .resideInAPackage(OUTBOUND);
@@ -116,7 +88,7 @@ final class ArchitectureTest {
     @ArchTest
     static final ArchRule nettysValuesStayOnTheWayOfARequest = noClasses()
             .that()
-            .resideInAnyPackage("io.weir..decide..", "io.weir.policy.api..", STATE, CONTROL, ADMIN)
+            .resideInAnyPackage("io.weir..decide..", "io.weir.policy.api..", STATE, NODE + "cluster..", ADMIN)
             .should()
             .dependOnClassesThat()
             .resideInAPackage("io.netty..");
@@ -131,16 +103,15 @@ final class ArchitectureTest {
             .dependOnClassesThat()
             .resideInAPackage("kamon..");
 
-    /** Messages between nodes carry references to actors, which is all that the protocols see. */
+    /** Filters reach the cluster through interfaces, whose implementations are the only way to an actor. */
     @ArchTest
-    static final ArchRule onlyTheControlPlaneSeesActors = noClasses()
-            .that()
-            .resideInAPackage("io.weir..")
-            .and()
-            .resideOutsideOfPackages(CONTROL, ADMIN, APP, "io.weir.protocol.cluster..")
+    static final ArchRule noActorIsOnTheRequestPath = noClasses()
+            .that(resideInAnyPackage(
+                            DATAPLANE, ROUTING, STATE, NODE + "balancing..", "io.weir.policy..", "io.weir.config..")
+                    .or(assignableTo(Filter.class)))
             .should()
-            .dependOnClassesThat()
-            .resideInAPackage("org.apache.pekko..");
+            .dependOnClassesThat(
+                    resideInAPackage("org.apache.pekko..").or(describe("use actors", ArchitectureTest::usesActors)));
 
     @ArchTest
     static final ArchRule decisionsArePure = noClasses()
@@ -171,11 +142,20 @@ final class ArchitectureTest {
             .callMethod(Math.class, "random");
 
     @ArchTest
-    static final ArchRule everyClassIsInAKnownPackage = classes()
+    static final ArchRule nothingElseKeepsAnOldPackage = classes()
             .that()
-            .resideInAPackage("io.weir.node..")
+            .resideInAPackage(NODE + "control..")
             .should()
-            .resideInAnyPackage(DECIDE, STATE, FILTER, DATAPLANE, CONTROL, ADMIN, APP, TELEMETRY, OUTBOUND);
+            .haveFullyQualifiedName(WIRE + ".PartitionEnvelope")
+            .orShould()
+            .haveSimpleName("package-info");
+
+    private static boolean usesActors(JavaClass type) {
+        return type.getPackageName().startsWith(NODE)
+                && type.getDirectDependenciesFromSelf().stream()
+                        .anyMatch(dependency ->
+                                dependency.getTargetClass().getPackageName().startsWith("org.apache.pekko"));
+    }
 
     /** Other modules bring their test helpers as jars. */
     static final class MainClasses implements ImportOption {

@@ -1,6 +1,6 @@
 package io.weir.node.admin;
 
-import static io.weir.node.state.AdminRole.VIEWER;
+import static io.weir.node.admin.AdminRole.VIEWER;
 
 import io.weir.node.admin.AdminServer.AdminAddress;
 import java.io.IOException;

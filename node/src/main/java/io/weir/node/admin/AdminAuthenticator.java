@@ -2,9 +2,6 @@ package io.weir.node.admin;
 
 import io.weir.config.formation.NodeSettings.AdminClients;
 import io.weir.node.admin.AdminRequest.AdminCaller;
-import io.weir.node.state.AdminIssuer;
-import io.weir.node.state.AdminRole;
-import io.weir.node.state.AdminTokens;
 import io.weir.protocol.admin.ProblemReport;
 import io.weir.protocol.http.Problem;
 import java.net.InetAddress;

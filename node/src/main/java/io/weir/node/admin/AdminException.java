@@ -6,35 +6,35 @@ import java.util.List;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
 
 /** Aborts an admin request with a problem response. */
-final class AdminException extends RuntimeException {
+public final class AdminException extends RuntimeException {
 
     private static final long serialVersionUID = 1L;
 
     private final transient ProblemReport report;
     private final transient List<HttpHeader> headers;
 
-    AdminException(ProblemReport report, HttpHeader... headers) {
+    public AdminException(ProblemReport report, HttpHeader... headers) {
         super(report.title(), null, false, false);
         this.report = report;
         this.headers = List.of(headers);
     }
 
     /** A 400 error naming the invalid part and the expected value. */
-    static AdminException badRequest(String field, String detail, String expected) {
+    public static AdminException badRequest(String field, String detail, String expected) {
         Problem problem = new Problem(400, "bad-request", "Malformed request", detail);
         return new AdminException(ProblemReport.of(problem).at(field, expected));
     }
 
-    static AdminException notFound(String field, String detail, String expected) {
+    public static AdminException notFound(String field, String detail, String expected) {
         Problem problem = new Problem(404, "not-found", "Not found", detail);
         return new AdminException(ProblemReport.of(problem).at(field, expected));
     }
 
-    static AdminException of(int status, String type, String title, String detail) {
+    public static AdminException of(int status, String type, String title, String detail) {
         return new AdminException(ProblemReport.of(new Problem(status, type, title, detail)));
     }
 
-    ProblemReport report() {
+    public ProblemReport report() {
         return report;
     }
 
@@ -42,7 +42,7 @@ final class AdminException extends RuntimeException {
         return headers;
     }
 
-    static AdminException notStored() {
+    public static AdminException notStored() {
         Problem problem = new Problem(
                 503,
                 "not-stored",
@@ -51,7 +51,7 @@ final class AdminException extends RuntimeException {
         return new AdminException(ProblemReport.of(problem), AdminResponses.header("Retry-After", "2"));
     }
 
-    static AdminException invalidValue(String field, String value, String expected) {
+    public static AdminException invalidValue(String field, String value, String expected) {
         return badRequest(field, "\"" + value + "\" is not a valid value.", expected);
     }
 }

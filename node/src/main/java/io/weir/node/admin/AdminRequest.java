@@ -1,6 +1,5 @@
 package io.weir.node.admin;
 
-import io.weir.node.state.AdminRole;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -15,14 +14,15 @@ import org.apache.pekko.japi.Pair;
  *
  * @param path the decoded path parameters
  */
-record AdminRequest(HttpRequest request, Map<String, String> path, AdminCaller caller, AuditEventBuilder attempt) {
+public record AdminRequest(
+        HttpRequest request, Map<String, String> path, AdminCaller caller, AuditEventBuilder attempt) {
     /** The named path parameter, which is always present. */
-    String segment(String name) {
+    public String segment(String name) {
         return path.getOrDefault(name, "");
     }
 
     /** Rejects unknown query parameters. */
-    void allowQuery(String... names) {
+    public void allowQuery(String... names) {
         List<String> known = List.of(names);
         for (Pair<String, String> parameter : parameters()) {
             if (!known.contains(parameter.first())) {
@@ -33,7 +33,7 @@ record AdminRequest(HttpRequest request, Map<String, String> path, AdminCaller c
     }
 
     /** For filters, where a second value would be taken for an alternative. */
-    void rejectRepeatedQuery() {
+    public void rejectRepeatedQuery() {
         Set<String> seen = new HashSet<>();
         for (Pair<String, String> parameter : parameters()) {
             if (!seen.add(parameter.first())) {
@@ -43,20 +43,20 @@ record AdminRequest(HttpRequest request, Map<String, String> path, AdminCaller c
     }
 
     /** The first value. */
-    Optional<String> query(String name) {
+    public Optional<String> query(String name) {
         return parameters().stream()
                 .filter(parameter -> parameter.first().equals(name))
                 .map(Pair::second)
                 .findFirst();
     }
 
-    String requiredQuery(String name, String expected) {
+    public String requiredQuery(String name, String expected) {
         return query(name)
                 .filter(value -> !value.isEmpty())
                 .orElseThrow(() -> AdminException.badRequest(name, "The query parameter is missing.", expected));
     }
 
-    boolean flag(String name) {
+    public boolean flag(String name) {
         String value = query(name).orElse("false");
         if (!value.equals("true") && !value.equals("false")) {
             throw AdminException.badRequest(name, "\"" + value + "\" is not a boolean.", "true or false");
@@ -64,7 +64,7 @@ record AdminRequest(HttpRequest request, Map<String, String> path, AdminCaller c
         return value.equals("true");
     }
 
-    int number(String name, int from, int to, int standard) {
+    public int number(String name, int from, int to, int standard) {
         Optional<String> value = query(name);
         if (value.isEmpty()) {
             return standard;
@@ -81,7 +81,7 @@ record AdminRequest(HttpRequest request, Map<String, String> path, AdminCaller c
         throw AdminException.invalidValue(name, value.get(), expected);
     }
 
-    Optional<String> header(String name) {
+    public Optional<String> header(String name) {
         return request.getHeader(name).map(HttpHeader::value);
     }
 
@@ -100,7 +100,7 @@ record AdminRequest(HttpRequest request, Map<String, String> path, AdminCaller c
      * @param address the client address, without port
      * @param part the only part that the caller may change, whose role is then viewer; empty if the role alone decides
      */
-    record AdminCaller(String name, AdminRole role, String address, String part) {
+    public record AdminCaller(String name, AdminRole role, String address, String part) {
         /** The caller of endpoints that need no authentication. */
         static final AdminCaller ANONYMOUS = new AdminCaller("", AdminRole.VIEWER, "");
 
@@ -108,17 +108,17 @@ record AdminRequest(HttpRequest request, Map<String, String> path, AdminCaller c
             this(name, role, address, "");
         }
 
-        boolean isLimited() {
+        public boolean isLimited() {
             return !part.isEmpty();
         }
 
         /** Whether the caller may change that part and see its secrets. */
-        boolean owns(String other) {
+        public boolean owns(String other) {
             return role.includes(AdminRole.ADMIN) || isLimited() && part.equals(other);
         }
 
         /** The role as it was granted. */
-        String roleWord() {
+        public String roleWord() {
             return (isLimited() ? AdminRole.ADMIN : role).word();
         }
     }

@@ -2,8 +2,6 @@ package io.weir.node.admin;
 
 import io.weir.node.admin.AdminRequest.AdminCaller;
 import io.weir.node.admin.AdminRoutes.Resource;
-import io.weir.node.state.AdminRole;
-import io.weir.node.state.AuditLog;
 import io.weir.node.state.StalenessGuard;
 import io.weir.protocol.admin.ProblemReport;
 import io.weir.protocol.http.Problem;

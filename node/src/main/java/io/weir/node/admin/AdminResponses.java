@@ -14,10 +14,10 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 
 /** Builds responses with a body. */
-final class AdminResponses {
-    static final ContentType JSON = ContentTypes.APPLICATION_JSON;
+public final class AdminResponses {
+    public static final ContentType JSON = ContentTypes.APPLICATION_JSON;
     static final ContentType PROBLEM = ContentTypes.parse("application/problem+json");
-    static final ContentType YAML = ContentTypes.parse("application/yaml; charset=UTF-8");
+    public static final ContentType YAML = ContentTypes.parse("application/yaml; charset=UTF-8");
     static final ContentType OPEN_METRICS =
             ContentTypes.parse("application/openmetrics-text; version=1.0.0; charset=UTF-8");
     static final ContentType METRICS = ContentTypes.parse("text/plain; version=0.0.4; charset=UTF-8");
@@ -26,11 +26,11 @@ final class AdminResponses {
 
     private AdminResponses() {}
 
-    static HttpResponse json(int status, Object body) {
+    public static HttpResponse json(int status, Object body) {
         return text(status, JSON, write(body));
     }
 
-    static CompletionStage<HttpResponse> ok(Object body) {
+    public static CompletionStage<HttpResponse> ok(Object body) {
         return CompletableFuture.completedFuture(json(200, body));
     }
 
@@ -38,14 +38,14 @@ final class AdminResponses {
         return text(report.status(), PROBLEM, write(report));
     }
 
-    static HttpResponse text(int status, ContentType type, String body) {
+    public static HttpResponse text(int status, ContentType type, String body) {
         return HttpResponse.create()
                 .withStatus(status)
                 .withEntity(HttpEntities.create(type, body.getBytes(StandardCharsets.UTF_8)))
                 .addHeader(header("Cache-Control", "no-store"));
     }
 
-    static HttpHeader header(String name, String value) {
+    public static HttpHeader header(String name, String value) {
         return RawHeader.create(name, value);
     }
 

@@ -1,6 +1,5 @@
 package io.weir.node.admin;
 
-import io.weir.node.state.AdminRole;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -19,7 +18,7 @@ public final class AdminRoutes {
     private final Set<Resource> forParts = new HashSet<>();
 
     /** Handles a request. May throw a {@link AdminException}. */
-    interface Handler {
+    public interface Handler {
         CompletionStage<HttpResponse> handle(AdminRequest call);
     }
 
@@ -49,19 +48,19 @@ public final class AdminRoutes {
     record Found(@Nullable Resource resource, Map<String, String> path, Set<String> methods) {}
 
     /** @param path a name in braces stands for any one segment: {@code /v1/upstreams/{upstream}} */
-    AdminRoutes add(String method, String path, AdminRole role, String summary, Handler handler) {
+    public AdminRoutes add(String method, String path, AdminRole role, String summary, Handler handler) {
         resources.add(new Resource(method, path, Optional.of(role), false, summary, handler));
         return this;
     }
 
     /** Adds an endpoint that reads its body with {@link JsonBody} or {@link TextBody}. */
-    AdminRoutes addWithBody(String method, String path, AdminRole role, String summary, Handler handler) {
+    public AdminRoutes addWithBody(String method, String path, AdminRole role, String summary, Handler handler) {
         resources.add(new Resource(method, path, Optional.of(role), true, summary, handler));
         return this;
     }
 
     /** A POST that changes nothing, and so is not audited. */
-    AdminRoutes addQuery(String path, AdminRole role, String summary, Handler handler) {
+    public AdminRoutes addQuery(String path, AdminRole role, String summary, Handler handler) {
         return addWithBody("POST", path, role, summary, call -> {
             call.attempt().changesNothing();
             return handler.handle(call);
@@ -74,8 +73,8 @@ public final class AdminRoutes {
         return this;
     }
 
-    /** Opens the endpoint that was added last to tokens of one part. Its handler must check them with {@link PartAccess}. */
-    AdminRoutes alsoForParts() {
+    /** Opens the endpoint that was added last to tokens of one part. Its handler must check them with {@code PartAccess}. */
+    public AdminRoutes alsoForParts() {
         forParts.add(resources.get(resources.size() - 1));
         return this;
     }

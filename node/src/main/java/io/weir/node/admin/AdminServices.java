@@ -1,10 +1,6 @@
 package io.weir.node.admin;
 
-import io.weir.node.state.AdminIssuer;
-import io.weir.node.state.AdminTokens;
-import io.weir.node.state.AuditLog;
-import io.weir.node.state.ClusterView;
-import io.weir.node.state.ConfigService;
+import io.weir.node.cluster.ClusterView;
 import io.weir.node.state.Limiter.Limiters;
 import io.weir.node.state.StalenessGuard;
 import io.weir.protocol.admin.NodeReport;

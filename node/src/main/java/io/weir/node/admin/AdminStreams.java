@@ -11,14 +11,14 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
 /** Responses that stay open. */
-final class AdminStreams {
+public final class AdminStreams {
     private static final Duration RECHECK = Duration.ofSeconds(1);
     private static final Duration KEEP_ALIVE = Duration.ofSeconds(5);
 
     private AdminStreams() {}
 
     /** Server-sent events of one type, with JSON as data. */
-    static HttpResponse events(String type, Source<?, ?> values) {
+    public static HttpResponse events(String type, Source<?, ?> values) {
         Source<ByteString, ?> lines = values.map(
                         value -> "event: " + type + "\ndata: " + AdminResponses.write(value) + "\n\n")
                 .keepAlive(KEEP_ALIVE, () -> ":\n\n")

@@ -1,7 +1,7 @@
 package io.weir.node.admin;
 
 import io.weir.config.parse.NamedFiles;
-import io.weir.node.state.PrivateFiles;
+import io.weir.node.support.PrivateFiles;
 import io.weir.protocol.hash.Sha256;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;

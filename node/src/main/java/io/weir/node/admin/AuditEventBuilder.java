@@ -1,12 +1,11 @@
 package io.weir.node.admin;
 
 import io.weir.node.admin.AdminRequest.AdminCaller;
-import io.weir.node.state.AuditLog;
 import java.util.List;
 import java.util.Optional;
 
 /** Collects the audit event of a request while it is handled. Used by one thread at a time. */
-final class AuditEventBuilder {
+public final class AuditEventBuilder {
     private static final int MAX_RESOURCE_LENGTH = 300;
 
     private final String method;
@@ -42,7 +41,7 @@ final class AuditEventBuilder {
         audited = true;
     }
 
-    void changesNothing() {
+    public void changesNothing() {
         audited = false;
     }
 
@@ -51,7 +50,7 @@ final class AuditEventBuilder {
     }
 
     /** @param lines what changed */
-    void changed(List<String> lines) {
+    public void changed(List<String> lines) {
         changes = lines;
     }
 

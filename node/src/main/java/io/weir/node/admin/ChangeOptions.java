@@ -20,7 +20,7 @@ import java.util.regex.Pattern;
  * @param ifMatch {@code *} or the tag of a part or object; otherwise empty
  * @param mustBeNew {@code If-None-Match: *}
  */
-record ChangeOptions(
+public record ChangeOptions(
         AdminCaller caller,
         boolean dryRun,
         Optional<Duration> confirm,
@@ -32,11 +32,11 @@ record ChangeOptions(
     private static final Pattern ESCAPES = Pattern.compile("(?:%\\p{XDigit}{2})++");
     private static final int MAX_MESSAGE = 500;
 
-    static ChangeOptions of(AdminRequest call) {
+    public static ChangeOptions of(AdminRequest call) {
         return of(call, "");
     }
 
-    static ChangeOptions of(AdminRequest call, String defaultMessage) {
+    public static ChangeOptions of(AdminRequest call, String defaultMessage) {
         Optional<Matcher> tag = call.header("If-Match").map(value -> TAG.matcher(value.strip()));
         if (tag.isPresent() && !tag.get().matches()) {
             throw AdminException.badRequest(
@@ -81,17 +81,17 @@ record ChangeOptions(
     }
 
     /** Revisions as entity tags (RFC 9110 §8.8.3): revision 12 is {@code "r12"}. */
-    static String entityTag(long revision) {
+    public static String entityTag(long revision) {
         return "\"r" + revision + "\"";
     }
 
     /** Of a part or object. */
-    static String entityTag(String content) {
+    public static String entityTag(String content) {
         return '"' + Sha256.hex(content).substring(0, 32) + '"';
     }
 
     /** @param content of the part or object; empty if it does not exist */
-    void checkPreconditions(String content) {
+    public void checkPreconditions(String content) {
         if (mustBeNew && !content.isEmpty()) {
             throw failed("If-None-Match", "It exists already.");
         }
@@ -105,7 +105,7 @@ record ChangeOptions(
     }
 
     /** For changes that are not about one part or object. */
-    ChangeOptions ofRevision() {
+    public ChangeOptions ofRevision() {
         if (mustBeNew || ifMatch.length() > 1) {
             throw AdminException.badRequest(
                     mustBeNew ? "If-None-Match" : "If-Match",

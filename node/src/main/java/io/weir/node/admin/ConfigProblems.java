@@ -3,19 +3,18 @@ package io.weir.node.admin;
 import io.weir.config.parse.ParseResult.InvalidTextException;
 import io.weir.config.parse.Parts.Pending;
 import io.weir.config.size.HeapGuard.HeapFullException;
-import io.weir.node.state.ConfigService;
-import io.weir.node.state.ConfigService.Outcome;
+import io.weir.node.admin.ConfigService.Outcome;
 import io.weir.protocol.admin.ProblemReport;
 import io.weir.protocol.http.Problem;
 import java.time.Instant;
 import java.util.OptionalLong;
 
 /** The errors of configuration changes. */
-final class ConfigProblems {
+public final class ConfigProblems {
     private ConfigProblems() {}
 
     /** For an outcome other than {@link Outcome.Accepted}. */
-    static AdminException of(Outcome outcome, OptionalLong ifMatch) {
+    public static AdminException of(Outcome outcome, OptionalLong ifMatch) {
         if (outcome instanceof Outcome.Stale stale) {
             return stale(stale.liveRevision(), ifMatch);
         }
@@ -46,7 +45,7 @@ final class ConfigProblems {
     }
 
     /** 412 when the client named a revision; 409 when it named none and another change came in between. */
-    static AdminException stale(long liveRevision, OptionalLong ifMatch) {
+    public static AdminException stale(long liveRevision, OptionalLong ifMatch) {
         String detail = "Revision " + liveRevision + " is live. Nothing was changed.";
         Problem problem = ifMatch.isPresent()
                 ? new Problem(412, "revision-changed", "The configuration has changed", detail)
@@ -58,7 +57,7 @@ final class ConfigProblems {
     }
 
     /** Turns the exceptions of parsers into responses, and leaves others as they are. */
-    static Throwable translate(Throwable cause) {
+    public static Throwable translate(Throwable cause) {
         if (cause instanceof HeapFullException full) {
             return AdminException.of(
                     413,
@@ -82,7 +81,7 @@ final class ConfigProblems {
                         .toList()));
     }
 
-    static AdminException pending(Pending pending, String conflict) {
+    public static AdminException pending(Pending pending, String conflict) {
         return AdminException.of(
                 409,
                 "confirmation-pending",
@@ -92,16 +91,16 @@ final class ConfigProblems {
                         + ". Its author or an admin must first run weir confirm or weir rollback (POST or DELETE /v1/config/confirm). Nothing was changed.");
     }
 
-    static AdminException noSuchPart(String name) {
+    public static AdminException noSuchPart(String name) {
         return AdminException.notFound("part", "There is no part \"" + name + "\".", "a name of GET /v1/config/parts");
     }
 
-    static ProblemReport unusable(String reason) {
+    public static ProblemReport unusable(String reason) {
         return ProblemReport.of(new Problem(409, "cannot-be-staged", "A node cannot use the configuration", reason));
     }
 
     /** @throws AdminException while the node is starting and has not received the cluster's configuration */
-    static ConfigService.Live requireLive(ConfigService config) {
+    public static ConfigService.Live requireLive(ConfigService config) {
         ConfigService.Live live = config.live();
         if (live.revision() == 0 && !config.ready()) {
             String reason = config.failure().isEmpty()

@@ -1,6 +1,5 @@
 package io.weir.node.admin;
 
-import io.weir.node.state.ConfigService;
 import io.weir.protocol.admin.ProblemReport;
 import io.weir.protocol.admin.ReadyReport;
 import io.weir.protocol.http.Problem;

@@ -20,7 +20,7 @@ import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.ActorSystem;
 
 /** A small JSON request body. Unknown fields are errors, as in the configuration. */
-final class JsonBody {
+public final class JsonBody {
     private static final long MAX_BYTES = 64 * 1024;
     private static final Duration MAX_DURATION = Duration.ofDays(3660);
     private static final ObjectMapper MAPPER = JsonMapper.builder()
@@ -37,12 +37,12 @@ final class JsonBody {
     }
 
     /** Completes exceptionally with a {@link AdminException} when it is too large, not an object, or has unknown fields. */
-    static CompletionStage<JsonBody> read(AdminRequest call, ActorSystem<?> system, String... fields) {
+    public static CompletionStage<JsonBody> read(AdminRequest call, ActorSystem<?> system, String... fields) {
         return read(call, system, MAX_BYTES, fields);
     }
 
     /** Reads with a custom size limit. */
-    static CompletionStage<JsonBody> read(AdminRequest call, ActorSystem<?> system, long max, String... fields) {
+    public static CompletionStage<JsonBody> read(AdminRequest call, ActorSystem<?> system, long max, String... fields) {
         String type = call.request().entity().getContentType().mediaType().toString();
         if (!type.equals("application/json")) {
             throw new AdminException(AdminException.of(
@@ -76,12 +76,12 @@ final class JsonBody {
     }
 
     /** Text without control characters, of 1 to {@code max} characters. */
-    String text(String field, int max, String expected) {
+    public String text(String field, int max, String expected) {
         return optional(field, max, expected)
                 .orElseThrow(() -> AdminException.badRequest(field, "The field is missing.", expected));
     }
 
-    Optional<String> optional(String field, int max, String expected) {
+    public Optional<String> optional(String field, int max, String expected) {
         JsonNode value = object.path(field);
         if (value.isMissingNode() || value.isNull()) {
             return Optional.empty();
@@ -97,7 +97,7 @@ final class JsonBody {
     }
 
     /** Text of several lines. */
-    String lines(String field, int max, String expected) {
+    public String lines(String field, int max, String expected) {
         JsonNode value = object.path(field);
         if (!value.isTextual()
                 || value.textValue().isEmpty()
@@ -109,7 +109,7 @@ final class JsonBody {
     }
 
     /** A time in the next ten years. */
-    Optional<Instant> future(String field, Instant now) {
+    public Optional<Instant> future(String field, Instant now) {
         String expected = "a future time within ten years, e.g. 2027-01-31T00:00:00Z";
         return optional(field, 64, expected).map(text -> {
             try {
@@ -124,12 +124,12 @@ final class JsonBody {
         });
     }
 
-    boolean has(String field) {
+    public boolean has(String field) {
         return object.hasNonNull(field);
     }
 
     /** An object of texts without control characters; empty if the field is missing. */
-    Map<String, String> texts(String field, String expected) {
+    public Map<String, String> texts(String field, String expected) {
         Map<String, String> texts = new LinkedHashMap<>();
         boolean valid = !has(field) || object.path(field).isObject();
         for (Map.Entry<String, JsonNode> entry : object.path(field).properties()) {

@@ -2,7 +2,7 @@ package io.weir.node.admin;
 
 import io.weir.node.admin.AdminServer.AdminAddress;
 import io.weir.node.admin.AdminServices.NodeInfo;
-import io.weir.node.state.ClusterView;
+import io.weir.node.cluster.ClusterView;
 import io.weir.protocol.admin.NodeReport;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;

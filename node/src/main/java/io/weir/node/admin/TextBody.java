@@ -10,19 +10,19 @@ import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.scaladsl.model.EntityStreamSizeException;
 
 /** Reads the body of a request as text, bounded in size and time. */
-final class TextBody {
-    static final long MAX_BYTES = 16 * 1024 * 1024;
+public final class TextBody {
+    public static final long MAX_BYTES = 16 * 1024 * 1024;
     private static final long BOUND_MILLIS = 30_000;
 
     private TextBody() {}
 
     /** Completes exceptionally with a {@link AdminException} if the body is too large or not UTF-8. */
-    static CompletionStage<String> read(HttpRequest request, ActorSystem<?> system) {
+    public static CompletionStage<String> read(HttpRequest request, ActorSystem<?> system) {
         return read(request, system, MAX_BYTES);
     }
 
     /** Reads with a custom size limit. */
-    static CompletionStage<String> read(HttpRequest request, ActorSystem<?> system, long max) {
+    public static CompletionStage<String> read(HttpRequest request, ActorSystem<?> system, long max) {
         long said = request.entity().getContentLengthOption().orElse(0);
         if (said > max) {
             throw tooLarge(max);

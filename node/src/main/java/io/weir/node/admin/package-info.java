@@ -1,7 +1,4 @@
-/**
- * The admin API (Pekko HTTP). Depends on ports and protocols, never on actor internals or channels. Start with {@link
- * AdminApi}, which lists all endpoints.
- */
+/** The server of the admin API: authentication, roles, routing, responses. Each feature registers its own resource. Start with {@code AdminApi}. */
 @NullMarked
 package io.weir.node.admin;
 

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.weir.config.formation.NodeSettings;
 import io.weir.config.model.HostPort;
-import io.weir.node.state.PrivateFiles;
+import io.weir.node.support.PrivateFiles;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;

@@ -1,8 +1,8 @@
 package io.weir.node.app;
 
 import io.weir.config.parse.NamedFiles;
-import io.weir.node.control.membership.DurableDataAge;
-import io.weir.node.state.PrivateFiles;
+import io.weir.node.cluster.DurableDataAge;
+import io.weir.node.support.PrivateFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

@@ -1,13 +1,14 @@
 package io.weir.node.app;
 
 import io.weir.config.model.GatewayConfig;
-import io.weir.node.control.certificates.NodeCertificates;
+import io.weir.node.certificates.NodeCertificates;
+import io.weir.node.configuration.Stager;
 import io.weir.node.dataplane.DataPlane;
 import io.weir.node.dataplane.accept.ListenerSet;
-import io.weir.node.filter.SnapshotCompiler;
+import io.weir.node.routing.SnapshotCompiler;
 import io.weir.node.state.Snapshot;
 import io.weir.node.state.Snapshots;
-import io.weir.node.state.Stager;
+import io.weir.node.support.WatchedFiles;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

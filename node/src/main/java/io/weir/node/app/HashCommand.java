@@ -1,6 +1,6 @@
 package io.weir.node.app;
 
-import io.weir.node.decide.auth.Passwords;
+import io.weir.node.auth.decide.Passwords;
 import io.weir.protocol.hash.Sha256;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package io.weir.node.app;
 
-import io.weir.node.state.PrivateFiles;
+import io.weir.node.support.PrivateFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

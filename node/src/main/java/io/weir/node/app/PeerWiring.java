@@ -2,11 +2,11 @@ package io.weir.node.app;
 
 import io.weir.config.formation.NodeSettings;
 import io.weir.config.model.HostPort;
-import io.weir.node.control.cache.ClusterPeers;
-import io.weir.node.control.membership.ClusterTls;
-import io.weir.node.control.shared.Periodic;
+import io.weir.node.cache.ClusterPeers;
+import io.weir.node.cluster.Periodic;
 import io.weir.node.dataplane.DataPlane;
 import io.weir.node.dataplane.tls.PeerTls;
+import io.weir.node.membership.ClusterTls;
 import io.weir.node.state.EndpointPlan.BackendTls;
 import io.weir.node.state.EndpointStatus.EndpointStatuses;
 import io.weir.policy.api.Caches;

@@ -1,7 +1,4 @@
-/**
- * HTTP calls from filters to identity providers and auth servers. Depends only on {@code state}. Start with {@link
- * io.weir.node.outbound.OutboundCalls}.
- */
+/** HTTP calls to identity providers and other servers. Start with {@code OutboundCalls}. */
 @NullMarked
 package io.weir.node.outbound;
 

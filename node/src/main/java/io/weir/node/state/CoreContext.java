@@ -1,7 +1,7 @@
 package io.weir.node.state;
 
 import io.weir.config.model.Policy;
-import io.weir.node.decide.route.LocationRewriter;
+import io.weir.node.state.decide.LocationRewriter;
 import io.weir.policy.api.FilterContext;
 import io.weir.protocol.http.ParsedResponse;
 import java.time.Duration;

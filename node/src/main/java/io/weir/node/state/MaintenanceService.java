@@ -1,6 +1,7 @@
 package io.weir.node.state;
 
 import io.weir.config.model.Policy;
+import io.weir.node.support.ReplicationResult;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;

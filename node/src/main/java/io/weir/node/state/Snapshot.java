@@ -2,7 +2,7 @@ package io.weir.node.state;
 
 import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.Listener;
-import io.weir.node.decide.tls.ServerNameTable;
+import io.weir.node.state.decide.ServerNameTable;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;

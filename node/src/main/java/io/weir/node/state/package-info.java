@@ -1,4 +1,4 @@
-/** State and interfaces shared by the data and control planes. Depends only on {@code decide}. Start with {@link Snapshot}. */
+/** What the data plane shares with features: the snapshot, its plans, and the record of an exchange. Start with {@code Snapshot}. */
 @NullMarked
 package io.weir.node.state;
 

@@ -1,6 +1,6 @@
 package io.weir.node.telemetry;
 
-import io.weir.node.state.EssentialThreads;
+import io.weir.node.support.EssentialThreads;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.weir.node.telemetry;
 
-import io.weir.node.state.TrafficService.VersionCallers;
-import io.weir.node.state.TrafficService.VersionCallers.Caller;
+import io.weir.node.versions.TrafficService.VersionCallers;
+import io.weir.node.versions.TrafficService.VersionCallers.Caller;
 import java.time.Instant;
 import java.util.Arrays;
 

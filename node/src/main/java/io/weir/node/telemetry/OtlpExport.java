@@ -9,7 +9,7 @@ import io.opentelemetry.sdk.resources.ResourceBuilder;
 import io.opentelemetry.sdk.trace.data.SpanData;
 import io.opentelemetry.sdk.trace.export.SpanExporter;
 import io.weir.config.formation.OtlpSettings;
-import io.weir.node.state.RepeatedTask;
+import io.weir.node.support.RepeatedTask;
 import io.weir.node.telemetry.RequestRecorder.EndedTrace;
 import java.io.IOException;
 import java.nio.ByteBuffer;

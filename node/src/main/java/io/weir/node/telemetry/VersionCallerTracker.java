@@ -1,7 +1,7 @@
 package io.weir.node.telemetry;
 
-import io.weir.node.state.TrafficService.VersionCallers;
 import io.weir.node.telemetry.VersionCounters.CallerCounter;
+import io.weir.node.versions.TrafficService.VersionCallers;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Comparator;

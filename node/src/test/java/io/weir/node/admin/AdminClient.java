@@ -15,8 +15,8 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
 /** An admin API on a free port over ports that a test plays, and a client that has its token. */
-final class AdminClient implements AutoCloseable {
-    static final String TOKEN = "a-token-of-many-characters";
+public final class AdminClient implements AutoCloseable {
+    public static final String TOKEN = "a-token-of-many-characters";
     private static final HttpClient CLIENT = HttpClient.newHttpClient();
     private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -26,11 +26,11 @@ final class AdminClient implements AutoCloseable {
         this.server = server;
     }
 
-    static AdminClient of(FakeNode node) {
+    public static AdminClient of(FakeNode node) {
         return of(node, AdminListenerSettings.plain(new HostPort("127.0.0.1", 0), AdminToken.of(TOKEN)));
     }
 
-    static AdminClient of(FakeNode node, AdminListenerSettings listening) {
+    public static AdminClient of(FakeNode node, AdminListenerSettings listening) {
         return new AdminClient(serve(Shared.SYSTEM, node.ports(), listening));
     }
 
@@ -71,7 +71,7 @@ final class AdminClient implements AutoCloseable {
                         .withFallback(ConfigFactory.load()));
     }
 
-    HostPort address() {
+    public HostPort address() {
         return server.address();
     }
 
@@ -80,15 +80,15 @@ final class AdminClient implements AutoCloseable {
         return server.resources();
     }
 
-    HttpRequest.Builder request(String path) {
+    public HttpRequest.Builder request(String path) {
         return anonymous(path).header("Authorization", "Bearer " + TOKEN);
     }
 
-    HttpRequest.Builder anonymous(String path) {
+    public HttpRequest.Builder anonymous(String path) {
         return HttpRequest.newBuilder(URI.create("http://" + server.address() + path));
     }
 
-    HttpResponse<String> send(HttpRequest.Builder request) throws Exception {
+    public HttpResponse<String> send(HttpRequest.Builder request) throws Exception {
         return CLIENT.send(
                 request.build(),
                 head -> head.headers().allValues("Content-Type").contains("text/event-stream")
@@ -106,23 +106,23 @@ final class AdminClient implements AutoCloseable {
     }
 
     /** The lines of a response as they arrive. */
-    Stream<String> lines(HttpRequest.Builder request) throws Exception {
+    public Stream<String> lines(HttpRequest.Builder request) throws Exception {
         return CLIENT.send(request.build(), HttpResponse.BodyHandlers.ofLines()).body();
     }
 
-    HttpResponse<String> get(String path) throws Exception {
+    public HttpResponse<String> get(String path) throws Exception {
         return send(request(path));
     }
 
-    HttpResponse<String> delete(String path) throws Exception {
+    public HttpResponse<String> delete(String path) throws Exception {
         return send(request(path).DELETE());
     }
 
-    HttpResponse<String> post(String path, String json) throws Exception {
+    public HttpResponse<String> post(String path, String json) throws Exception {
         return send(request(path).header("Content-Type", "application/json").POST(BodyPublishers.ofString(json)));
     }
 
-    static JsonNode json(HttpResponse<String> response) throws Exception {
+    public static JsonNode json(HttpResponse<String> response) throws Exception {
         return JSON.readTree(response.body());
     }
 

@@ -1,6 +1,5 @@
 package io.weir.node.admin;
 
-import io.weir.node.state.AuditLog;
 import io.weir.protocol.admin.AuditReport.Entry;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -9,9 +8,9 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Predicate;
 
 /** Remembers what it was told. */
-final class FakeAudit implements AuditLog {
-    final List<Event> events = new CopyOnWriteArrayList<>();
-    volatile boolean replicated = true;
+public final class FakeAudit implements AuditLog {
+    public final List<Event> events = new CopyOnWriteArrayList<>();
+    public volatile boolean replicated = true;
 
     @Override
     public CompletionStage<Receipt> append(Event event) {

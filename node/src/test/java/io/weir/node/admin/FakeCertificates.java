@@ -1,8 +1,8 @@
 package io.weir.node.admin;
 
 import io.weir.config.model.GatewayConfig;
-import io.weir.node.decide.certificate.OrderState.OrderPhase;
-import io.weir.node.state.CertificateService;
+import io.weir.node.certificates.CertificateService;
+import io.weir.node.certificates.decide.OrderState.OrderPhase;
 import io.weir.node.testkit.TestCa;
 import io.weir.node.testkit.TestCertificate;
 import java.time.Instant;
@@ -12,13 +12,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Certificates, played by values. */
-final class FakeCertificates implements CertificateService {
-    static final TestCertificate SHOP =
+public final class FakeCertificates implements CertificateService {
+    public static final TestCertificate SHOP =
             TestCa.root("Test Root").leaf("shop.test").hosts("*.shop.test").issue();
 
-    volatile Outcome outcome = new Outcome.Done(true);
-    volatile List<String> warnings = List.of();
-    volatile String uploaded = "";
+    public volatile Outcome outcome = new Outcome.Done(true);
+    public volatile List<String> warnings = List.of();
+    public volatile String uploaded = "";
 
     @Override
     public List<Status> list() {

@@ -6,8 +6,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** Admits so many times. */
-final class FakeGuessLimit implements Limiter {
-    final AtomicInteger left = new AtomicInteger(1000);
+public final class FakeGuessLimit implements Limiter {
+    public final AtomicInteger left = new AtomicInteger(1000);
     volatile long resetNanos = 60_000_000_000L;
 
     @Override

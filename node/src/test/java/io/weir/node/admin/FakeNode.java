@@ -8,23 +8,22 @@ import io.weir.config.parse.Configuration;
 import io.weir.config.parse.ParseResult;
 import io.weir.node.admin.AdminServices.NodeInfo;
 import io.weir.node.app.AdminResources;
-import io.weir.node.decide.health.DrainMode;
-import io.weir.node.state.AdminIssuer;
-import io.weir.node.state.ClusterView;
-import io.weir.node.state.ConfigService;
-import io.weir.node.state.ErrorService;
+import io.weir.node.cluster.ClusterView;
+import io.weir.node.discovery.RegistrationService;
+import io.weir.node.errors.ErrorService;
+import io.weir.node.health.HealthService;
+import io.weir.node.health.decide.DrainMode;
+import io.weir.node.limits.LimitQuery;
 import io.weir.node.state.ExplainService;
-import io.weir.node.state.HealthService;
-import io.weir.node.state.LimitQuery;
 import io.weir.node.state.MaintenanceService;
-import io.weir.node.state.RegistrationService;
-import io.weir.node.state.ReplicationResult;
-import io.weir.node.state.TrafficService;
-import io.weir.node.state.UsageService;
+import io.weir.node.status.DiagnosticsTest;
+import io.weir.node.support.ReplicationResult;
 import io.weir.node.telemetry.Telemetry;
 import io.weir.node.testkit.LocalCalls;
 import io.weir.node.testkit.TestErrors;
 import io.weir.node.testkit.TestUsage;
+import io.weir.node.usage.UsageService;
+import io.weir.node.versions.TrafficService;
 import io.weir.protocol.admin.ExplainReport;
 import io.weir.protocol.admin.LimitView;
 import io.weir.protocol.admin.NodeReport;
@@ -43,7 +42,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** The ports of a node of a cluster of two, played by values. */
-final class FakeNode implements LimitQuery, ClusterView, ConfigService, HealthService {
+public final class FakeNode implements LimitQuery, ClusterView, ConfigService, HealthService {
     static final String DOCUMENT =
             """
             weir: 1
@@ -71,21 +70,21 @@ final class FakeNode implements LimitQuery, ClusterView, ConfigService, HealthSe
             """;
 
     final Set<String> drained = ConcurrentHashMap.newKeySet();
-    volatile ErrorService errors = TestErrors.IDLE;
-    volatile UsageService usage = TestUsage.idle();
-    final FakePurges purges = new FakePurges();
-    final FakeRevocations revocations = new FakeRevocations();
+    public volatile ErrorService errors = TestErrors.IDLE;
+    public volatile UsageService usage = TestUsage.idle();
+    public final FakePurges purges = new FakePurges();
+    public final FakeRevocations revocations = new FakeRevocations();
     volatile AdminIssuer issuer = AdminIssuer.NONE;
-    final FakeTokens tokens = new FakeTokens();
-    final FakeAudit audit = new FakeAudit();
-    final FakeGuessLimit guessLimit = new FakeGuessLimit();
-    final FakeCertificates certificates = new FakeCertificates();
-    volatile TrafficService.Traffic traffic = new TrafficService.Traffic(List.of(), List.of());
-    final LocalCalls logCalls = new LocalCalls("node-1");
-    Telemetry telemetry = Telemetry.start(new NodeSettings.AccessLog(new NodeSettings.Target.Off(), 1024, 0));
+    public final FakeTokens tokens = new FakeTokens();
+    public final FakeAudit audit = new FakeAudit();
+    public final FakeGuessLimit guessLimit = new FakeGuessLimit();
+    public final FakeCertificates certificates = new FakeCertificates();
+    public volatile TrafficService.Traffic traffic = new TrafficService.Traffic(List.of(), List.of());
+    public final LocalCalls logCalls = new LocalCalls("node-1");
+    public Telemetry telemetry = Telemetry.start(new NodeSettings.AccessLog(new NodeSettings.Target.Off(), 1024, 0));
     volatile Live live;
-    volatile ConfigService config = this;
-    volatile List<Outage> outages = List.of();
+    public volatile ConfigService config = this;
+    public volatile List<Outage> outages = List.of();
     volatile boolean up = true;
     volatile boolean ready = true;
     volatile ReplicationResult drainSpread = new ReplicationResult(List.of("node-1", "node-2"), List.of(), true);
@@ -93,11 +92,12 @@ final class FakeNode implements LimitQuery, ClusterView, ConfigService, HealthSe
     volatile boolean limitsPlaced = true;
     volatile String failure = "";
     volatile String otherView = "00000000000000aa";
-    volatile CompletionStage<Outcome> outcome = CompletableFuture.completedFuture(new Outcome.Unavailable("unset"));
+    public volatile CompletionStage<Outcome> outcome =
+            CompletableFuture.completedFuture(new Outcome.Unavailable("unset"));
     volatile OptionalLong lastIfMatch = OptionalLong.empty();
     volatile byte[] lastKey = new byte[0];
 
-    FakeNode() {
+    public FakeNode() {
         live = new Live(12, Sha256.hex(DOCUMENT), Configuration.of(DOCUMENT));
     }
 

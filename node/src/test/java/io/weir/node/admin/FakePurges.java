@@ -1,7 +1,7 @@
 package io.weir.node.admin;
 
-import io.weir.node.state.PurgeService;
-import io.weir.node.state.ReplicationResult;
+import io.weir.node.cache.PurgeService;
+import io.weir.node.support.ReplicationResult;
 import io.weir.policy.api.Caches;
 import io.weir.policy.api.Caches.Purge;
 import java.util.ArrayList;
@@ -10,10 +10,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Purges that nobody has to carry out. */
-final class FakePurges implements PurgeService {
-    final List<Purge> all = new ArrayList<>();
-    volatile ReplicationResult spread = new ReplicationResult(List.of("node-1", "node-2"), List.of(), true);
-    volatile int extra;
+public final class FakePurges implements PurgeService {
+    public final List<Purge> all = new ArrayList<>();
+    public volatile ReplicationResult spread = new ReplicationResult(List.of("node-1", "node-2"), List.of(), true);
+    public volatile int extra;
 
     @Override
     public CompletionStage<Purged> purge(Purge purge) {

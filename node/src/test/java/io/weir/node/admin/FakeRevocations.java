@@ -1,8 +1,8 @@
 package io.weir.node.admin;
 
-import io.weir.node.state.ReplicationResult;
-import io.weir.node.state.RevocationService;
-import io.weir.node.state.Revocations.Kind;
+import io.weir.node.auth.Revocations.Kind;
+import io.weir.node.auth.revocation.RevocationService;
+import io.weir.node.support.ReplicationResult;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -12,11 +12,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Revocations of one node, in its memory. */
-final class FakeRevocations implements RevocationService {
-    final Map<String, Revocation> all = new TreeMap<>();
-    volatile ReplicationResult spread = new ReplicationResult(List.of("node-1", "node-2"), List.of(), true);
-    volatile boolean caughtUp = true;
-    volatile int extra;
+public final class FakeRevocations implements RevocationService {
+    public final Map<String, Revocation> all = new TreeMap<>();
+    public volatile ReplicationResult spread = new ReplicationResult(List.of("node-1", "node-2"), List.of(), true);
+    public volatile boolean caughtUp = true;
+    public volatile int extra;
 
     @Override
     public CompletionStage<ReplicationResult> revoke(Kind kind, String value, Optional<Instant> expires, String by) {

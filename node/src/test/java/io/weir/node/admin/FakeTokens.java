@@ -1,8 +1,6 @@
 package io.weir.node.admin;
 
-import io.weir.node.state.AdminRole;
-import io.weir.node.state.AdminTokens;
-import io.weir.node.state.ReplicationResult;
+import io.weir.node.support.ReplicationResult;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -12,11 +10,11 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** Tokens in memory; the secret of a token is "secret-of-" and its name. */
-final class FakeTokens implements AdminTokens {
-    final Map<String, Token> bySecret = new ConcurrentHashMap<>();
+public final class FakeTokens implements AdminTokens {
+    public final Map<String, Token> bySecret = new ConcurrentHashMap<>();
     volatile ReplicationResult spread = new ReplicationResult(List.of("node-1", "node-2"), List.of(), true);
 
-    String secretOf(String name, AdminRole role) {
+    public String secretOf(String name, AdminRole role) {
         return create(name, role, Optional.empty(), "test")
                 .toCompletableFuture()
                 .join()

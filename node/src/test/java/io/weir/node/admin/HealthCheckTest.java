@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.config.model.HostPort;
 import io.weir.config.parse.Configuration;
-import io.weir.node.state.ConfigService;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;

@@ -4,13 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.config.formation.NodeSettings.AdminClients;
 import io.weir.config.formation.NodeSettings.AdminOidc;
-import io.weir.node.filter.auth.token.IdentityProviders;
-import io.weir.node.filter.auth.token.OidcAdminRoles;
+import io.weir.node.auth.Revocations;
+import io.weir.node.auth.token.IdentityProviders;
+import io.weir.node.auth.token.OidcAdminRoles;
 import io.weir.node.outbound.OutboundCalls;
-import io.weir.node.state.AdminRole;
-import io.weir.node.state.AuditLog;
-import io.weir.node.state.Revocations;
-import io.weir.node.state.Sealer;
+import io.weir.node.secrets.Sealer;
 import io.weir.node.testkit.FakePorts;
 import io.weir.node.testkit.SwitchedRevocations;
 import io.weir.node.testkit.TestIssuer;

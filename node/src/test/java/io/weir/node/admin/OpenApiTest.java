@@ -3,7 +3,6 @@ package io.weir.node.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.weir.node.state.AdminRole;
 import io.weir.protocol.admin.AlertsReport;
 import io.weir.protocol.admin.AuditReport;
 import io.weir.protocol.admin.CachesReport;

@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.weir.config.parse.ConfigReader;
 import io.weir.config.parse.ConfigText;
 import io.weir.config.parse.Configuration;
-import io.weir.node.state.AdminRole;
-import io.weir.node.state.ConfigService;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.util.Arrays;

@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.weir.cli.Cli;
 import io.weir.cli.Terminal;
-import io.weir.node.app.cert.CertFolder;
+import io.weir.node.certificates.local.CertFolder;
 import io.weir.node.testkit.Pebble;
 import io.weir.node.testkit.ProcessCluster;
 import io.weir.node.testkit.TestBackend;

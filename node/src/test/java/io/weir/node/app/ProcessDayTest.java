@@ -2,7 +2,7 @@ package io.weir.node.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.node.app.cert.CertFolder;
+import io.weir.node.certificates.local.CertFolder;
 import io.weir.node.testkit.KeepAliveClient;
 import io.weir.node.testkit.ProcessCluster;
 import io.weir.node.testkit.RetryingClients;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.weir.node.app.cert.CertFolder;
+import io.weir.node.certificates.local.CertFolder;
 import io.weir.node.testkit.JvmChild;
 import io.weir.node.testkit.Ports;
 import io.weir.node.testkit.TestBackend;

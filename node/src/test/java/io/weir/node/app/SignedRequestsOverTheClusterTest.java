@@ -3,7 +3,7 @@ package io.weir.node.app;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.config.model.SignatureAlgorithm;
-import io.weir.node.control.replay.ClusterReplays;
+import io.weir.node.auth.replay.ClusterReplays;
 import io.weir.node.testkit.InProcessCluster;
 import io.weir.node.testkit.RequestSigner;
 import io.weir.node.testkit.SignedText;

@@ -3,10 +3,10 @@ package io.weir.node.dataplane;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.weir.node.filter.CompilerPorts;
+import io.weir.node.auth.Revocations;
 import io.weir.node.outbound.OutboundCalls;
-import io.weir.node.state.Revocations;
-import io.weir.node.state.Sealer;
+import io.weir.node.routing.CompilerPorts;
+import io.weir.node.secrets.Sealer;
 import io.weir.node.testkit.Documents;
 import io.weir.node.testkit.FakePorts;
 import io.weir.node.testkit.SwitchedRevocations;

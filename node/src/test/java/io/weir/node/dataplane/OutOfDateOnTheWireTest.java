@@ -2,7 +2,7 @@ package io.weir.node.dataplane;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.node.filter.CompilerPorts;
+import io.weir.node.routing.CompilerPorts;
 import io.weir.node.state.StalenessGuard;
 import io.weir.node.testkit.Hashes;
 import io.weir.node.testkit.NoLeaks;

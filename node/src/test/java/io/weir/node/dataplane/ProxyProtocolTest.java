@@ -3,8 +3,8 @@ package io.weir.node.dataplane;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.config.formation.NodeSettings.Transport;
-import io.weir.node.decide.proxy.ProxyHeader;
-import io.weir.node.decide.proxy.ProxyHeader.ProxyHeaderWriter;
+import io.weir.node.dataplane.decide.ProxyHeader;
+import io.weir.node.dataplane.decide.ProxyHeader.ProxyHeaderWriter;
 import io.weir.node.state.TrafficRecorder.ConnectionRefusal;
 import io.weir.node.testkit.Documents;
 import io.weir.node.testkit.EveryTransport;

@@ -3,11 +3,11 @@ package io.weir.node.dataplane;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.config.model.Policy;
-import io.weir.node.filter.CompilerPorts;
+import io.weir.node.auth.Revocations;
+import io.weir.node.routing.CompilerPorts;
 import io.weir.node.state.Limiter;
 import io.weir.node.state.Limiter.LimitStatus;
 import io.weir.node.state.Limiter.Limiters;
-import io.weir.node.state.Revocations;
 import io.weir.node.testkit.Documents;
 import io.weir.node.testkit.FakePorts;
 import io.weir.node.testkit.Hashes;

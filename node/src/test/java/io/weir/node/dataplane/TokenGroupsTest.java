@@ -2,8 +2,8 @@ package io.weir.node.dataplane;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weir.node.auth.Revocations;
 import io.weir.node.outbound.OutboundCalls;
-import io.weir.node.state.Revocations;
 import io.weir.node.testkit.Documents;
 import io.weir.node.testkit.EndedExchange;
 import io.weir.node.testkit.FakePorts;

@@ -2,11 +2,11 @@ package io.weir.node.telemetry;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.node.decide.limit.NodeCounts;
-import io.weir.node.state.CertificateService.OrderCounters;
+import io.weir.node.auth.ProviderCounters;
+import io.weir.node.certificates.CertificateService.OrderCounters;
+import io.weir.node.limits.LimitQuery.LimitCounters;
+import io.weir.node.limits.decide.NodeCounts;
 import io.weir.node.state.EndpointStatus.EndpointStatuses;
-import io.weir.node.state.LimitQuery.LimitCounters;
-import io.weir.node.state.ProviderCounters;
 import io.weir.node.state.TcpRecord.TcpCloseReason;
 import io.weir.node.state.TrafficRecorder;
 import io.weir.node.state.TrafficRecorder.ConnectionRefusal;

@@ -3,8 +3,8 @@ package io.weir.node.telemetry;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.config.formation.OtlpSettings;
-import io.weir.node.state.TrafficService.VersionCallers.Caller;
-import io.weir.node.state.TrafficService.VersionCallers.Kind;
+import io.weir.node.versions.TrafficService.VersionCallers.Caller;
+import io.weir.node.versions.TrafficService.VersionCallers.Kind;
 import io.weir.policy.api.ConsumerPlan;
 import io.weir.protocol.http.Method;
 import java.time.Duration;

@@ -2,7 +2,7 @@ package io.weir.node.testkit;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
-import io.weir.node.state.NodeCalls;
+import io.weir.node.cluster.NodeCalls;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;

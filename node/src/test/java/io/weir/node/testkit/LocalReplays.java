@@ -1,7 +1,7 @@
 package io.weir.node.testkit;
 
-import io.weir.node.decide.signature.ReplayCache;
-import io.weir.node.state.ReplayDetector;
+import io.weir.node.auth.ReplayDetector;
+import io.weir.node.auth.signature.decide.ReplayCache;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 

@@ -1,8 +1,8 @@
 package io.weir.node.testkit;
 
 import io.weir.config.model.Route.Match;
-import io.weir.node.decide.route.RouteTable;
-import io.weir.node.decide.route.RouteTable.RouteSpec;
+import io.weir.node.routing.decide.RouteTable;
+import io.weir.node.routing.decide.RouteTable.RouteSpec;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -1,8 +1,8 @@
 package io.weir.node.testkit;
 
-import io.weir.node.control.secret.Vault;
-import io.weir.node.control.shared.ReplicatedValue.NotReplicatedException;
-import io.weir.node.control.shared.ReplicatedValue.WriteQuorum;
+import io.weir.node.cluster.ReplicatedValue.NotReplicatedException;
+import io.weir.node.cluster.ReplicatedValue.WriteQuorum;
+import io.weir.node.secrets.Vault;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -1,7 +1,7 @@
 package io.weir.node.testkit;
 
-import io.weir.node.control.certificates.AcmeChallenges;
-import io.weir.node.control.shared.ReplicatedValue.WriteQuorum;
+import io.weir.node.certificates.AcmeChallenges;
+import io.weir.node.cluster.ReplicatedValue.WriteQuorum;
 import io.weir.node.state.Certificates.CertificateMaterial;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;

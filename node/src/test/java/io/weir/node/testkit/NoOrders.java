@@ -1,9 +1,9 @@
 package io.weir.node.testkit;
 
 import io.weir.config.model.Certificate;
-import io.weir.node.control.certificates.CertificateManager.CertificateOrders;
-import io.weir.node.control.shared.ReplicatedValue.WriteQuorum;
-import io.weir.node.state.CertificateService;
+import io.weir.node.certificates.CertificateManager.CertificateOrders;
+import io.weir.node.certificates.CertificateService;
+import io.weir.node.cluster.ReplicatedValue.WriteQuorum;
 import io.weir.node.state.Certificates.CertificateMaterial;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

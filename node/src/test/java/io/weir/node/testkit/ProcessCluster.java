@@ -2,7 +2,7 @@ package io.weir.node.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.node.app.cert.CertFolder;
+import io.weir.node.certificates.local.CertFolder;
 import io.weir.policy.api.testkit.Await;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -1,7 +1,7 @@
 package io.weir.node.testkit;
 
-import io.weir.node.control.secret.ClusterSecret;
-import io.weir.node.state.Sealer;
+import io.weir.node.secrets.ClusterSecret;
+import io.weir.node.secrets.Sealer;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -2,9 +2,9 @@ package io.weir.node.testkit;
 
 import io.weir.config.model.SecretRef;
 import io.weir.config.model.SignatureAlgorithm;
-import io.weir.node.filter.CompilerPorts;
-import io.weir.node.state.ReplayDetector;
-import io.weir.node.state.Revocations;
+import io.weir.node.auth.ReplayDetector;
+import io.weir.node.auth.Revocations;
+import io.weir.node.routing.CompilerPorts;
 import java.io.IOException;
 import java.util.EnumMap;
 import java.util.Map;

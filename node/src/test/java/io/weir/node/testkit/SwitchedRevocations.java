@@ -1,7 +1,7 @@
 package io.weir.node.testkit;
 
-import io.weir.node.state.Revocations;
-import io.weir.node.state.Revocations.SessionRevoker;
+import io.weir.node.auth.Revocations;
+import io.weir.node.auth.Revocations.SessionRevoker;
 import io.weir.node.state.StalenessGuard;
 import java.time.Instant;
 import java.util.Map;

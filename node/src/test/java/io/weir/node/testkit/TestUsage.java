@@ -1,11 +1,11 @@
 package io.weir.node.testkit;
 
+import io.weir.node.cluster.NodeCalls;
 import io.weir.node.state.ExchangeRecord;
-import io.weir.node.state.NodeCalls;
 import io.weir.node.state.RoutePlan;
-import io.weir.node.state.UsageService;
 import io.weir.node.telemetry.SampleExchange;
-import io.weir.node.telemetry.usage.ClusterUsage;
+import io.weir.node.usage.ClusterUsage;
+import io.weir.node.usage.UsageService;
 import io.weir.policy.api.ConsumerPlan;
 import java.io.IOException;
 import java.io.UncheckedIOException;

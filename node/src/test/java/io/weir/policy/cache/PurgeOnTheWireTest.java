@@ -3,8 +3,8 @@ package io.weir.policy.cache;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.weir.node.control.cache.ClusterPurges;
-import io.weir.node.state.PurgeService.Purged;
+import io.weir.node.cache.ClusterPurges;
+import io.weir.node.cache.PurgeService.Purged;
 import io.weir.node.testkit.FakePorts;
 import io.weir.node.testkit.InProcessCluster;
 import io.weir.node.testkit.TestBackend;

@@ -1,6 +1,6 @@
 package io.weir.node.app.demo;
 
-import io.weir.node.app.cert.CertFolder;
+import io.weir.node.certificates.local.CertFolder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

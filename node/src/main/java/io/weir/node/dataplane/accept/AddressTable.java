@@ -3,7 +3,7 @@ package io.weir.node.dataplane.accept;
 import io.netty.channel.Channel;
 import io.weir.config.model.Listener.ListenerLimits.PerAddress;
 import io.weir.node.dataplane.exchange.ListenerState;
-import io.weir.node.decide.protect.GcraRate;
+import io.weir.node.protection.decide.GcraRate;
 import io.weir.node.state.TrafficRecorder.ConnectionRefusal;
 import java.net.InetAddress;
 import java.util.concurrent.ConcurrentHashMap;

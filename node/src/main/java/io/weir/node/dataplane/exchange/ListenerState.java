@@ -4,7 +4,7 @@ import io.weir.config.model.Listener;
 import io.weir.config.model.Listener.ListenerLimits.PerAddress;
 import io.weir.config.model.Listener.ListenerTls;
 import io.weir.node.dataplane.tls.ListenerTlsContext;
-import io.weir.node.decide.protect.GcraRate;
+import io.weir.node.protection.decide.GcraRate;
 import io.weir.node.state.RoutePlan;
 import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.ParsedRequest;

@@ -2,13 +2,13 @@ package io.weir.node.dataplane.exchange;
 
 import io.weir.config.model.Upstream;
 import io.weir.config.model.Upstream.UpstreamTimeouts;
+import io.weir.node.dataplane.decide.RetryBudget;
+import io.weir.node.dataplane.decide.RetryRules;
 import io.weir.node.dataplane.fields.HeaderListReader;
 import io.weir.node.dataplane.fields.HeaderListWriter;
 import io.weir.node.dataplane.loop.LoopContext;
 import io.weir.node.dataplane.loop.NetworkMemory;
 import io.weir.node.dataplane.upstream.UpstreamPools;
-import io.weir.node.decide.retry.RetryBudget;
-import io.weir.node.decide.retry.RetryRules;
 import io.weir.node.state.Certificates;
 import io.weir.node.state.RoutePlan;
 import io.weir.node.state.UpstreamPlan;

@@ -2,7 +2,7 @@ package io.weir.node.dataplane.exchange;
 
 import com.google.re2j.Matcher;
 import io.weir.config.model.Route;
-import io.weir.node.decide.route.LocationRewriter;
+import io.weir.node.state.decide.LocationRewriter;
 import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.RouteMatch;
 import io.weir.protocol.http.Octets;

@@ -1,7 +1,7 @@
 package io.weir.node.dataplane.exchange;
 
-import io.weir.node.decide.route.LocationRewriter;
-import io.weir.node.filter.coding.DecompressedResponse;
+import io.weir.node.compression.DecompressedResponse;
+import io.weir.node.state.decide.LocationRewriter;
 import io.weir.policy.api.ClientResponse;
 import io.weir.policy.api.ResponseObserver;
 import io.weir.policy.api.ResponseTranslation;

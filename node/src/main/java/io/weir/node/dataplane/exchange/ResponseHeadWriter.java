@@ -2,8 +2,8 @@ package io.weir.node.dataplane.exchange;
 
 import io.weir.node.dataplane.loop.HeadBuffer;
 import io.weir.node.dataplane.loop.LoopContext;
-import io.weir.node.decide.route.LocationRewriter;
 import io.weir.node.state.EndpointPlan;
+import io.weir.node.state.decide.LocationRewriter;
 import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.HeaderTable;
 import io.weir.protocol.http.KnownHeader;

@@ -1,11 +1,11 @@
 package io.weir.node.dataplane.exchange;
 
 import io.weir.config.model.Upstream.Retry;
+import io.weir.node.dataplane.decide.RetryRules;
 import io.weir.node.dataplane.exchange.LoopExchanges.ForwardingRules;
 import io.weir.node.dataplane.exchange.LoopExchanges.UpstreamState;
 import io.weir.node.dataplane.loop.LoopContext;
 import io.weir.node.dataplane.upstream.UpstreamFailure;
-import io.weir.node.decide.retry.RetryRules;
 import io.weir.node.state.EndpointPlan;
 import io.weir.node.state.UpstreamPlan;
 import io.weir.protocol.grpc.GrpcCode;

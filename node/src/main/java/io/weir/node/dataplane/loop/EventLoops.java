@@ -5,7 +5,7 @@ import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.SingleThreadIoEventLoop;
 import io.netty.util.concurrent.DefaultThreadFactory;
-import io.weir.node.state.EssentialThreads;
+import io.weir.node.support.EssentialThreads;
 import java.util.concurrent.Executor;
 
 /** The event loops of a node. Netty only logs the error that ends a loop; here it ends the process. */

@@ -3,7 +3,7 @@ package io.weir.node.dataplane.loop;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.EventLoop;
-import io.weir.node.filter.EndpointPicker;
+import io.weir.node.balancing.EndpointPicker;
 import io.weir.node.state.EndpointPlan;
 import io.weir.node.state.EndpointStatus;
 import io.weir.node.state.Snapshots;

@@ -2,7 +2,7 @@ package io.weir.node.dataplane.tls;
 
 import io.netty.handler.ssl.OpenSslSessionTicketKey;
 import io.weir.config.model.Listener;
-import io.weir.node.decide.tls.ClientHello;
+import io.weir.node.dataplane.decide.ClientHello;
 import io.weir.node.state.TicketKeys.TicketKey;
 import io.weir.protocol.http.value.IpAddress;
 import java.util.ArrayList;

@@ -7,10 +7,10 @@ import io.netty.handler.ssl.ReferenceCountedOpenSslEngine;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.ReferenceCountUtil;
-import io.weir.node.decide.certificate.CertificateHosts;
-import io.weir.node.decide.tls.CertificateTable;
-import io.weir.node.decide.tls.CertificateTable.CoveredNames;
-import io.weir.node.decide.tls.ClientHello.KeyType;
+import io.weir.node.certificates.decide.CertificateHosts;
+import io.weir.node.dataplane.decide.CertificateTable;
+import io.weir.node.dataplane.decide.CertificateTable.CoveredNames;
+import io.weir.node.dataplane.decide.ClientHello.KeyType;
 import io.weir.node.state.Certificates.CertificateMaterial;
 import java.lang.ref.Cleaner;
 

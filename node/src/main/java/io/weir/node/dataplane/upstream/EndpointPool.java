@@ -2,6 +2,7 @@ package io.weir.node.dataplane.upstream;
 
 import io.netty.handler.ssl.SslContext;
 import io.weir.config.model.Upstream.UpstreamProtocol;
+import io.weir.node.dataplane.decide.KeepAlive;
 import io.weir.node.dataplane.loop.LoopContext;
 import io.weir.node.dataplane.loop.LoopTimer;
 import io.weir.node.dataplane.tls.EndpointTls;
@@ -10,7 +11,6 @@ import io.weir.node.dataplane.upstream.AcquireQueue.PendingAcquire;
 import io.weir.node.dataplane.upstream.Http1UpstreamConnection.Http1Connector;
 import io.weir.node.dataplane.upstream.UpstreamPools.ConnectionRequester;
 import io.weir.node.dataplane.upstream.UpstreamPools.EndpointSettings;
-import io.weir.node.decide.retry.KeepAlive;
 import io.weir.node.state.EndpointPlan;
 import io.weir.node.state.UpstreamPlan;
 import io.weir.protocol.http.HeaderTable;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.weir.node.control.certificates.MadeByHand;
+import io.weir.node.certificates.MadeByHand;
 import io.weir.node.state.Certificates.CertificateMaterial;
 import io.weir.node.state.TicketKeys;
 import io.weir.node.state.TrafficRecorder.TlsHandshakeOutcome;

@@ -1,0 +1,113 @@
+package io.weir.node.admin;
+
+import io.weir.config.model.GatewayConfig;
+import io.weir.config.parse.Configuration;
+import io.weir.config.parse.ParseResult;
+import io.weir.protocol.cluster.ConfigMark;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletionStage;
+
+/** Reads and changes the cluster's configuration. Thread-safe; blocks only where noted. */
+public interface ConfigService {
+    /** Parses a configuration. An edited copy of a large text parses much faster than the original. Blocks. */
+    ParseResult read(String text, String fileName);
+
+    /**
+     * Proposes a configuration. Completes when it is live on every member, or on none.
+     *
+     * @param ifMatch the base revision; empty for any
+     * @param dryRun stage everywhere, then discard
+     */
+    CompletionStage<Outcome> put(Configuration configuration, OptionalLong ifMatch, boolean dryRun, Origin origin);
+
+    default CompletionStage<Outcome> put(
+            Configuration configuration, OptionalLong ifMatch, boolean dryRun, String author) {
+        return put(configuration, ifMatch, dryRun, new Origin(author, "", false));
+    }
+
+    /**
+     * Who proposes a change and why, for the history.
+     *
+     * @param retries after {@link Outcome.Stale} the caller proposes again at once, if only the live configuration; other nodes wait for that
+     * @param waited counts against the deadline
+     */
+    record Origin(String author, String message, boolean retries, Duration waited) {
+        public Origin(String author, String message, boolean retries) {
+            this(author, message, retries, Duration.ZERO);
+        }
+    }
+
+    /** This node's live configuration. */
+    Live live();
+
+    /** The base for a change: {@link #live}, or, if this node has activated nothing yet, the stored text with an empty model. May block. */
+    default Live newest() {
+        return live();
+    }
+
+    /** The revision that each reachable member has live, by node name. */
+    CompletionStage<Map<String, Long>> revisions();
+
+    /** The revisions retained on this node, newest first. */
+    CompletionStage<List<Revision>> history();
+
+    /** The text of a retained revision; empty if unknown. */
+    CompletionStage<Optional<String>> revision(String id);
+
+    /** Whether this node has caught up with the cluster and may take traffic. */
+    boolean ready();
+
+    /** Why this node cannot use the cluster's revision, with its number; empty: it can, or has not tried yet. */
+    String failure();
+
+    /** @param revision 0 if there is no configuration yet */
+    record Live(long revision, String hash, Configuration configuration) {
+        public GatewayConfig document() {
+            return configuration.document();
+        }
+    }
+
+    /** A revision's relation to the live one. */
+    enum RevisionState {
+        LIVE,
+        EARLIER,
+        /** It was live only on this node, in a divergent history. */
+        APART
+    }
+
+    /** A retained revision, and the number of the one that it replaced. */
+    record Revision(
+            String id,
+            long number,
+            RevisionState state,
+            long atMillis,
+            String author,
+            long base,
+            ConfigMark.Note note) {}
+
+    /** The result of a proposal. */
+    sealed interface Outcome {
+
+        record Accepted(long revision, String hash) implements Outcome {}
+
+        /** If-Match named a revision that is no longer live. */
+        record Stale(long liveRevision) implements Outcome {}
+
+        /** A member cannot stage it. */
+        record Refused(String node, String reason) implements Outcome {}
+
+        /** A member cannot be reached, and nothing was changed. */
+        record Unavailable(String reason) implements Outcome {}
+
+        /**
+         * It is unknown whether the change was applied.
+         *
+         * @param before the revision that was live at the proposal; if it still is, nothing changed
+         */
+        record Unknown(long before, String reason) implements Outcome {}
+    }
+}

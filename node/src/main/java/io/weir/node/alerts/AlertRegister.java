@@ -1,0 +1,106 @@
+package io.weir.node.alerts;
+
+import io.weir.node.cluster.NodeCalls;
+import io.weir.node.support.RecordFiles;
+import io.weir.node.support.Worker;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The state of all rules, on a majority of the nodes. A node accepts each version only once, so of two nodes that change the same version, at most one succeeds. Thread-safe, never blocks. */
+final class AlertRegister implements AutoCloseable {
+    private static final NodeCalls.Topic<Long, Reply> READ =
+            new NodeCalls.Topic<>("alerts-read", Long.class, Reply.class);
+    private static final NodeCalls.Topic<byte[], Boolean> WRITE =
+            new NodeCalls.Topic<>("alerts-write", byte[].class, Boolean.class);
+    private static final Duration TIMEOUT = Duration.ofSeconds(2);
+
+    record Ledger(long version, Map<String, AlertState> rules) {}
+
+    /**
+     * @param revision of the node's configuration; 0 if the node must not decide
+     * @param values its last measurements, by rule */
+    record Candidate(String node, long revision, boolean hasSecrets, long startedMillis, Map<String, String> values) {}
+
+    /** @param newer null unless it is newer than the caller's */
+    record Reply(Candidate candidate, @Nullable Ledger newer) {}
+
+    /** @param decider empty without a majority */
+    record View(Ledger ledger, boolean majority, Optional<Candidate> decider) {}
+
+    private final Worker disk = new Worker("weir-alerts-disk");
+    private final Path file;
+    private final NodeCalls calls;
+    private volatile Ledger ledger;
+
+    AlertRegister(Path file, NodeCalls calls, Supplier<Candidate> self) {
+        this.file = file;
+        this.calls = calls;
+        ledger = RecordFiles.read(file, Ledger.class).orElse(new Ledger(0, Map.of()));
+        calls.serve(
+                READ,
+                version -> CompletableFuture.completedFuture(
+                        new Reply(self.get(), ledger.version() > version ? ledger : null)));
+        calls.serve(WRITE, bytes -> disk.call(() -> RecordFiles.decode(bytes, Ledger.class))
+                .thenCompose(this::accept));
+    }
+
+    /** A full disk is logged and does not stop alerts: the state is then in memory only. */
+    private CompletionStage<Boolean> accept(Ledger offered) {
+        return disk.call(() -> {
+                    if (offered.version() <= ledger.version()) {
+                        return false;
+                    }
+                    ledger = offered;
+                    RecordFiles.write(file, offered);
+                    return true;
+                })
+                .exceptionally(failure -> failure.getCause() instanceof IOException);
+    }
+
+    boolean isEmpty() {
+        return ledger.rules().isEmpty();
+    }
+
+    /** Of the nodes with the latest configuration and its secrets, the one that has run longest decides: it has the most complete figures. */
+    CompletionStage<View> read() {
+        return calls.callAll(READ, ledger.version(), TIMEOUT).thenCompose(replies -> {
+            Collection<Reply> all = replies.byNode().values();
+            boolean majority = all.size() > replies.missing().size();
+            Optional<Candidate> decider = all.stream()
+                    .map(Reply::candidate)
+                    .filter(candidate -> majority && candidate.revision() > 0)
+                    .min(Comparator.comparingLong((Candidate candidate) -> -candidate.revision())
+                            .thenComparing(candidate -> !candidate.hasSecrets())
+                            .thenComparingLong(Candidate::startedMillis)
+                            .thenComparing(Candidate::node));
+            Ledger newest = all.stream()
+                    .flatMap(reply -> Stream.ofNullable(reply.newer()))
+                    .max(Comparator.comparingLong(Ledger::version))
+                    .orElse(ledger);
+            return accept(newest).thenApply(accepted -> new View(ledger, majority, decider));
+        });
+    }
+
+    /** Whether a majority has accepted the successor of {@code base}. If not, it may still take effect. */
+    CompletionStage<Boolean> write(Ledger base, Map<String, AlertState> rules) {
+        return calls.callAll(WRITE, RecordFiles.encode(new Ledger(base.version() + 1, rules)), TIMEOUT)
+                .thenApply(replies -> 2 * Collections.frequency(replies.byNode().values(), true)
+                        > replies.byNode().size() + replies.missing().size());
+    }
+
+    @Override
+    public void close() {
+        disk.stop();
+    }
+}

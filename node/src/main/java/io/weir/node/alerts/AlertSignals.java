@@ -1,0 +1,174 @@
+package io.weir.node.alerts;
+
+import io.weir.config.model.Alert;
+import io.weir.config.model.Alert.Condition;
+import io.weir.config.model.Alert.Scope;
+import io.weir.node.health.HealthService.EndpointHealth;
+import io.weir.node.usage.UsageService;
+import io.weir.node.usage.UsageService.Dimension;
+import io.weir.protocol.admin.UsageReport.Figures;
+import java.math.BigDecimal;
+import java.math.RoundingMode;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
+import java.util.function.Supplier;
+import java.util.function.ToDoubleFunction;
+import java.util.stream.Collectors;
+
+/** Measures the conditions of alerts. Blocks; used by one thread. */
+public final class AlertSignals {
+    /** A burn rate must also hold in this part of its window, so that the alert ends soon after the errors do. */
+    private static final int SHORT_WINDOW_DIVISOR = 12;
+
+    private static final int MAX_NAMED = 3;
+    private static final int TIMEOUT_SECONDS = 10;
+
+    /** @param text the measurement, for people */
+    public record Reading(boolean met, String text) {}
+
+    private record Period(Scope scope, String subject, Duration window) {}
+
+    private record Cached(Figures figures, Instant until) {}
+
+    private final UsageService usage;
+    private final BiFunction<String, Duration, CompletionStage<Long>> limited;
+    private final Supplier<List<EndpointHealth>> endpoints;
+    private final Supplier<Map<String, Double>> daysLeft;
+    private final InstantSource clock;
+    private final Map<Period, Cached> cache = new HashMap<>();
+
+    public AlertSignals(
+            UsageService usage,
+            BiFunction<String, Duration, CompletionStage<Long>> limited,
+            Supplier<List<EndpointHealth>> endpoints,
+            Supplier<Map<String, Double>> daysLeft,
+            InstantSource clock) {
+        this.usage = usage;
+        this.limited = limited;
+        this.endpoints = endpoints;
+        this.daysLeft = daysLeft;
+        this.clock = clock;
+    }
+
+    /** @throws CompletionException if the figures cannot be read */
+    public Reading read(Alert rule) {
+        Condition when = rule.when();
+        return switch (when.signal()) {
+            case REQUESTS -> reading(when, (double) figures(when, when.window()).requests(), " requests");
+            case ERRORS ->
+                when.threshold().percent()
+                        ? relative(rule, AlertSignals::errorPercent, "% errors")
+                        : reading(when, (double) figures(when, when.window()).errors(), " errors");
+            case P50 -> relative(rule, Figures::p50Millis, " ms");
+            case P90 -> relative(rule, Figures::p90Millis, " ms");
+            case P95 -> relative(rule, Figures::p95Millis, " ms");
+            case P99 -> relative(rule, Figures::p99Millis, " ms");
+            case BURN ->
+                relative(
+                        rule,
+                        figures -> Math.min(
+                                burn(when, figures),
+                                burn(when, figures(when, when.window().dividedBy(SHORT_WINDOW_DIVISOR)))),
+                        " times the allowed error rate");
+            case BUDGET -> relative(rule, figures -> 100 * (1 - burn(when, figures)), "% of the error budget left");
+            case LIMITED ->
+                reading(
+                        when,
+                        await(limited.apply(when.subject(), when.window())).doubleValue(),
+                        " requests denied");
+            case UNHEALTHY -> unhealthy(when);
+            case EXPIRY -> expiry(when);
+        };
+    }
+
+    private static double errorPercent(Figures figures) {
+        return 100.0 * figures.errors() / Math.max(1, figures.requests());
+    }
+
+    private static double burn(Condition when, Figures figures) {
+        return errorPercent(figures) / when.allowedPercent();
+    }
+
+    private Reading relative(Alert rule, ToDoubleFunction<Figures> value, String unit) {
+        Figures figures = figures(rule.when(), rule.when().window());
+        return figures.requests() < rule.minRequests()
+                ? new Reading(false, "too few requests (" + figures.requests() + ")")
+                : reading(rule.when(), value.applyAsDouble(figures), unit + " (" + figures.requests() + " requests)");
+    }
+
+    /** Long windows cost more and change slowly, so they are read less often. */
+    private Figures figures(Condition when, Duration window) {
+        Instant now = clock.instant();
+        cache.values().removeIf(cached -> !now.isBefore(cached.until()));
+        return cache.computeIfAbsent(new Period(when.scope(), when.subject(), window), period -> {
+                    Map<Dimension, String> where = period.scope() == Scope.ALL
+                            ? Map.of()
+                            : Map.of(Dimension.valueOf(period.scope().name()), period.subject());
+                    UsageService.Query query = new UsageService.Query(
+                            now.minus(period.window()), now, UsageService.Selection.of(where), Optional.empty(), false);
+                    return new Cached(
+                            await(usage.stored(query)).total(),
+                            now.plusSeconds(Math.min(300, 3 + window.toMinutes() / 2)));
+                })
+                .figures();
+    }
+
+    private Reading unhealthy(Condition when) {
+        List<EndpointHealth> all = endpoints.get().stream()
+                .filter(endpoint -> covers(when, endpoint.upstream()) && !endpoint.draining())
+                .toList();
+        List<String> down = all.stream()
+                .filter(endpoint -> !endpoint.usable())
+                .map(endpoint -> endpoint.upstream() + " " + endpoint.endpoint())
+                .toList();
+        String names = down.stream()
+                .limit(MAX_NAMED)
+                .collect(Collectors.joining(", ", ": ", down.size() > MAX_NAMED ? ", …" : ""));
+        return new Reading(
+                when.threshold()
+                        .isMetBy(
+                                when.threshold().percent()
+                                        ? 100.0 * down.size() / Math.max(1, all.size())
+                                        : down.size()),
+                down.size() + " of " + all.size() + " endpoints unhealthy" + (down.isEmpty() ? "" : names));
+    }
+
+    private Reading expiry(Condition when) {
+        return daysLeft.get().entrySet().stream()
+                .filter(entry -> covers(when, entry.getKey()))
+                .min(Map.Entry.comparingByValue())
+                .map(first -> new Reading(
+                        when.threshold().isMetBy(first.getValue() * TimeUnit.DAYS.toMillis(1)),
+                        number(first.getValue()) + " days left for certificate " + first.getKey()))
+                .orElse(new Reading(false, "no certificate"));
+    }
+
+    private static boolean covers(Condition when, String name) {
+        return when.scope() == Scope.ALL || when.subject().equals(name);
+    }
+
+    private static Reading reading(Condition when, double value, String unit) {
+        return new Reading(when.threshold().isMetBy(value), number(value) + unit);
+    }
+
+    private static String number(double value) {
+        return BigDecimal.valueOf(value)
+                .setScale(Math.abs(value) < 1 ? 4 : 1, RoundingMode.HALF_UP)
+                .stripTrailingZeros()
+                .toPlainString();
+    }
+
+    private static <T> T await(CompletionStage<T> result) {
+        return result.toCompletableFuture()
+                .orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                .join();
+    }
+}

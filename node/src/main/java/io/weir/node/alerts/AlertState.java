@@ -1,0 +1,189 @@
+package io.weir.node.alerts;
+
+import io.weir.config.model.Alert;
+import io.weir.config.model.EnumNames;
+import io.weir.node.alerts.AlertSignals.Reading;
+import io.weir.protocol.admin.AlertsReport;
+import io.weir.protocol.hash.Sha256;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.UnaryOperator;
+
+/** The state of one rule with its notifications, and all decisions about them. Pure. Times are Unix milliseconds.
+ *
+ * @param deliveries the oldest first */
+record AlertState(Level level, long since, List<Delivery> deliveries) {
+    /** An attempt without a recorded result is repeated after this time, which is longer than any attempt. */
+    static final Duration CLAIM = Duration.ofMinutes(1);
+
+    private static final Duration GIVE_UP = Duration.ofDays(1);
+    private static final long FIRST_RETRY_MILLIS = 5_000;
+    private static final long MAX_RETRY_MILLIS = 300_000;
+    private static final int MAX_DELIVERIES = 20;
+
+    enum Level {
+        OK,
+        PENDING,
+        FIRING
+    }
+
+    enum Status {
+        PENDING,
+        SENT,
+        FAILED
+    }
+
+    /**
+     * @param id the same in every attempt
+     * @param receiver its position in the rule */
+    record Notice(String id, long time, String event, String value, int receiver, String kind) {}
+
+    record Delivery(Notice notice, Status status, int attempts, long due, String error) {
+        /** @param failure empty if the attempt succeeded */
+        Delivery after(String failure, long now) {
+            if (failure.isEmpty()) {
+                return new Delivery(notice, Status.SENT, attempts, 0, "");
+            }
+            long delay = Math.min(MAX_RETRY_MILLIS, FIRST_RETRY_MILLIS << Math.min(10, Math.max(0, attempts - 1)));
+            return new Delivery(
+                    notice,
+                    now - notice.time() < GIVE_UP.toMillis() ? Status.PENDING : Status.FAILED,
+                    attempts,
+                    now + delay,
+                    failure);
+        }
+
+        AlertsReport.Notification report() {
+            return new AlertsReport.Notification(
+                    Instant.ofEpochMilli(notice.time()).toString(),
+                    notice.event(),
+                    notice.kind(),
+                    EnumNames.of(status),
+                    attempts,
+                    error);
+        }
+    }
+
+    static AlertState initial(long now) {
+        return new AlertState(Level.OK, now, List.of());
+    }
+
+    AlertState observe(Alert rule, Reading reading, long now) {
+        if (level == Level.FIRING) {
+            return reading.met() ? this : notifying(Level.OK, rule, reading, now);
+        }
+        if (!reading.met() || isTooNew(rule.when(), now)) {
+            return level == Level.OK ? this : new AlertState(Level.OK, now, deliveries);
+        }
+        long metSince = level == Level.PENDING ? since : now;
+        return now - metSince >= rule.when().hold().toMillis()
+                ? notifying(Level.FIRING, rule, reading, now)
+                : new AlertState(Level.PENDING, metSince, deliveries);
+    }
+
+    /** A new rule waits for one window before it reports missing traffic, because its route may be just as new. */
+    private boolean isTooNew(Alert.Condition when, long now) {
+        return when.signal() == Alert.Signal.REQUESTS
+                && !when.threshold().above()
+                && level == Level.OK
+                && deliveries.isEmpty()
+                && now - since < when.window().toMillis();
+    }
+
+    private AlertState notifying(Level next, Alert rule, Reading reading, long now) {
+        String event = next == Level.FIRING ? "firing" : "resolved";
+        List<Delivery> all = new ArrayList<>(deliveries);
+        for (int i = 0; i < rule.to().size(); i++) {
+            // Two nodes that decide on the same state produce the same id.
+            String id = Sha256.hex(rule.name() + " " + event + " " + since + " " + i)
+                    .substring(0, 24);
+            all.add(new Delivery(
+                    new Notice(
+                            id, now, event, reading.text(), i, rule.to().get(i).kind()),
+                    Status.PENDING,
+                    0,
+                    now,
+                    ""));
+        }
+        while (all.size() > MAX_DELIVERIES) {
+            all.remove(surplus(all));
+        }
+        return new AlertState(next, now, all);
+    }
+
+    /** The oldest finished delivery, else the oldest. */
+    private static Delivery surplus(List<Delivery> all) {
+        return all.stream()
+                .filter(delivery -> delivery.status() != Status.PENDING)
+                .findFirst()
+                .orElse(all.get(0));
+    }
+
+    /** @param results the failure of each finished attempt by id, empty for a success */
+    AlertState finished(Map<String, String> results, long now) {
+        return changePending(delivery -> {
+            String failure = results.get(delivery.notice().id());
+            return failure == null ? delivery : delivery.after(failure, now);
+        });
+    }
+
+    AlertState withReceiversOf(Alert rule) {
+        return changePending(delivery -> {
+            Notice notice = delivery.notice();
+            return notice.receiver() < rule.to().size()
+                            && rule.to().get(notice.receiver()).kind().equals(notice.kind())
+                    ? delivery
+                    : new Delivery(notice, Status.FAILED, delivery.attempts(), 0, "the receiver was removed");
+        });
+    }
+
+    /** At most one for each receiver, so that "resolved" never overtakes "firing". */
+    List<Notice> due(long now) {
+        Map<Integer, Delivery> oldest = new TreeMap<>();
+        deliveries.stream()
+                .filter(delivery -> delivery.status() == Status.PENDING)
+                .forEach(delivery -> oldest.putIfAbsent(delivery.notice().receiver(), delivery));
+        return oldest.values().stream()
+                .filter(delivery -> delivery.due() <= now)
+                .map(Delivery::notice)
+                .toList();
+    }
+
+    AlertState claimed(List<Notice> notices, long now) {
+        return changePending(delivery -> notices.contains(delivery.notice())
+                ? new Delivery(
+                        delivery.notice(),
+                        Status.PENDING,
+                        delivery.attempts() + 1,
+                        now + CLAIM.toMillis(),
+                        delivery.error())
+                : delivery);
+    }
+
+    private AlertState changePending(UnaryOperator<Delivery> change) {
+        return new AlertState(
+                level,
+                since,
+                deliveries.stream()
+                        .map(delivery -> delivery.status() == Status.PENDING ? change.apply(delivery) : delivery)
+                        .toList());
+    }
+
+    AlertsReport.Alert report(Alert rule, String value) {
+        List<AlertsReport.Notification> latest =
+                new ArrayList<>(deliveries.stream().map(Delivery::report).toList());
+        Collections.reverse(latest);
+        return new AlertsReport.Alert(
+                rule.name(),
+                rule.when().text(),
+                EnumNames.of(level),
+                since == 0 ? "" : Instant.ofEpochMilli(since).toString(),
+                value,
+                latest);
+    }
+}

@@ -1,0 +1,62 @@
+package io.weir.node.audit;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.weir.protocol.admin.AuditReport.Entry;
+import io.weir.protocol.hash.Sha256;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * An entry as a JSON line. The last field is the hash of everything before it, which includes the hash of the node's
+ * previous entry. Altering or removing a line requires rewriting all later ones on every node.
+ */
+final class AuditLine {
+    /** The previous hash of a node's first entry. */
+    static final String INITIAL_HASH = "0".repeat(64);
+
+    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final String HASH = ",\"hash\":\"";
+    private static final int END_LENGTH = HASH.length() + 64 + 2;
+
+    private AuditLine() {}
+
+    /** @param entry without a hash */
+    static String of(Entry entry) {
+        try {
+            String text = JSON.writeValueAsString(entry);
+            String body = text.substring(0, text.length() - 1);
+            return body + HASH + Sha256.hex(body) + "\"}";
+        } catch (JsonProcessingException e) {
+            throw new IllegalStateException("a record cannot be serialized as JSON", e);
+        }
+    }
+
+    /** Empty if the line is malformed or its hash does not match. */
+    static Optional<Entry> read(String line) {
+        try {
+            Entry entry = JSON.readValue(line, Entry.class);
+            int end = line.length() - END_LENGTH;
+            boolean whole = end > 0 && line.startsWith(HASH, end);
+            return whole && Sha256.hex(line.substring(0, end)).equals(entry.hash())
+                    ? Optional.of(entry)
+                    : Optional.empty();
+        } catch (JsonProcessingException e) {
+            return Optional.empty();
+        }
+    }
+
+    /** Zero-based index of the first line that was altered or breaks the chain, or -1. */
+    static int firstBroken(List<String> lines) {
+        String previous = "";
+        for (int i = 0; i < lines.size(); i++) {
+            Optional<Entry> entry = read(lines.get(i));
+            if (entry.isEmpty()
+                    || !previous.isEmpty() && !entry.get().previous().equals(previous)) {
+                return i;
+            }
+            previous = entry.get().hash();
+        }
+        return -1;
+    }
+}

@@ -1,0 +1,193 @@
+package io.weir.node.audit;
+
+import io.weir.node.admin.AuditLog;
+import io.weir.node.cluster.SharedEntries;
+import io.weir.protocol.admin.AuditReport.Entry;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Semaphore;
+import java.util.function.Predicate;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.DispatcherSelector;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Replicates a bounded number of entries from all nodes. This node's entries are retained longer in its journal. Thread-safe. */
+public final class ClusterAudit implements AuditLog {
+    /** Total entries held on each node, about 5 MB. */
+    static final int MAX_ENTRIES = 10_000;
+
+    private static final int SHARDS = 512;
+    private static final long ROTATE_BYTES = 10L * 1024 * 1024;
+    private static final int KEEP = 20;
+
+    /** Keeps an entry well below the frame size. */
+    private static final int MAX_CHANGES = 10;
+
+    private static final int MAX_CHANGE = 120;
+    private static final DateTimeFormatter TIME =
+            DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSS'Z'").withZone(ZoneOffset.UTC);
+    private static final Logger LOG = LoggerFactory.getLogger(ClusterAudit.class);
+    private static final int SHARE_OF_REFUSALS = 5;
+
+    private final String node;
+    private final AuditJournal journal;
+    private final Executor blocking;
+    private final Semaphore writing = new Semaphore(1, true);
+    private final ConcurrentSkipListMap<String, Entry> held = new ConcurrentSkipListMap<>();
+    private final SharedEntries entries;
+    private long lastMillis;
+    private int number;
+
+    private ClusterAudit(ActorSystem<?> system, String node, AuditJournal journal) {
+        this.node = node;
+        this.journal = journal;
+        this.blocking = system.dispatchers().lookup(DispatcherSelector.blocking());
+        this.entries = SharedEntries.start(system, "audit", SHARDS, this::changed);
+    }
+
+    /**
+     * Call before the node joins. Blocks while reading the journal.
+     *
+     * @param dataDir contains the journal, {@code audit/audit.jsonl}
+     */
+    public static ClusterAudit start(ActorSystem<?> system, String nodeName, Path dataDir) throws IOException {
+        return new ClusterAudit(
+                system, nodeName, AuditJournal.open(dataDir.resolve("audit/audit.jsonl"), ROTATE_BYTES, KEEP));
+    }
+
+    private void changed(Map<String, String> texts) {
+        texts.forEach((id, text) -> {
+            if (text.isEmpty()) {
+                held.remove(id);
+            } else {
+                AuditLine.read(text)
+                        .ifPresentOrElse(
+                                entry -> held.put(id, entry),
+                                () -> LOG.error("The audit entry {} has been modified and is ignored", id));
+            }
+        });
+        forgetOldest();
+    }
+
+    private void forgetOldest() {
+        if (held.size() > MAX_ENTRIES + MAX_ENTRIES / 10) {
+            Set<String> gone = toEvict(held, MAX_ENTRIES);
+            gone.forEach(held::remove);
+            entries.forget(gone);
+        }
+    }
+
+    @Override
+    public CompletionStage<Receipt> append(Event event) {
+        return CompletableFuture.supplyAsync(() -> write(event), blocking)
+                .thenCompose(written -> entries.add(written.id(), written.line())
+                        .thenApply(replicated -> new Receipt(written.id(), replicated)))
+                .exceptionally(failure -> {
+                    LOG.error("The change cannot be written to the audit log: {}", event, failure);
+                    return new Receipt("", false);
+                });
+    }
+
+    private record Written(String id, String line) {}
+
+    private Written write(Event event) {
+        writing.acquireUninterruptibly();
+        try {
+            String id = nextId(System.currentTimeMillis());
+            String line = AuditLine.of(entry(id, event, journal.last()));
+            journal.add(line);
+            return new Written(id, line);
+        } catch (IOException e) {
+            throw new java.io.UncheckedIOException(e);
+        } finally {
+            writing.release();
+        }
+    }
+
+    /** Ids increase even if the clock does not. */
+    private String nextId(long nowMillis) {
+        number = nowMillis > lastMillis ? 0 : number + 1;
+        lastMillis = Math.max(lastMillis, nowMillis);
+        return "%s-%s-%03d".formatted(TIME.format(Instant.ofEpochMilli(lastMillis)), node, number);
+    }
+
+    private Entry entry(String id, Event event, String previous) {
+        return new Entry(
+                id,
+                TIME.format(Instant.ofEpochMilli(lastMillis)),
+                node,
+                event.who(),
+                event.role(),
+                event.address(),
+                event.method(),
+                event.resource(),
+                event.outcome(),
+                event.problem(),
+                event.before(),
+                event.after(),
+                summary(event.changes()),
+                previous,
+                "");
+    }
+
+    private static List<String> summary(List<String> changes) {
+        List<String> lines = new ArrayList<>();
+        for (String change : changes.subList(0, Math.min(MAX_CHANGES, changes.size()))) {
+            lines.add(change.length() > MAX_CHANGE ? change.substring(0, MAX_CHANGE) + "…" : change);
+        }
+        if (changes.size() > MAX_CHANGES) {
+            lines.add("and " + (changes.size() - MAX_CHANGES) + " more");
+        }
+        return lines;
+    }
+
+    @Override
+    public List<Entry> read(String after, Predicate<Entry> wanted, int max) {
+        return held.tailMap(after, false).values().stream()
+                .filter(wanted)
+                .limit(max)
+                .toList();
+    }
+
+    /**
+     * Selects entries to evict, oldest first. Rejected requests go first when they exceed their share, so that
+     * unprivileged clients cannot flush out real changes by failing often. All nodes hold the same entries and so
+     * evict the same ones.
+     *
+     * @param max number of entries to retain
+     */
+    static Set<String> toEvict(SortedMap<String, Entry> held, int max) {
+        Set<String> gone = new LinkedHashSet<>();
+        int over = Math.max(0, held.size() - max);
+        long refusals = held.values().stream().filter(ClusterAudit::isRefusal).count();
+        long beyondShare = Math.max(0, refusals - max / SHARE_OF_REFUSALS);
+        held.values().stream()
+                .filter(ClusterAudit::isRefusal)
+                .limit(Math.min(over, beyondShare))
+                .forEach(entry -> gone.add(entry.id()));
+        held.keySet().stream()
+                .filter(id -> !gone.contains(id))
+                .limit(over - gone.size())
+                .toList()
+                .forEach(gone::add);
+        return gone;
+    }
+
+    private static boolean isRefusal(Entry entry) {
+        return entry.outcome() == 401 || entry.outcome() == 403;
+    }
+}

@@ -1,0 +1,58 @@
+package io.weir.node.auth;
+
+import io.weir.config.model.Consumer;
+import io.weir.config.model.Policy.FailedLoginLimit;
+import io.weir.node.auth.BasicAuthenticator.PasswordChecks;
+import io.weir.node.auth.token.SignatureProvider;
+import io.weir.node.state.Limiter.Limiters;
+import io.weir.policy.api.BoundedWork;
+import java.lang.ref.WeakReference;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** Authentication state that outlives revisions: compiled consumers, recent password checks and failed logins. Thread-safe. */
+public final class AuthenticationState {
+    /** Queued signature checks: about one second on one core (ECDSA and Ed25519 take 0.5 ms). */
+    private static final int MAX_WAITING = 2_000;
+
+    private final PasswordChecks passwords;
+    private final BoundedWork signatures;
+    private final Limiters limiters;
+    private final Revocations revocations;
+    private final Map<FailedLoginLimit, FailedLoginLimiter> guesses = new ConcurrentHashMap<>();
+
+    /** Weak, so that a discarded revision takes no memory. */
+    private volatile WeakReference<ConsumerIndex> previous = new WeakReference<>(null);
+
+    public AuthenticationState(AuthPorts ports) {
+        revocations = ports.revocations();
+        passwords = new PasswordChecks(ports.workers());
+        signatures = new BoundedWork(ports.workers(), SignatureProvider.MAX_THREADS, MAX_WAITING);
+        limiters = ports.limiters();
+    }
+
+    /** Indexes the consumers of a revision. Only those that differ from the previous call are compiled. */
+    public ConsumerIndex consumers(List<Consumer> consumers) {
+        ConsumerIndex known = previous.get();
+        ConsumerIndex index = known == null ? new ConsumerIndex(consumers, revocations) : known.with(consumers);
+        previous = new WeakReference<>(index);
+        return index;
+    }
+
+    PasswordChecks passwords() {
+        return passwords;
+    }
+
+    /** Runs signature work that is too slow for an event loop. */
+    BoundedWork signatures() {
+        return signatures;
+    }
+
+    /** Shared by policies with the same limit, so that failures count against all of them. */
+    FailedLoginLimiter guesses(Optional<FailedLoginLimit> terms) {
+        return terms.map(some -> guesses.computeIfAbsent(some, one -> FailedLoginLimiter.of(one, limiters)))
+                .orElse(FailedLoginLimiter.NOT_COUNTED);
+    }
+}

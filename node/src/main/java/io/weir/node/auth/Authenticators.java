@@ -1,0 +1,142 @@
+package io.weir.node.auth;
+
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import io.weir.config.model.Consumer;
+import io.weir.config.model.Credential;
+import io.weir.node.auth.Authenticator.AuthenticatorContext;
+import io.weir.node.auth.decide.ClientCertificateNames;
+import io.weir.policy.api.ClientTls;
+import io.weir.policy.api.FilterContext;
+import io.weir.protocol.http.value.Unicode;
+import java.security.cert.X509Certificate;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+
+/** Makes the authenticator of each kind of credential. */
+final class Authenticators {
+    private Authenticators() {}
+
+    static Authenticator of(Credential credential, AuthenticatorContext parts) {
+        if (credential instanceof Credential.ApiKey key) {
+            return new ApiKeyAuthenticator(key, parts);
+        }
+        if (credential instanceof Credential.Basic basic) {
+            return new BasicAuthenticator(basic, parts);
+        }
+        if (credential instanceof Credential.Jwt jwt) {
+            return TokenAuthenticator.of(jwt, parts);
+        }
+        if (credential instanceof Credential.Introspection introspection) {
+            return TokenAuthenticator.of(introspection, parts);
+        }
+        if (credential instanceof Credential.Oidc oidc) {
+            return new OidcAuthenticator(oidc, parts);
+        }
+        if (credential instanceof Credential.ForwardAuth forward) {
+            return new ForwardAuthenticator(forward, parts);
+        }
+        if (credential instanceof Credential.Signature signature) {
+            return new SignatureAuthenticator(signature, parts);
+        }
+        if (credential instanceof Credential.Hmac hmac) {
+            return new HmacAuthenticator(hmac, parts);
+        }
+        if (credential instanceof Credential.Mtls mtls) {
+            return new MtlsAuthenticator(mtls, parts.consumers());
+        }
+        if (credential instanceof Credential.Anonymous anonymous) {
+            return new AnonymousAuthenticator(anonymous, parts.consumers());
+        }
+        throw new IllegalStateException("no authenticator for " + credential);
+    }
+
+    /**
+     * Authenticates by the client certificate that the listener verified. A certificate that matches several consumers
+     * identifies none. Results are cached per certificate.
+     */
+    static final class MtlsAuthenticator implements Authenticator {
+        private static final int MAX = 10_000;
+
+        private final Credential.By by;
+        private final Map<String, Result> consumers = new HashMap<>();
+        private final Cache<X509Certificate, Read> seen =
+                Caffeine.newBuilder().weakKeys().maximumSize(MAX).build();
+
+        /** A connection may outlive its certificate. */
+        private record Read(Result result, long endMillis) {}
+
+        MtlsAuthenticator(Credential.Mtls mtls, ConsumerIndex consumers) {
+            by = mtls.by();
+            for (Consumer consumer : consumers.all()) {
+                Result known = new Result.ValidCredential(consumers.named(consumer.name(), "mtls"));
+                for (String certificate : consumer.certificates()) {
+                    this.consumers.put(ClientCertificateNames.declared(by, certificate), known);
+                }
+            }
+            if (by == Credential.By.SUBJECT_CN) {
+                for (Consumer consumer : consumers.all()) {
+                    this.consumers.putIfAbsent(
+                            consumer.name(), new Result.ValidCredential(consumers.named(consumer.name(), "mtls")));
+                }
+            }
+        }
+
+        @Override
+        public Result authenticate(FilterContext exchange, AuthCallback later) {
+            ClientTls tls = exchange.tls();
+            if (tls == null || tls.clientChain().isEmpty()) {
+                return Result.ABSENT;
+            }
+            Read read = seen.get(tls.clientChain().get(0), this::read);
+            return System.currentTimeMillis() <= read.endMillis() ? read.result() : Result.WRONG;
+        }
+
+        private Read read(X509Certificate certificate) {
+            return new Read(
+                    whose(certificate), certificate.getNotAfter().toInstant().toEpochMilli());
+        }
+
+        private Result whose(X509Certificate certificate) {
+            Set<Result> found = new HashSet<>();
+            for (String name : ClientCertificateNames.of(by, certificate)) {
+                Result known = consumers.get(Unicode.normalize(name));
+                if (known != null) {
+                    found.add(known);
+                }
+            }
+            return found.size() == 1 ? found.iterator().next() : Result.WRONG;
+        }
+
+        @Override
+        public String challenge(boolean wrong) {
+            return "ClientCertificate realm=\"weir\"";
+        }
+    }
+
+    /** Admits requests without a credential. {@link CredentialCheck} excludes those with an invalid one. */
+    static final class AnonymousAuthenticator implements Authenticator {
+        static final String METHOD = "anonymous";
+
+        private final Result result;
+
+        AnonymousAuthenticator(Credential.Anonymous anonymous, ConsumerIndex consumers) {
+            result = anonymous
+                    .consumer()
+                    .<Result>map(name -> new Result.ValidCredential(consumers.named(name, METHOD)))
+                    .orElse(Result.NOBODY);
+        }
+
+        @Override
+        public Result authenticate(FilterContext exchange, AuthCallback later) {
+            return result;
+        }
+
+        @Override
+        public String challenge(boolean wrong) {
+            return "";
+        }
+    }
+}

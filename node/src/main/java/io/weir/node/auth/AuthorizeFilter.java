@@ -1,0 +1,298 @@
+package io.weir.node.auth;
+
+import io.weir.config.expression.Expression;
+import io.weir.config.expression.Variables;
+import io.weir.node.auth.Authenticators.AnonymousAuthenticator;
+import io.weir.node.auth.decide.AccessCondition;
+import io.weir.node.auth.decide.AccessSubject;
+import io.weir.node.auth.decide.ClientCertificateNames;
+import io.weir.node.auth.decide.Glob;
+import io.weir.node.auth.decide.Ternary;
+import io.weir.policy.api.ClientTls;
+import io.weir.policy.api.ConsumerPlan;
+import io.weir.policy.api.DenialReason;
+import io.weir.policy.api.Filter;
+import io.weir.policy.api.FilterContext;
+import io.weir.policy.api.Identity;
+import io.weir.policy.api.support.Claims;
+import io.weir.protocol.http.HeaderName;
+import io.weir.protocol.http.Method;
+import io.weir.protocol.http.Problem;
+import io.weir.protocol.http.RequestHead;
+import io.weir.protocol.http.value.IpAddress;
+import io.weir.protocol.http.value.Unicode;
+import java.security.cert.X509Certificate;
+import java.util.AbstractMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Enforces an access rule. Returns 401 if a missing credential might grant access, otherwise 403. */
+public final class AuthorizeFilter implements Filter {
+    private static final Problem FORBIDDEN = Problem.of(403, "forbidden", "Access denied");
+
+    private final AccessCondition decision;
+    private final @Nullable AuthenticateFilter authenticate;
+    private final Set<String> challenges;
+    private final HeaderName[] hidden;
+
+    /**
+     * @param authenticate the route's authentication filter
+     * @param hidden identity headers, which rules must not see
+     */
+    public AuthorizeFilter(AccessCondition decision, Optional<AuthenticateFilter> authenticate, HeaderName[] hidden) {
+        this.decision = decision;
+        this.hidden = hidden;
+        this.authenticate = authenticate.orElse(null);
+        this.challenges = authenticate.map(AuthenticateFilter::challenges).orElse(Set.of());
+    }
+
+    @Override
+    public Outcome onRequest(FilterContext exchange) {
+        RequestSubject subject = new RequestSubject(exchange, exchange.identity(), hidden);
+        Ternary truth = decision.evaluate(subject);
+        if (truth == Ternary.YES) {
+            return Outcome.CONTINUE;
+        }
+
+        if (couldAuthenticate(subject)) {
+            Outcome begun = authenticate == null ? null : authenticate.redirectToLogin(exchange);
+            if (begun != null) {
+                return begun;
+            }
+            challenges.forEach(challenge -> exchange.response().addHeader("WWW-Authenticate", challenge));
+            exchange.deny(AuthenticateFilter.UNAUTHENTICATED);
+        } else {
+            askForScopes(exchange, subject);
+            ConsumerPlan consumer = exchange.consumer();
+            if (truth == Ternary.UNKNOWN && consumer != null && !consumer.hasAllGroups()) {
+                exchange.log().denialReason(DenialReason.GROUPS_LEFT_OUT);
+            }
+
+            exchange.deny(FORBIDDEN);
+        }
+        return Outcome.RESPONDED;
+    }
+
+    private boolean couldAuthenticate(RequestSubject subject) {
+        return !subject.isAuthenticated()
+                && !challenges.isEmpty()
+                && decision.evaluate(subject.withoutCaller()) == Ternary.UNKNOWN;
+    }
+
+    /** If the token lacks only scopes, lists them so that the client can get another (RFC 6750 §3.1). */
+    private void askForScopes(FilterContext exchange, RequestSubject subject) {
+        Identity identity = exchange.identity();
+        Set<String> needed = identity != null && TokenAuthenticator.isTokenIdentity(identity)
+                ? decision.neededScopes(subject)
+                : Set.of();
+        if (!needed.isEmpty()) {
+            exchange.log().denialReason(DenialReason.INSUFFICIENT_SCOPE);
+            exchange.response()
+                    .addHeader(
+                            "WWW-Authenticate",
+                            "Bearer realm=\"weir\", error=\"insufficient_scope\", scope=\"" + String.join(" ", needed)
+                                    + "\"");
+        }
+    }
+
+    /** A request, as access rules see it. Only on the exchange's loop, while a filter runs. */
+    static final class RequestSubject implements AccessSubject {
+        private final FilterContext exchange;
+        private final @Nullable Identity identity;
+        private final HeaderName[] hidden;
+
+        /** @param hidden identity headers, which rules must not see */
+        RequestSubject(FilterContext exchange, @Nullable Identity identity, HeaderName[] hidden) {
+            this.exchange = exchange;
+            this.identity = identity;
+            this.hidden = hidden;
+        }
+
+        /** The same request without an identity. */
+        RequestSubject withoutCaller() {
+            return new RequestSubject(exchange, null, hidden);
+        }
+
+        @Override
+        public boolean isKnown() {
+            return identity != null;
+        }
+
+        @Override
+        public boolean isAuthenticated() {
+            return identity != null && !identity.method().equals(AnonymousAuthenticator.METHOD);
+        }
+
+        @Override
+        public Ternary inGroup(String group) {
+            if (identity == null) {
+                return Ternary.UNKNOWN;
+            }
+            ConsumerPlan consumer = identity.consumer();
+            if (consumer.groups().contains(group)) {
+                return Ternary.YES;
+            }
+            for (String pattern : consumer.knownGroups()) {
+                if (Glob.matches(pattern, group)) {
+                    return Ternary.NO;
+                }
+            }
+            return Ternary.UNKNOWN;
+        }
+
+        @Override
+        public boolean hasScope(String scope) {
+            return identity != null && identity.scopes().contains(scope);
+        }
+
+        @Override
+        public @Nullable Object claim(String name) {
+            return identity == null ? null : identity.claims().get(name);
+        }
+
+        @Override
+        public String consumer() {
+            return identity == null ? "" : identity.consumer().name();
+        }
+
+        @Override
+        public String plan() {
+            return identity == null ? "" : identity.consumer().plan();
+        }
+
+        @Override
+        public String method() {
+            Method method = exchange.head().method();
+            return method == Method.OTHER ? exchange.head().methodText() : method.name();
+        }
+
+        @Override
+        public @Nullable X509Certificate certificate() {
+            ClientTls tls = exchange.tls();
+            return tls == null || tls.clientChain().isEmpty()
+                    ? null
+                    : tls.clientChain().get(0);
+        }
+
+        @Override
+        public @Nullable Object value(String variable) {
+            if (Variables.isOfConsumer(variable)) {
+                return identity == null ? null : ofConsumer(variable, identity);
+            }
+            if (Variables.isOfCertificate(variable)) {
+                X509Certificate certificate = certificate();
+                return certificate == null ? null : ofCertificate(variable, certificate);
+            }
+            RequestHead head = exchange.head();
+            return switch (variable) {
+                case Variables.METHOD -> method();
+                case Variables.HOST -> head.text(head.hostStart(), head.hostEnd());
+                case Variables.PATH -> head.text(head.pathStart(), head.pathEnd());
+                case Variables.HEADERS -> new RequestHeaderMap(head, hidden);
+                case Variables.SECURE -> exchange.isSecure();
+                case Variables.ROUTE -> exchange.route().name();
+                case Variables.ADDRESS -> IpAddress.text(head.clientAddress());
+                default -> null;
+            };
+        }
+
+        private static @Nullable Object ofConsumer(String variable, Identity identity) {
+            return switch (variable) {
+                case Variables.CONSUMER -> identity.consumer().name();
+                case Variables.GROUPS ->
+                    identity.consumer().knownGroups().isEmpty()
+                            ? null
+                            : List.copyOf(identity.consumer().groups());
+                case Variables.PLAN -> identity.consumer().plan();
+                case Variables.SCOPES -> List.copyOf(identity.scopes());
+                case Variables.CLAIMS -> Claims.forExpression(identity.claims());
+                case Variables.CREDENTIAL -> identity.method();
+                default -> null;
+            };
+        }
+
+        private static @Nullable Object ofCertificate(String variable, X509Certificate certificate) {
+            return switch (variable) {
+                case Variables.CERTIFICATE_NAMES ->
+                    ClientCertificateNames.alternatives(certificate).orElse(null);
+                case Variables.CERTIFICATE_SUBJECT ->
+                    Unicode.normalize(certificate.getSubjectX500Principal().getName());
+                case Variables.CERTIFICATE_ISSUER ->
+                    Unicode.normalize(certificate.getIssuerX500Principal().getName());
+                default -> null;
+            };
+        }
+
+        /**
+         * A lazy view of the request headers by lower-case name; repeated values are comma-joined (RFC 9110 §5.3). Omits
+         * credentials, which are secret, and identity headers, which clients could forge.
+         */
+        private static final class RequestHeaderMap extends AbstractMap<String, String> {
+            private static final HeaderName[] SECRET = {
+                HeaderName.of("authorization"), HeaderName.of("proxy-authorization"), HeaderName.of("cookie")
+            };
+
+            private final RequestHead head;
+            private final HeaderName[] hidden;
+
+            /** @param hidden further headers to omit */
+            RequestHeaderMap(RequestHead head, HeaderName[] hidden) {
+                this.head = head;
+                this.hidden = hidden;
+            }
+
+            @Override
+            public boolean containsKey(Object key) {
+                return get(key) != null;
+            }
+
+            @Override
+            public @Nullable String get(Object key) {
+                if (!(key instanceof String name) || !name.equals(name.toLowerCase(Locale.ROOT))) {
+                    return null;
+                }
+                HeaderName field = HeaderName.of(name);
+                int first = head.indexOf(field, 0);
+                String found = first < 0 || isHidden(first) ? null : head.joined(field, ", ");
+                if (found != null && found.length() > Expression.MAX_VALUE_LENGTH) {
+                    throw new IllegalStateException("too long to evaluate"); // which makes the expression unknown
+                }
+                return found;
+            }
+
+            @Override
+            public Set<Map.Entry<String, String>> entrySet() {
+                Map<String, String> all = new LinkedHashMap<>();
+                for (int i = 0; i < head.headerCount(); i++) {
+                    if (!isHidden(i)) {
+                        String name =
+                                head.text(head.nameStart(i), head.nameEnd(i)).toLowerCase(Locale.ROOT);
+                        all.merge(
+                                name,
+                                head.text(head.valueStart(i), head.valueEnd(i)),
+                                (one, next) -> one + ", " + next);
+                    }
+                }
+                return all.entrySet();
+            }
+
+            private boolean isHidden(int field) {
+                return isOneOf(SECRET, field) || isOneOf(hidden, field);
+            }
+
+            private boolean isOneOf(HeaderName[] names, int field) {
+                for (HeaderName name : names) {
+                    if (name.matches(head.buffer(), head.nameStart(field), head.nameEnd(field))) {
+                        return true;
+                    }
+                }
+                return false;
+            }
+        }
+    }
+}

@@ -1,0 +1,211 @@
+package io.weir.node.auth;
+
+import io.weir.config.model.Credential;
+import io.weir.node.auth.Authenticator.AuthenticatorContext;
+import io.weir.node.auth.Authenticator.CredentialStripper;
+import io.weir.node.auth.token.IdentityProviders.TrustedCalls;
+import io.weir.node.state.CoreContext;
+import io.weir.node.state.HttpCalls;
+import io.weir.policy.api.DenialReason;
+import io.weir.policy.api.FilterContext;
+import io.weir.policy.api.Identity;
+import io.weir.protocol.http.HeaderName;
+import io.weir.protocol.http.RequestHead;
+import io.weir.protocol.http.value.HeaderValueEncoder;
+import io.weir.protocol.http.value.IpAddress;
+import java.nio.charset.StandardCharsets;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Delegates each decision to an auth server. 2xx admits the request; a redirect or 4xx is relayed to the client;
+ * anything else counts as unavailable.
+ */
+final class ForwardAuthenticator implements Authenticator {
+    private static final HeaderName AUTHORIZATION = HeaderName.of("authorization");
+    private static final int MAX_BYTES = 64 * 1024;
+    /** Limit on concurrent calls. */
+    private static final int MAX_CONCURRENT_CALLS = 5_000;
+    /** Response headers relayed to the client. */
+    private static final List<String> PASSED_ON =
+            List.of("Location", "WWW-Authenticate", "Set-Cookie", "Cache-Control", "Retry-After");
+
+    private final Credential.ForwardAuth policy;
+    private final TrustedCalls calls;
+    private final ConsumerIndex consumers;
+    private final AuthRequestBuilder question;
+    private final HeaderName[] identityHeaders;
+    private final boolean usesAuthorization;
+    private final CredentialStripper stripping;
+    private final AtomicInteger activeCalls = new AtomicInteger();
+
+    ForwardAuthenticator(Credential.ForwardAuth policy, AuthenticatorContext parts) {
+        this.policy = policy;
+        this.calls = parts.ports().providers().calls(policy.trust());
+        this.consumers = parts.consumers();
+        this.question = new AuthRequestBuilder(policy.requestFields());
+        this.usesAuthorization = policy.requestFields().stream().anyMatch("Authorization"::equalsIgnoreCase);
+        this.stripping = parts.stripping();
+        this.identityHeaders =
+                policy.responseFields().stream().map(HeaderName::loose).toArray(HeaderName[]::new);
+    }
+
+    @Override
+    public Result authenticate(FilterContext exchange, AuthCallback later) {
+        strip(exchange);
+        if (activeCalls.incrementAndGet() > MAX_CONCURRENT_CALLS) {
+            activeCalls.decrementAndGet();
+            return undecided();
+        }
+        ask(exchange).whenComplete((reply, failure) -> exchange.loop().execute(() -> {
+            activeCalls.decrementAndGet();
+            later.onResult(reply == null ? undecided() : decided(exchange, reply));
+        }));
+        return Result.PENDING;
+    }
+
+    private CompletionStage<HttpCalls.Reply> ask(FilterContext exchange) {
+        try {
+            return CoreContext.of(exchange)
+                    .callContext()
+                    .send(
+                            calls::send,
+                            new HttpCalls.Call(
+                                    "GET",
+                                    policy.url(),
+                                    question.fields(exchange),
+                                    new byte[0],
+                                    policy.timeout(),
+                                    MAX_BYTES,
+                                    List.of()));
+        } catch (RuntimeException e) {
+            return CompletableFuture.failedFuture(e); // the workers are overloaded
+        }
+    }
+
+    /** Strips headers that only the auth server may set, and credentials meant for it. */
+    @Override
+    public void strip(FilterContext exchange) {
+        for (HeaderName name : identityHeaders) {
+            exchange.request().removeClientHeader(name);
+        }
+        if (usesAuthorization) {
+            stripping.header(exchange, AUTHORIZATION);
+        }
+    }
+
+    @Override
+    public String challenge(boolean wrong) {
+        return "";
+    }
+
+    private Result undecided() {
+        return policy.admitsWhenDown() ? Result.NOBODY : Result.UNAVAILABLE;
+    }
+
+    private Result decided(FilterContext exchange, HttpCalls.Reply reply) {
+        int status = reply.status();
+        if (status >= 200 && status < 300) {
+            return admit(exchange, reply);
+        }
+        if (status < 300 || status >= 500 || status == 304) {
+            return undecided();
+        }
+        if (status == 401 || status == 403) {
+            exchange.log().denialReason(DenialReason.FORWARD_AUTH);
+        }
+        relay(exchange, reply);
+        return Result.RESPONDED;
+    }
+
+    private Result admit(FilterContext exchange, HttpCalls.Reply reply) {
+        StringBuilder lines = new StringBuilder();
+        for (String name : policy.responseFields()) {
+            String value = first(reply, name);
+            if (value != null) {
+                lines.append(name)
+                        .append(": ")
+                        .append(HeaderValueEncoder.value(value))
+                        .append("\r\n");
+            }
+        }
+        if (!lines.isEmpty()) {
+            exchange.request().addLines(lines.toString().getBytes(StandardCharsets.US_ASCII));
+        }
+        String consumer = policy.consumerField().map(name -> first(reply, name)).orElse("");
+        return consumer.isEmpty() ? Result.NOBODY : new Result.ValidCredential(identity(consumer));
+    }
+
+    private Identity identity(String name) {
+        return consumers.find(name) == null
+                ? consumers.undeclared(name, "forward-auth")
+                : consumers.named(name, "forward-auth");
+    }
+
+    private static void relay(FilterContext exchange, HttpCalls.Reply reply) {
+        for (String name : PASSED_ON) {
+            for (String value : reply.fields().getOrDefault(lower(name), List.of())) {
+                exchange.response().addHeader(name, value);
+            }
+        }
+        String type = first(reply, "Content-Type");
+        exchange.response().send(reply.status(), type == null ? "text/plain" : type, reply.body());
+    }
+
+    private static @Nullable String first(HttpCalls.Reply reply, String name) {
+        List<String> values = reply.fields().getOrDefault(lower(name), List.of());
+        return values.isEmpty() ? null : values.get(0);
+    }
+
+    private static String lower(String name) {
+        return name.toLowerCase(Locale.ROOT);
+    }
+
+    /** Builds the request to the auth server. Immutable. */
+    private static final class AuthRequestBuilder {
+        private static final HeaderName COOKIE = HeaderName.of("cookie");
+
+        private final List<String> copied;
+        private final HeaderName[] names;
+
+        /** @param copied request headers sent unchanged */
+        AuthRequestBuilder(List<String> copied) {
+            this.copied = copied;
+            this.names = copied.stream().map(HeaderName::of).toArray(HeaderName[]::new);
+        }
+
+        Map<String, String> fields(FilterContext exchange) {
+            RequestHead head = exchange.head();
+            Map<String, String> fields = new LinkedHashMap<>();
+            for (int i = 0; i < names.length; i++) {
+                String value = names[i].equals(COOKIE)
+                        ? Objects.requireNonNullElse(exchange.request().header(COOKIE), "") // without the gateway's own
+                        : values(head, names[i]);
+                if (!value.isEmpty()) {
+                    fields.put(copied.get(i), value);
+                }
+            }
+            // Set last, so that client headers cannot override them.
+            fields.keySet().removeIf(name -> name.regionMatches(true, 0, "X-Forwarded-", 0, 12));
+            String query = head.text(head.queryStart(), head.queryEnd());
+            String path = head.text(head.pathStart(), head.pathEnd());
+            fields.put("X-Forwarded-Method", head.methodText());
+            fields.put("X-Forwarded-Uri", query.isEmpty() ? path : path + "?" + query);
+            fields.put("X-Forwarded-Host", head.text(head.hostStart(), head.authorityEnd()));
+            fields.put("X-Forwarded-Proto", exchange.isSecure() ? "https" : "http");
+            fields.put("X-Forwarded-For", IpAddress.text(head.clientAddress()));
+            return fields;
+        }
+
+        private static String values(RequestHead head, HeaderName name) {
+            return Objects.requireNonNullElse(head.joined(name, ", "), "");
+        }
+    }
+}

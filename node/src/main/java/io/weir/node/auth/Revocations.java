@@ -1,0 +1,80 @@
+package io.weir.node.auth;
+
+import io.weir.node.state.StalenessGuard;
+import io.weir.policy.api.Identity.CredentialLifetime;
+import java.time.Instant;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Cluster-wide revocations. Thread-safe, never blocks; lookups do not allocate. Nothing becomes revoked while {@link
+ * #version} is unchanged, so credential caches recheck only when it changes.
+ */
+public interface Revocations {
+    /** Nothing is revoked. */
+    Revocations NONE = new Revocations() {
+        @Override
+        public boolean isRevoked(Kind kind, String value) {
+            return false;
+        }
+
+        @Override
+        public long version() {
+            return 0;
+        }
+    };
+
+    /** The revocable kinds and their identifiers. */
+    enum Kind {
+        /** An API key: lower-case hex of its SHA-256. */
+        API_KEY,
+        /** All signing keys with an id: that id. */
+        SIGNATURE_KEY,
+        /** A consumer, with all its credentials: its name. */
+        CONSUMER,
+        /** A token: its id ({@code jti}). */
+        TOKEN,
+        /** A browser's login: its session id. */
+        SESSION
+    }
+
+    boolean isRevoked(Kind kind, String value);
+
+    /** The latest revocation time in Unix milliseconds; {@link Long#MIN_VALUE} if not revoked. */
+    default long revokedAtMillis(Kind kind, String value) {
+        return isRevoked(kind, value) ? Long.MAX_VALUE : Long.MIN_VALUE;
+    }
+
+    /** Increases with each revocation that this node receives. */
+    long version();
+
+    /** Whether revocations may be missing here. If so, no credential is accepted. */
+    default StalenessGuard freshness() {
+        return StalenessGuard.ALWAYS_CURRENT;
+    }
+
+    /** Valid until the given value is revoked. */
+    default CredentialLifetime tenure(Kind kind, String value) {
+        return new CredentialLifetime() {
+            @Override
+            public boolean isRevoked() {
+                return Revocations.this.isRevoked(kind, value);
+            }
+
+            @Override
+            public long version() {
+                return Revocations.this.version();
+            }
+        };
+    }
+
+    /** Ends browser sessions on all nodes, by their {@link Revocations.Kind#SESSION} names. Thread-safe. */
+    interface SessionRevoker {
+        /**
+         * Completes with whether the revocation will reach every node.
+         *
+         * @param forget when all sessions of that name will have expired
+         * @param by the author
+         */
+        CompletionStage<Boolean> end(String name, Instant forget, String by);
+    }
+}

@@ -1,0 +1,148 @@
+package io.weir.node.auth;
+
+import io.weir.config.model.Consumer;
+import io.weir.config.model.Consumer.SignatureKey;
+import io.weir.config.model.SignatureAlgorithm;
+import io.weir.node.auth.Authenticator.AuthenticatorContext;
+import io.weir.node.auth.signature.VerificationKey;
+import io.weir.node.state.Secrets;
+import io.weir.policy.api.Identity;
+import io.weir.policy.api.Identity.CredentialLifetime;
+import io.weir.policy.api.StagingException;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The keys of all consumers that one policy accepts, by their ids. They are read when a revision is staged. Immutable,
+ * thread-safe.
+ */
+final class SignatureKeys {
+    private final Map<String, List<Key>> byId = new HashMap<>();
+    private final List<Key> all = new ArrayList<>();
+    private final Revocations revocations;
+
+    /** @param known the result that identifies its owner */
+    private record Key(String id, VerificationKey key, long notBefore, long expires, Authenticator.Result known) {
+        boolean isTimely(long nowMillis) {
+            return nowMillis >= notBefore && nowMillis < expires;
+        }
+    }
+
+    /**
+     * Does blocking file I/O.
+     *
+     * @param method the authentication method recorded in identities
+     * @throws StagingException if a key is unusable
+     */
+    SignatureKeys(AuthenticatorContext parts, Set<SignatureAlgorithm> accepted, String method) {
+        ConsumerIndex consumers = parts.consumers();
+        revocations = parts.ports().revocations();
+        for (Consumer consumer : consumers.all()) {
+            Identity owner = consumers.named(consumer.name(), method);
+            for (SignatureKey key : consumer.signatureKeys()) {
+                if (accepted.contains(key.algorithm())) {
+                    add(
+                            key,
+                            read(consumer, key, parts.ports().secrets()),
+                            new Authenticator.Result.ValidCredential(
+                                    owner.withScopes(key.scopes()).limitedTo(tenure(key))));
+                }
+            }
+        }
+    }
+
+    private CredentialLifetime tenure(SignatureKey key) {
+        return revocations
+                .tenure(Revocations.Kind.SIGNATURE_KEY, key.id())
+                .until(millis(key.expires(), Long.MAX_VALUE));
+    }
+
+    private static VerificationKey read(Consumer consumer, SignatureKey key, Secrets secrets) {
+        try {
+            return VerificationKey.read(key, secrets);
+        } catch (IOException e) {
+            throw new StagingException("consumer " + consumer.name() + ": the signature key " + key.id() + " ("
+                    + key.material() + ") cannot be used: " + e.getMessage());
+        }
+    }
+
+    private void add(SignatureKey key, VerificationKey verified, Authenticator.Result known) {
+        Key added = new Key(
+                key.id(),
+                verified,
+                millis(key.notBefore(), Long.MIN_VALUE),
+                millis(key.expires(), Long.MAX_VALUE),
+                known);
+        byId.computeIfAbsent(key.id(), id -> new ArrayList<>(1)).add(added);
+        all.add(added);
+    }
+
+    private static long millis(Optional<Instant> time, long otherwise) {
+        return time.map(Instant::toEpochMilli).orElse(otherwise);
+    }
+
+    /** Whether there is a key of that id. */
+    boolean contains(String id) {
+        return byId.containsKey(id);
+    }
+
+    /**
+     * The keys that may have signed with {@code algorithm} (empty for any). An unknown id maps to fixed decoy keys to
+     * equalize timing; their result is discarded.
+     */
+    Candidates candidates(String id, String algorithm) {
+        List<Key> keys = byId.get(id);
+        List<Key> taken = keys == null ? decoy(id) : keys;
+        Predicate<Key> suits =
+                key -> algorithm.isEmpty() || key.key().algorithm().word().equals(algorithm);
+        return new Candidates(taken.stream().filter(suits).toList(), keys != null, revocations);
+    }
+
+    private List<Key> decoy(String id) {
+        return all.isEmpty() ? List.of() : List.of(all.get(Math.floorMod(id.hashCode(), all.size())));
+    }
+
+    /** The keys that may have made a signature. */
+    static final class Candidates {
+        private final List<Key> keys;
+        private final boolean real;
+        private final Revocations revocations;
+
+        private Candidates(List<Key> keys, boolean real, Revocations revocations) {
+            this.keys = keys;
+            this.real = real;
+            this.revocations = revocations;
+        }
+
+        /** Whether verification is fast enough for the event loop. */
+        boolean isQuick() {
+            return keys.stream().allMatch(key -> key.key().isQuick());
+        }
+
+        /**
+         * Returns the signer, an invalid result if the key is not currently valid, or null if no key matches. Always
+         * tries every key.
+         */
+        Authenticator.@Nullable Result verify(byte[] base, byte[] signature, long nowMillis) {
+            Authenticator.Result found = null;
+            for (Key key : keys) {
+                if (key.key().verify(base, signature) && real) {
+                    found = isGood(key, nowMillis) ? key.known() : found == null ? Authenticator.Result.WRONG : found;
+                }
+            }
+            return found;
+        }
+
+        private boolean isGood(Key key, long nowMillis) {
+            return key.isTimely(nowMillis) && !revocations.isRevoked(Revocations.Kind.SIGNATURE_KEY, key.id());
+        }
+    }
+}

@@ -1,0 +1,140 @@
+package io.weir.node.auth;
+
+import io.weir.config.model.Credential;
+import io.weir.node.auth.Authenticator.AuthenticatorContext;
+import io.weir.node.auth.token.TokenValidator;
+import io.weir.node.auth.token.VerifiedToken;
+import io.weir.policy.api.DenialReason;
+import io.weir.policy.api.FilterContext;
+import io.weir.policy.api.Identity;
+import io.weir.policy.api.Identity.CredentialLifetime;
+import io.weir.policy.api.support.Claims;
+import io.weir.protocol.hash.Sha256;
+import io.weir.protocol.http.RequestHead;
+import java.util.Arrays;
+
+/**
+ * Authenticates bearer tokens (RFC 6750). A cached token costs one hash and two lookups, without allocation; a new one
+ * is validated first.
+ */
+final class TokenAuthenticator implements Authenticator {
+    private static final String JWT = "jwt";
+    private static final String INTROSPECTION = "introspection";
+    private static final Object NOTHING = new Object();
+
+    private final CredentialLocation location;
+    private final TokenValidator judge;
+    private final TokenIdentities identities;
+    private final Revocations revocations;
+
+    private TokenAuthenticator(
+            CredentialLocation location, TokenValidator judge, TokenIdentities identities, Revocations revocations) {
+        this.location = location;
+        this.judge = judge;
+        this.identities = identities;
+        this.revocations = revocations;
+    }
+
+    /** For signed tokens (RFC 7519): a new one is verified on a worker. */
+    static TokenAuthenticator of(Credential.Jwt jwt, AuthenticatorContext parts) {
+        Revocations revocations = parts.ports().revocations();
+        return new TokenAuthenticator(
+                CredentialLocation.ofToken(jwt.from(), parts.stripping()),
+                parts.ports().providers().validator(jwt),
+                new TokenIdentities(
+                        parts.consumers(), revocations, claims -> Claims.text(claims, "iss"), jwt.mapping(), JWT),
+                revocations);
+    }
+
+    /** For tokens validated by introspection (RFC 7662). */
+    static TokenAuthenticator of(Credential.Introspection policy, AuthenticatorContext parts) {
+        Revocations revocations = parts.ports().revocations();
+        String issuer = policy.issuer().orElse("");
+        return new TokenAuthenticator(
+                CredentialLocation.ofToken(policy.from(), parts.stripping()),
+                parts.ports().providers().validator(policy),
+                new TokenIdentities(parts.consumers(), revocations, claims -> issuer, policy.mapping(), INTROSPECTION),
+                revocations);
+    }
+
+    @Override
+    public Result authenticate(FilterContext exchange, AuthCallback later) {
+        long range = location.take(exchange);
+        if (range == CredentialLocation.NONE) {
+            return Result.ABSENT;
+        }
+        int start = (int) (range >>> 32);
+        int end = (int) range;
+        if (end - start > TokenValidator.MAX_LENGTH) {
+            return Result.InvalidCredential.because(DenialReason.TOKEN_MALFORMED);
+        }
+        byte[] buffer = exchange.head().buffer();
+        byte[] hash = Sha256.scratch(buffer, start, end);
+        VerifiedToken known = judge.cached(hash);
+        if (known != null) {
+            return result(known);
+        }
+        TokenValidator.Outcome outcome = judge.verifyFor(
+                exchange,
+                hash.clone(),
+                Arrays.copyOfRange(buffer, start, end),
+                decided -> later.onResult(result(decided)));
+        return outcome == null ? Result.PENDING : result(outcome);
+    }
+
+    /** Skips verification. */
+    @Override
+    public void strip(FilterContext exchange) {
+        location.take(exchange);
+    }
+
+    @Override
+    public void withhold(FilterContext exchange) {
+        long range = location.find(exchange.head());
+        byte[] buffer = exchange.head().buffer();
+        if (range != CredentialLocation.NONE
+                && judge.isIntendedRecipient(Arrays.copyOfRange(buffer, (int) (range >>> 32), (int) range))) {
+            location.take(exchange);
+        }
+    }
+
+    @Override
+    public boolean isRepeated(RequestHead head) {
+        return location.isRepeated(head);
+    }
+
+    /** Whether the identity comes from a bearer token. */
+    static boolean isTokenIdentity(Identity identity) {
+        return identity.method().equals(JWT) || identity.method().equals(INTROSPECTION);
+    }
+
+    /** RFC 6750 §3. */
+    @Override
+    public String challenge(boolean wrong) {
+        return wrong ? "Bearer realm=\"weir\", error=\"invalid_token\"" : "Bearer realm=\"weir\"";
+    }
+
+    private Result result(TokenValidator.Outcome outcome) {
+        if (outcome instanceof TokenValidator.Outcome.Good good) {
+            return result(good.token());
+        }
+        return outcome instanceof TokenValidator.Outcome.Bad bad
+                ? Result.InvalidCredential.because(bad.reason())
+                : Result.UNAVAILABLE;
+    }
+
+    /** Cached until the configuration or the revocation list changes. */
+    private Result result(VerifiedToken token) {
+        long version = revocations.version();
+        Object concluded = token.cachedResult(this, version, NOTHING);
+        if (concluded instanceof Result known) {
+            return known;
+        }
+        Identity identity = identities.of(token.claims());
+        Result result = identity == null
+                ? Result.InvalidCredential.because(identities.denial(token.claims()))
+                : new Result.ValidCredential(identity.limitedTo(CredentialLifetime.ENDLESS.until(token.endMillis())));
+        token.cacheResult(this, version, result);
+        return result;
+    }
+}

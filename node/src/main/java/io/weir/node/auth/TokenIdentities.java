@@ -1,0 +1,111 @@
+package io.weir.node.auth;
+
+import io.weir.config.model.Credential.ClaimMapping;
+import io.weir.policy.api.ConsumerPlan;
+import io.weir.policy.api.DenialReason;
+import io.weir.policy.api.Identity;
+import io.weir.policy.api.Identity.CredentialLifetime;
+import io.weir.policy.api.support.Claims;
+import io.weir.protocol.http.value.Unicode;
+import java.nio.charset.StandardCharsets;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Maps token claims to a configured consumer or to an undeclared identity. */
+final class TokenIdentities {
+    private static final int MAX_NAME_LENGTH = 256;
+
+    private final ConsumerIndex consumers;
+    private final Revocations revocations;
+    private final Function<Map<String, Object>, String> issuer;
+    private final ClaimMapping mapping;
+    private final String method;
+    private final List<String> keptGroups;
+
+    TokenIdentities(
+            ConsumerIndex consumers,
+            Revocations revocations,
+            Function<Map<String, Object>, String> issuer,
+            ClaimMapping mapping,
+            String method) {
+        this(consumers, revocations, issuer, mapping, method, ConsumerPlan.ALL_GROUPS);
+    }
+
+    /** @param keptGroups patterns of the groups retained in the claims */
+    TokenIdentities(
+            ConsumerIndex consumers,
+            Revocations revocations,
+            Function<Map<String, Object>, String> issuer,
+            ClaimMapping mapping,
+            String method,
+            List<String> keptGroups) {
+        this.keptGroups = keptGroups;
+        this.consumers = consumers;
+        this.revocations = revocations;
+        this.issuer = issuer;
+        this.mapping = mapping;
+        this.method = method;
+    }
+
+    /** Whether the token with these claims was revoked. */
+    boolean isRevoked(Map<String, Object> claims) {
+        String id = Claims.text(claims, "jti");
+        return !id.isEmpty() && revocations.isRevoked(Revocations.Kind.TOKEN, id);
+    }
+
+    /** Null if the subject is missing or not admitted, or the token is revoked. */
+    @Nullable
+    Identity of(Map<String, Object> claims) {
+        String subject = Unicode.normalize(Claims.text(claims, mapping.consumer()));
+        if (subject.isEmpty() || subject.length() > MAX_NAME_LENGTH || isRevoked(claims)) {
+            return null;
+        }
+        ConsumerPlan declared = consumers.bySubject(issuer.apply(claims), subject);
+        if (isNameOfAnother(claims, subject)) {
+            return null;
+        }
+        return declared == null && mapping.declaredOnly() ? null : identity(claims, subject, declared);
+    }
+
+    /** Whether the subject merely shares a consumer's name. Rules, limits and backends would confuse the two. */
+    private boolean isNameOfAnother(Map<String, Object> claims, String subject) {
+        return !mapping.byName()
+                && !consumers.isDeclared(issuer.apply(claims), subject)
+                && consumers.find(subject) != null;
+    }
+
+    /** The reason why {@link #of} returns null. */
+    DenialReason denial(Map<String, Object> claims) {
+        if (isRevoked(claims)) {
+            return DenialReason.REVOKED;
+        }
+        String subject = Unicode.normalize(Claims.text(claims, mapping.consumer()));
+        return subject.isEmpty() || subject.length() > MAX_NAME_LENGTH
+                ? DenialReason.TOKEN_WITHOUT_CONSUMER
+                : isNameOfAnother(claims, subject) ? DenialReason.NAME_OF_A_CONSUMER : DenialReason.UNKNOWN_CONSUMER;
+    }
+
+    private CredentialLifetime tenure(Map<String, Object> claims, String consumer) {
+        CredentialLifetime tenure = revocations.tenure(Revocations.Kind.CONSUMER, consumer);
+        String id = Claims.text(claims, "jti");
+        return id.isEmpty() ? tenure : tenure.and(revocations.tenure(Revocations.Kind.TOKEN, id));
+    }
+
+    private Identity identity(Map<String, Object> claims, String subject, @Nullable ConsumerPlan declared) {
+        Set<String> groups = new LinkedHashSet<>(declared == null ? Set.of() : declared.groups());
+        mapping.groups().ifPresent(claim -> groups.addAll(Claims.values(claims, claim)));
+        Set<String> scopes = new LinkedHashSet<>(Claims.words(claims, mapping.scopes()));
+        ConsumerPlan told = declared == null
+                ? new ConsumerPlan(subject, groups, subject.getBytes(StandardCharsets.UTF_8))
+                : ConsumerPlan.declared(declared.name(), groups, declared.plan());
+        boolean incomplete = mapping.groups()
+                .filter(claim -> Claims.isIncomplete(claims, claim))
+                .isPresent();
+        ConsumerPlan plan = told.knownIn(incomplete ? List.of() : keptGroups);
+        return new Identity(plan, method, scopes, claims, IdentityHeaders.lines(plan), tenure(claims, plan.name()));
+    }
+}

@@ -1,0 +1,57 @@
+package io.weir.node.auth.replay;
+
+import io.weir.node.auth.ReplayDetector;
+import io.weir.node.auth.replay.ReplayAgent.ReplayCommand;
+import java.time.Duration;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Props;
+
+/** {@link ReplayDetector} over the cluster. */
+public final class ClusterReplays implements ReplayDetector {
+    private static final int MAX_PENDING = 10_000;
+    private static final Duration MAX_WAIT = Duration.ofMillis(300);
+
+    private final ActorRef<ReplayCommand> agent;
+    private final AtomicInteger pending = new AtomicInteger();
+
+    private final AtomicInteger remembered;
+
+    private ClusterReplays(ActorRef<ReplayCommand> desk, AtomicInteger remembered) {
+        this.agent = desk;
+        this.remembered = remembered;
+    }
+
+    public static ClusterReplays start(ActorSystem<?> system) {
+        return start(system, MAX_WAIT);
+    }
+
+    /** @param longestWait timeout for a silent member that is not known to be gone */
+    public static ClusterReplays start(ActorSystem<?> system, Duration longestWait) {
+        AtomicInteger remembered = new AtomicInteger();
+        ActorRef<ReplayCommand> desk =
+                system.systemActorOf(ReplayAgent.create(longestWait, remembered), "weir-replay-desk", Props.empty());
+        return new ClusterReplays(desk, remembered);
+    }
+
+    /** Number of marks stored on this node. */
+    public int rememberedHere() {
+        return remembered.get();
+    }
+
+    @Override
+    public void check(Mark mark, Executor loop, Consumer<Seen> then) {
+        if (pending.incrementAndGet() > MAX_PENDING) {
+            pending.decrementAndGet();
+            loop.execute(() -> then.accept(Seen.UNKNOWN));
+            return;
+        }
+        agent.tell(new ReplayCommand.Show(mark, loop, seen -> {
+            pending.decrementAndGet();
+            then.accept(seen);
+        }));
+    }
+}

@@ -1,0 +1,240 @@
+package io.weir.node.auth.replay;
+
+import io.weir.node.auth.ReplayDetector;
+import io.weir.node.auth.signature.decide.ReplayCache;
+import io.weir.node.auth.signature.decide.ReplayCache.ReplayVote;
+import io.weir.node.cluster.SystemActors;
+import io.weir.protocol.cluster.ReplayMessage;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import org.apache.pekko.actor.Address;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.actor.typed.receptionist.Receptionist;
+import org.apache.pekko.actor.typed.receptionist.ServiceKey;
+import org.apache.pekko.cluster.ClusterEvent.CurrentClusterState;
+import org.apache.pekko.cluster.Member;
+import org.apache.pekko.cluster.MemberStatus;
+import org.apache.pekko.cluster.typed.Cluster;
+
+/**
+ * The per-node actor that stores replay marks and checks new ones with the other nodes. There is no owner to lose:
+ * anything a dead node had is also known to a majority.
+ */
+final class ReplayAgent {
+    static final ServiceKey<ReplayMessage> KEY = ServiceKey.create(ReplayMessage.class, "weir-replay-desk");
+
+    private static final int MAX_MARKS = 500_000;
+    private static final Duration LOOK_AT_TIME = Duration.ofMillis(50);
+    private static final Duration FORGET = Duration.ofSeconds(5);
+
+    private final ReplayCache marks = new ReplayCache(seconds(), MAX_MARKS);
+    private final Map<Long, Open> ballots = new HashMap<>();
+    private final Deque<Open> byAge = new ArrayDeque<>();
+    private final ActorRef<ReplayMessage> self;
+    private final Cluster cluster;
+    private final AtomicInteger remembered;
+    private final long longestWaitNanos;
+    private Map<Address, ActorRef<ReplayMessage>> agents = Map.of();
+    private long numbers;
+    private boolean member;
+
+    /** A vote in progress. */
+    private record Open(long number, ReplayVote ballot, long begunNanos, ReplayCommand.Show asked) {}
+
+    private ReplayAgent(ActorContext<ReplayCommand> context, Duration longestWait, AtomicInteger remembered) {
+        longestWaitNanos = longestWait.toNanos();
+        this.remembered = remembered;
+        self = context.messageAdapter(ReplayMessage.class, ReplayCommand.Wire::new);
+        cluster = Cluster.get(context.getSystem());
+    }
+
+    /**
+     * @param longestWait timeout for a silent member
+     * @param remembered updated with the number of marks
+     */
+    static Behavior<ReplayCommand> create(Duration longestWait, AtomicInteger remembered) {
+        return Behaviors.setup(context -> Behaviors.withTimers(timers -> {
+            ReplayAgent desk = new ReplayAgent(context, longestWait, remembered);
+            context.getSystem().receptionist().tell(Receptionist.register(KEY, desk.self));
+            // A separate actor, because the receptionist cannot watch one as both service and subscriber.
+            ActorRef<Receptionist.Listing> listings =
+                    context.spawn(SystemActors.forwarding(context.getSelf(), ReplayCommand.Agents::new), "listings");
+            context.getSystem().receptionist().tell(Receptionist.subscribe(KEY, listings));
+            timers.startTimerWithFixedDelay(ReplayCommand.Own.LOOK_AT_TIME, LOOK_AT_TIME);
+            timers.startTimerWithFixedDelay(ReplayCommand.Own.FORGET, FORGET);
+            return desk.serving();
+        }));
+    }
+
+    private Behavior<ReplayCommand> serving() {
+        return Behaviors.receive(ReplayCommand.class)
+                .onMessage(ReplayCommand.Show.class, this::ask)
+                .onMessage(ReplayCommand.Wire.class, this::onMessage)
+                .onMessage(ReplayCommand.Agents.class, found -> {
+                    agents = byAddress(found.listing().getServiceInstances(KEY));
+                    return Behaviors.same();
+                })
+                .onMessageEquals(ReplayCommand.Own.LOOK_AT_TIME, this::endLate)
+                .onMessageEquals(ReplayCommand.Own.FORGET, () -> {
+                    marks.forget(seconds());
+                    remembered.set(marks.size());
+                    return Behaviors.same();
+                })
+                .build();
+    }
+
+    /** Remote agents only; a local reference has no host. */
+    private static Map<Address, ActorRef<ReplayMessage>> byAddress(Set<ActorRef<ReplayMessage>> found) {
+        Map<Address, ActorRef<ReplayMessage>> desks = new HashMap<>();
+        for (ActorRef<ReplayMessage> desk : found) {
+            if (desk.path().address().hasGlobalScope()) {
+                desks.put(desk.path().address(), desk);
+            }
+        }
+        return desks;
+    }
+
+    private static long seconds() {
+        return System.currentTimeMillis() / 1000;
+    }
+
+    private Behavior<ReplayCommand> ask(ReplayCommand.Show show) {
+        long number = ++numbers;
+        ReplayDetector.Mark mark = show.mark();
+        ReplayMessage.Show question = new ReplayMessage.Show(
+                mark.high(),
+                mark.low(),
+                mark.createdSeconds(),
+                mark.latestSeconds(),
+                mark.untilSeconds(),
+                number,
+                self);
+        ReplayVote ballot = new ReplayVote(members(), askOthers(question) + 1);
+        Open open = new Open(number, ballot, System.nanoTime(), show);
+        ballots.put(number, open);
+        byAge.add(open);
+        take(open, vote(question));
+        return Behaviors.same();
+    }
+
+    private int members() {
+        int[] members = {0};
+        cluster.state().getMembers().forEach(member -> members[0]++);
+        return members[0];
+    }
+
+    /** Queries all other reachable members and returns their number. */
+    private int askOthers(ReplayMessage.Show question) {
+        CurrentClusterState state = cluster.state();
+        Set<Member> unreachable = state.getUnreachable();
+        int asked = 0;
+        for (Member member : state.getMembers()) {
+            ActorRef<ReplayMessage> desk = agents.get(member.address());
+            boolean gone = member.status().equals(MemberStatus.down()) || unreachable.contains(member);
+            if (desk != null && !gone) {
+                desk.tell(question);
+                asked++;
+            }
+        }
+        return asked;
+    }
+
+    /**
+     * Requests from before this node was up may have been admitted by a majority that excluded it. Later ones count it,
+     * because a member comes up only after all others have seen it join.
+     */
+    private void awaitMembership() {
+        if (!member) {
+            marks.begin(seconds());
+            member = cluster.selfMember().status().equals(MemberStatus.up());
+        }
+    }
+
+    private ReplayMessage.Vote vote(ReplayMessage.Show shown) {
+        awaitMembership();
+        if (!member) {
+            return ReplayMessage.Vote.ABSTAINS;
+        }
+        ReplayCache.Vote vote = marks.vote(shown.high(), shown.low(), shown.created(), shown.latest(), shown.until());
+        remembered.set(marks.size());
+        return ReplayMessage.Vote.valueOf(vote.name());
+    }
+
+    private Behavior<ReplayCommand> onMessage(ReplayCommand.Wire wire) {
+        if (wire.message() instanceof ReplayMessage.Show shown) {
+            shown.replyTo().tell(new ReplayMessage.Voted(shown.ballot(), vote(shown)));
+        } else if (wire.message() instanceof ReplayMessage.Voted voted) {
+            Open open = ballots.get(voted.ballot());
+            if (open != null) {
+                take(open, voted.vote());
+            }
+        }
+        return Behaviors.same();
+    }
+
+    private void take(Open open, ReplayMessage.Vote vote) {
+        open.ballot().take(ReplayCache.Vote.valueOf(vote.name()));
+        ReplayVote.Result result = open.ballot().result();
+        if (result != ReplayVote.Result.OPEN) {
+            end(open, result);
+        }
+    }
+
+    private void end(Open open, ReplayVote.Result result) {
+        if (ballots.remove(open.number()) != null) {
+            ReplayDetector.Seen seen = seen(result);
+            open.asked().loop().execute(() -> open.asked().then().accept(seen));
+        }
+    }
+
+    private static ReplayDetector.Seen seen(ReplayVote.Result result) {
+        return switch (result) {
+            case NEW -> ReplayDetector.Seen.FIRST;
+            case SEEN -> ReplayDetector.Seen.AGAIN;
+            case OPEN, UNDECIDED -> ReplayDetector.Seen.UNKNOWN;
+        };
+    }
+
+    private Behavior<ReplayCommand> endLate() {
+        awaitMembership();
+        long now = System.nanoTime();
+        for (Open oldest = byAge.peek(); oldest != null; oldest = byAge.peek()) {
+            boolean ended = !ballots.containsKey(oldest.number());
+            if (!ended && now - oldest.begunNanos() < longestWaitNanos) {
+                break;
+            }
+            byAge.remove();
+            end(oldest, oldest.ballot().finalResult());
+        }
+        return Behaviors.same();
+    }
+
+    /** The protocol of the replay agent. */
+    sealed interface ReplayCommand {
+        /** A request of this node. */
+        record Show(ReplayDetector.Mark mark, Executor loop, Consumer<ReplayDetector.Seen> then)
+                implements ReplayCommand {}
+
+        /** A message from another node. */
+        record Wire(ReplayMessage message) implements ReplayCommand {}
+
+        /** The replay agents of all nodes. */
+        record Agents(Receptionist.Listing listing) implements ReplayCommand {}
+
+        /** Messages to self. */
+        enum Own implements ReplayCommand {
+            LOOK_AT_TIME,
+            FORGET
+        }
+    }
+}

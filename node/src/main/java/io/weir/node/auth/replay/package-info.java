@@ -1,0 +1,5 @@
+/** Replay detection for signed requests: every node stores marks, and a majority decides. Start with {@code ClusterReplays}. */
+@NullMarked
+package io.weir.node.auth.replay;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,126 @@
+package io.weir.node.auth.revocation;
+
+import io.weir.node.auth.Revocations;
+import io.weir.node.auth.Revocations.Kind;
+import io.weir.node.cluster.Periodic;
+import io.weir.node.cluster.SharedEntries;
+import io.weir.node.state.StalenessGuard;
+import io.weir.node.support.ReplicationResult;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.cluster.typed.Cluster;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Cluster-wide revocations, stored in replicated entries and looked up in a local index. Thread-safe. */
+public final class ClusterRevocations implements RevocationService {
+    /** 100,000 revocations give about 100 per shard: 30 KiB, half of what a frame should carry. */
+    private static final int SHARDS = 1024;
+
+    private static final Duration FORGET_EVERY = Duration.ofMinutes(5);
+    private static final Logger LOG = LoggerFactory.getLogger(ClusterRevocations.class);
+
+    private final RevocationIndex index = new RevocationIndex();
+    private final StalenessGuard operators = new StalenessGuard();
+    private final SharedEntries entries;
+
+    private ClusterRevocations(ActorSystem<?> system) {
+        entries = SharedEntries.start(system, "revocations", SHARDS, this::changed);
+        Periodic.start(
+                system,
+                "expired-revocations",
+                FORGET_EVERY,
+                FORGET_EVERY,
+                () -> forgetExpired(system),
+                system.executionContext());
+    }
+
+    /** Call before the node joins. */
+    public static ClusterRevocations start(ActorSystem<?> system) {
+        return new ClusterRevocations(system);
+    }
+
+    /** The index used by requests. */
+    public Revocations index() {
+        return index;
+    }
+
+    /** Completes when this node has synchronized with the other members. */
+    public CompletionStage<Void> whenCaughtUp() {
+        return entries.whenCaughtUp();
+    }
+
+    /** Resynchronizes after an absence in which revocations may have been missed. */
+    public void wasAway() {
+        entries.wasAway();
+    }
+
+    private void changed(Map<String, String> texts) {
+        texts.forEach((id, text) -> {
+            Revocation revocation = text.isEmpty() ? null : RevocationCodec.parse(id, text);
+            if (revocation != null) {
+                index.put(revocation);
+            } else {
+                index.remove(id);
+                if (!text.isEmpty()) {
+                    LOG.error(
+                            "The revocation {} is of a kind that this version does not support; it has no effect", id);
+                }
+            }
+        });
+    }
+
+    /** One node deletes expired entries; the deletions replicate to the others. */
+    private void forgetExpired(ActorSystem<?> system) {
+        Cluster cluster = Cluster.get(system);
+        if (cluster.selfMember().address().equals(cluster.state().getLeader())) {
+            entries.forget(index.expired(Instant.now()));
+        }
+    }
+
+    @Override
+    public CompletionStage<ReplicationResult> revoke(Kind kind, String value, Optional<Instant> expires, String by) {
+        String id = idOf(kind, value);
+        return entries.put(id, RevocationCodec.of(new Revocation(id, kind, value, Instant.now(), expires, by)));
+    }
+
+    @Override
+    public CompletionStage<ReplicationResult> restore(String id) {
+        return entries.remove(id);
+    }
+
+    @Override
+    public Optional<Revocation> find(String id) {
+        return index.find(id);
+    }
+
+    @Override
+    public String idOf(Kind kind, String value) {
+        return RevocationCodec.id(kind, value);
+    }
+
+    @Override
+    public List<Revocation> list(Optional<Kind> kind, String after, int max) {
+        return index.list(kind, after, max);
+    }
+
+    @Override
+    public int count() {
+        return index.count();
+    }
+
+    @Override
+    public StalenessGuard freshness() {
+        return operators;
+    }
+
+    @Override
+    public boolean caughtUp() {
+        return entries.caughtUp();
+    }
+}

@@ -1,0 +1,197 @@
+package io.weir.node.auth.signature;
+
+import com.nimbusds.jose.jwk.Curve;
+import io.weir.config.model.Consumer.SignatureKey;
+import io.weir.config.model.SignatureAlgorithm;
+import io.weir.config.parse.NamedFiles;
+import io.weir.node.auth.token.SecretText;
+import io.weir.node.auth.token.SignatureProvider;
+import io.weir.node.state.Secrets;
+import java.io.IOException;
+import java.io.StringReader;
+import java.security.GeneralSecurityException;
+import java.security.MessageDigest;
+import java.security.PublicKey;
+import java.security.Signature;
+import java.security.interfaces.ECPublicKey;
+import java.security.interfaces.EdECPublicKey;
+import java.security.interfaces.RSAPublicKey;
+import java.security.spec.AlgorithmParameterSpec;
+import java.security.spec.MGF1ParameterSpec;
+import java.security.spec.PSSParameterSpec;
+import java.util.stream.IntStream;
+import javax.crypto.Mac;
+import javax.crypto.spec.SecretKeySpec;
+import org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
+import org.bouncycastle.cert.X509CertificateHolder;
+import org.bouncycastle.openssl.PEMException;
+import org.bouncycastle.openssl.PEMParser;
+import org.bouncycastle.openssl.jcajce.JcaPEMKeyConverter;
+import org.jspecify.annotations.Nullable;
+
+/** A key bound to one algorithm, which the request cannot choose (RFC 9421 §7.3.6). Immutable, thread-safe. */
+public final class VerificationKey {
+    private static final int MIN_SECRET_LENGTH = 32;
+    private static final int MIN_RSA_BITS = 2048;
+
+    private final SignatureAlgorithm algorithm;
+    private final Check check;
+
+    private interface Check {
+        boolean verify(byte[] base, byte[] signature) throws GeneralSecurityException;
+    }
+
+    private VerificationKey(SignatureAlgorithm algorithm, Check check) {
+        this.algorithm = algorithm;
+        this.check = check;
+    }
+
+    /**
+     * Does blocking file I/O.
+     *
+     * @throws IOException if the key is unreadable or unsuitable for its algorithm; the message never contains it
+     */
+    public static VerificationKey read(SignatureKey key, Secrets secrets) throws IOException {
+        byte[] material = secrets.read(key.material());
+        return key.algorithm().isShared()
+                ? ofShared(key, material)
+                : ofPublic(key.algorithm(), readPublicKey(material, key.algorithm()));
+    }
+
+    /** Earlier releases kept the line end of text other than one line of ASCII, so clients may sign with either. */
+    private static VerificationKey ofShared(SignatureKey key, byte[] material) throws IOException {
+        byte[] secret = SecretText.decode(key.material(), material);
+        boolean asciiLine = IntStream.range(0, secret.length).allMatch(i -> secret[i] >= 0x20);
+        if (asciiLine || key.material().base64() || secret.length == material.length) {
+            return ofSecret(key.algorithm(), secret);
+        }
+        VerificationKey whole = ofSecret(key.algorithm(), material);
+        VerificationKey trimmed = secret.length < MIN_SECRET_LENGTH ? whole : ofSecret(key.algorithm(), secret);
+        return new VerificationKey(
+                key.algorithm(), (base, signature) -> trimmed.verify(base, signature) || whole.verify(base, signature));
+    }
+
+    private static VerificationKey ofSecret(SignatureAlgorithm algorithm, byte[] secret) throws IOException {
+        if (secret.length < MIN_SECRET_LENGTH) {
+            throw new IOException("the secret is shorter than " + MIN_SECRET_LENGTH + " bytes");
+        }
+        String name =
+                switch (algorithm) {
+                    case HMAC_SHA256 -> "HmacSHA256";
+                    case HMAC_SHA384 -> "HmacSHA384";
+                    case HMAC_SHA512 -> "HmacSHA512";
+                    default -> throw new IllegalArgumentException(algorithm.word() + " has no secret");
+                };
+        SecretKeySpec key = new SecretKeySpec(secret, name);
+        return new VerificationKey(algorithm, (base, signature) -> {
+            Mac mac = Mac.getInstance(name);
+            mac.init(key);
+            return MessageDigest.isEqual(mac.doFinal(base), signature);
+        });
+    }
+
+    private static VerificationKey ofPublic(SignatureAlgorithm algorithm, PublicKey key) {
+        PSSParameterSpec pss = new PSSParameterSpec("SHA-512", "MGF1", MGF1ParameterSpec.SHA512, 64, 1);
+        return switch (algorithm) {
+            case RSA_PSS_SHA512 -> of(algorithm, key, "RSASSA-PSS", pss);
+            case RSA_V1_5_SHA256 -> of(algorithm, key, "SHA256withRSA", null);
+            case ECDSA_P256_SHA256 -> of(algorithm, key, "SHA256withECDSAinP1363Format", null);
+            case ECDSA_P384_SHA384 -> of(algorithm, key, "SHA384withECDSAinP1363Format", null);
+            case ED25519 -> of(algorithm, key, "Ed25519", null);
+            default -> throw new IllegalArgumentException(algorithm.word() + " has no public key");
+        };
+    }
+
+    private static VerificationKey of(
+            SignatureAlgorithm algorithm, PublicKey key, String name, @Nullable AlgorithmParameterSpec parameters) {
+        SignatureProvider.PreparedKey prepared = SignatureProvider.prepare(key);
+        return new VerificationKey(algorithm, (base, signature) -> {
+            Signature verifier = prepared.signature(name);
+            if (parameters != null) {
+                verifier.setParameter(parameters);
+            }
+            verifier.initVerify(prepared.key());
+            verifier.update(base);
+            return verifier.verify(signature);
+        });
+    }
+
+    public SignatureAlgorithm algorithm() {
+        return algorithm;
+    }
+
+    /** Whether verification takes only microseconds and can run on the event loop. */
+    public boolean isQuick() {
+        return algorithm.isShared();
+    }
+
+    /** Whether the key made the signature. Up to some hundred microseconds. */
+    public boolean verify(byte[] base, byte[] signature) {
+        try {
+            return check.verify(base, signature);
+        } catch (GeneralSecurityException malformed) {
+            return false;
+        }
+    }
+
+    /** Omits the key material. */
+    @Override
+    public String toString() {
+        return "a key for " + algorithm.word();
+    }
+
+    /**
+     * Reads a public key in PEM, or that of a certificate.
+     *
+     * @throws IOException if it is not a public key for {@code algorithm}
+     */
+    private static PublicKey readPublicKey(byte[] text, SignatureAlgorithm algorithm) throws IOException {
+        PublicKey key = parsePublicKey(text);
+        String kind = kind(key);
+        String wanted =
+                switch (algorithm) {
+                    case RSA_PSS_SHA512, RSA_V1_5_SHA256 -> "RSA";
+                    case ECDSA_P256_SHA256 -> "EC P-256";
+                    case ECDSA_P384_SHA384 -> "EC P-384";
+                    default -> "Ed25519";
+                };
+        if (!kind.equals(wanted)) {
+            throw new IOException(algorithm.word() + " needs an " + wanted + " key, and it is " + kind);
+        }
+        if (key.getAlgorithm().equals("RSASSA-PSS") && algorithm != SignatureAlgorithm.RSA_PSS_SHA512) {
+            throw new IOException("the key is restricted to RSASSA-PSS and cannot be used for " + algorithm.word());
+        }
+        if (key instanceof RSAPublicKey rsa && rsa.getModulus().bitLength() < MIN_RSA_BITS) {
+            throw new IOException("the RSA key is shorter than " + MIN_RSA_BITS + " bits");
+        }
+        return key;
+    }
+
+    private static PublicKey parsePublicKey(byte[] text) throws IOException {
+        try (PEMParser parser = new PEMParser(new StringReader(NamedFiles.pem(NamedFiles.decodeAny(text))))) {
+            Object item = parser.readObject();
+            if (item instanceof X509CertificateHolder certificate) {
+                return new JcaPEMKeyConverter().getPublicKey(certificate.getSubjectPublicKeyInfo());
+            }
+            if (item instanceof SubjectPublicKeyInfo info) {
+                return new JcaPEMKeyConverter().getPublicKey(info);
+            }
+        } catch (PEMException | RuntimeException unusable) {
+            throw new IOException("it is not a public key in PEM", unusable);
+        }
+        throw new IOException("it is not a public key in PEM");
+    }
+
+    private static String kind(PublicKey key) {
+        if (key instanceof RSAPublicKey) {
+            return "RSA";
+        }
+        if (key instanceof ECPublicKey ec) {
+            Curve curve = Curve.forECParameterSpec(ec.getParams());
+            return "EC " + (curve == null ? "of another curve" : curve.getName());
+        }
+        return key instanceof EdECPublicKey ed && ed.getParams().getName().equals("Ed25519")
+                ? "Ed25519"
+                : key.getAlgorithm();
+    }
+}

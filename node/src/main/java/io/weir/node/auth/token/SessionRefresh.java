@@ -1,0 +1,256 @@
+package io.weir.node.auth.token;
+
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import io.weir.config.model.Credential;
+import io.weir.node.auth.ReplayDetector;
+import io.weir.node.auth.ReplayDetector.Seen;
+import io.weir.node.auth.token.KeySource.ProviderMetadata;
+import io.weir.node.auth.token.Sessions.ProviderSessions;
+import io.weir.node.auth.token.Sessions.SessionClaims;
+import io.weir.node.auth.token.TokenValidator.Outcome;
+import io.weir.node.state.CallContext;
+import io.weir.node.state.HttpCalls;
+import io.weir.policy.api.support.Claims;
+import io.weir.protocol.hash.Sha256;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Refreshes sessions at the issuer (RFC 6749 §6, OpenID Connect Core §12). Many issuers end the session when a refresh
+ * token is reused, so only one request per cookie refreshes, across all nodes. Thread-safe, never blocks.
+ */
+final class SessionRefresh {
+    sealed interface RefreshResult {
+        /** @param value of the session's cookie */
+        record SessionRenewed(String value) implements RefreshResult {
+            /** Omits the cookie. */
+            @Override
+            public String toString() {
+                return "a session that was refreshed";
+            }
+        }
+
+        /** The issuer has ended it. */
+        record SessionEnded() implements RefreshResult {}
+
+        /** The issuer is unavailable. */
+        record Unknown() implements RefreshResult {}
+
+        /** Another node is refreshing and may already have consumed the refresh token. */
+        record Elsewhere() implements RefreshResult {}
+
+        SessionEnded OVER = new SessionEnded();
+        Unknown UNKNOWN = new Unknown();
+        Elsewhere ELSEWHERE = new Elsewhere();
+    }
+
+    private static final Duration TIMEOUT = Duration.ofSeconds(3);
+    private static final int MAX_BYTES = 512 * 1024;
+    /** How long requests with the old cookie get the same result. */
+    private static final long REMEMBERED_SECONDS = 30;
+
+    private static final Duration QUIET = Duration.ofSeconds(10);
+    private static final long MAX_JITTER_MILLIS = 300;
+    private static final int MAX_REMEMBERED = 10_000;
+    private static final Logger LOG = LoggerFactory.getLogger(SessionRefresh.class);
+
+    private final Credential.Oidc policy;
+    private final JwtVerifier idTokens;
+    private final ProviderClient calls;
+    private final Sessions sessions;
+    private final Supplier<Optional<ProviderMetadata>> provider;
+    private final Consumer<SessionToken> ended;
+    private final TokenClock clock;
+    private final Cache<String, CompletableFuture<RefreshResult>> recent = Caffeine.newBuilder()
+            .maximumSize(MAX_REMEMBERED)
+            .expireAfterWrite(Duration.ofSeconds(REMEMBERED_SECONDS))
+            .build();
+    /** The end of the backoff after an issuer failure, in monotonic nanoseconds. */
+    private volatile long quietUntil;
+
+    /** @param ended is given each session that the issuer ends */
+    SessionRefresh(
+            Credential.Oidc policy,
+            JwtVerifier idTokens,
+            ProviderClient calls,
+            Sessions sessions,
+            Supplier<Optional<ProviderMetadata>> provider,
+            Consumer<SessionToken> ended,
+            TokenClock clock) {
+        this.policy = policy;
+        this.idTokens = idTokens;
+        this.calls = calls;
+        this.sessions = sessions;
+        this.provider = provider;
+        this.ended = ended;
+        this.clock = clock;
+        this.quietUntil = clock.nanos();
+    }
+
+    /** {@code then} is run on {@code loop}, once, never within this call. */
+    void refresh(
+            SessionToken session,
+            ReplayDetector replays,
+            CallContext context,
+            Executor loop,
+            Consumer<RefreshResult> then) {
+        String generation = session.id() + " " + session.checked();
+        CompletableFuture<RefreshResult> mine = new CompletableFuture<>();
+        CompletableFuture<RefreshResult> others = recent.asMap().putIfAbsent(generation, mine);
+        (others == null ? mine : others)
+                .whenCompleteAsync(
+                        (result, failure) -> then.accept(failure == null ? result : RefreshResult.UNKNOWN), loop);
+        if (others != null) {
+            return;
+        }
+        Runnable elect = () -> replays.check(mark(generation), loop, seen -> {
+            if (seen == Seen.FIRST && clock.nanos() - quietUntil >= 0) {
+                ask(session, calls.within(context), loop, mine);
+            } else {
+                mine.complete(seen == Seen.AGAIN ? RefreshResult.ELSEWHERE : RefreshResult.UNKNOWN);
+            }
+        });
+        // Nodes that check a mark at the same moment can all lose. A trial mark detects rivals, which then spread out.
+        replays.check(mark("trial " + generation), loop, seen -> {
+            if (seen == Seen.AGAIN) {
+                CompletableFuture.delayedExecutor(
+                                ThreadLocalRandom.current().nextLong(MAX_JITTER_MILLIS), TimeUnit.MILLISECONDS, loop)
+                        .execute(elect);
+            } else {
+                elect.run();
+            }
+        });
+    }
+
+    /** The mark changes periodically, in case the refreshing node has died. */
+    private ReplayDetector.Mark mark(String generation) {
+        long now = clock.seconds();
+        String id = "refresh\n" + generation + "\n" + now / REMEMBERED_SECONDS;
+        ByteBuffer hash = ByteBuffer.wrap(Sha256.of(id.getBytes(StandardCharsets.UTF_8)));
+        return new ReplayDetector.Mark(hash.getLong(), hash.getLong(), now, 0, now + 2 * REMEMBERED_SECONDS);
+    }
+
+    private void ask(
+            SessionToken session, ProviderClient client, Executor loop, CompletableFuture<RefreshResult> then) {
+        Optional<ProviderMetadata> metadata = provider.get();
+        Optional<URI> endpoint = metadata.flatMap(ProviderMetadata::token);
+        if (endpoint.isEmpty()) {
+            then.complete(RefreshResult.UNKNOWN);
+            return;
+        }
+        client.post(
+                        endpoint.get(),
+                        Map.of("grant_type", "refresh_token", "refresh_token", session.refreshToken()),
+                        metadata.orElseThrow().client(policy),
+                        policy.keys().trust(),
+                        TIMEOUT)
+                .thenCompose(reply -> refreshed(session, reply, client, loop))
+                .whenComplete((result, failure) -> {
+                    RefreshResult refreshed = failure == null ? result : failed(failure);
+                    if (refreshed instanceof RefreshResult.SessionEnded) {
+                        ended.accept(session);
+                    }
+                    then.complete(refreshed);
+                });
+    }
+
+    private RefreshResult failed(Throwable failure) {
+        if (ProviderClient.isRejection(failure)) {
+            return RefreshResult.OVER;
+        }
+        quietUntil = clock.nanos() + QUIET.toNanos();
+        LOG.warn("{} does not refresh sessions: {}", policy.issuer(), KeySource.reason(failure));
+        return RefreshResult.UNKNOWN;
+    }
+
+    private CompletionStage<RefreshResult> refreshed(
+            SessionToken session, HttpCalls.Reply reply, ProviderClient client, Executor loop) {
+        Map<String, Object> response = StrictJson.object(reply.body());
+        if (response == null) {
+            return CompletableFuture.failedFuture(new IOException("the token response is invalid"));
+        }
+        SessionToken.Grant grant = sessions.granted(response, session.refreshToken());
+        return claims(response, client, loop).thenApply(claims -> {
+            if (claims == null) {
+                return renewed(session, session.claims(), grant);
+            }
+            if (!Claims.text(session.claims(), "sub").equals(Claims.text(claims, "sub"))) {
+                return RefreshResult.OVER; // OpenID Connect Core §5.3.2, §12.2
+            }
+            Map<String, Object> kept = new HashMap<>(SessionClaims.of(policy, claims, Claims.text(response, "scope")));
+            Object id = session.claims().get(ProviderSessions.ID);
+            if (id != null) {
+                kept.putIfAbsent(ProviderSessions.ID, id);
+            }
+            return renewed(session, kept, grant);
+        });
+    }
+
+    private RefreshResult renewed(SessionToken session, Map<String, Object> claims, SessionToken.Grant grant) {
+        String value = sessions.refreshed(session, claims, grant);
+        if (value == null) {
+            LOG.warn("a session at {} does not fit into its cookies any more: keep fewer claims", policy.issuer());
+        }
+        return value == null ? RefreshResult.OVER : new RefreshResult.SessionRenewed(value);
+    }
+
+    /** The claims of the new ID token, or else from user info; null if there are no new claims. */
+    private CompletionStage<@Nullable Map<String, Object>> claims(
+            Map<String, Object> response, ProviderClient client, Executor loop) {
+        Optional<URI> userInfo = provider.get().flatMap(ProviderMetadata::userInfo);
+        if (response.get("id_token") instanceof String idToken) {
+            return verified(idToken.getBytes(StandardCharsets.ISO_8859_1), loop);
+        }
+        if (userInfo.isEmpty() || !(response.get("access_token") instanceof String accessToken)) {
+            return CompletableFuture.completedFuture(null);
+        }
+        HttpCalls.Call call = new HttpCalls.Call(
+                "GET",
+                userInfo.get(),
+                Map.of("Authorization", "Bearer " + accessToken, "Accept", "application/json"),
+                new byte[0],
+                TIMEOUT,
+                MAX_BYTES,
+                List.of());
+        return client.send(call, policy.keys().trust()).thenApply(reply -> {
+            Map<String, Object> claims = reply.status() == 200 ? StrictJson.object(reply.body()) : null;
+            if (claims == null) {
+                throw new CompletionException(new IOException(userInfo.get() + " returned " + reply.status()));
+            }
+            return claims;
+        });
+    }
+
+    private CompletionStage<@Nullable Map<String, Object>> verified(byte[] token, Executor loop) {
+        CompletableFuture<Outcome> later = new CompletableFuture<>();
+        Outcome now = idTokens.verify(Sha256.of(token), token, loop, later::complete);
+        if (now != null) {
+            later.complete(now);
+        }
+        return later.thenApply(outcome -> {
+            if (outcome instanceof Outcome.Good good) {
+                return good.token().claims();
+            }
+            throw new CompletionException(new IOException("its ID token is invalid"));
+        });
+    }
+}

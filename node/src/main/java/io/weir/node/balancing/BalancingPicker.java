@@ -1,0 +1,159 @@
+package io.weir.node.balancing;
+
+import io.weir.config.balance.Balancer;
+import io.weir.config.model.Upstream.Sticky;
+import io.weir.node.state.CookieSigner;
+import io.weir.node.state.CoreContext;
+import io.weir.node.state.EndpointObservations.LoopLoad;
+import io.weir.node.state.EndpointPlan;
+import io.weir.node.state.EndpointStatus;
+import io.weir.node.state.KeyReader;
+import io.weir.node.state.UpstreamPlan;
+import io.weir.protocol.hash.Rendezvous;
+import io.weir.protocol.http.value.Cookies;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/** Picks by session affinity, then by the upstream's balancer. Holds the state of one event loop. */
+final class BalancingPicker implements EndpointPicker, Balancer.Request {
+    // The route is not available here, and hashing by route would send everything to one endpoint anyway.
+    private static final byte[] NO_ROUTE = new byte[0];
+
+    private final CookieSigner signer;
+    private final String zone;
+    private final long seed;
+    private @Nullable BalancerState[] turns = new BalancerState[0];
+    private int[] weights = new int[16];
+    private EndpointPlan[] endpoints = new EndpointPlan[0];
+    private long[] names = new long[0];
+    private LoopLoad load = endpoint -> 0;
+    private long key;
+    private long random;
+
+    /** This loop's balancing state for one upstream in one revision. */
+    private static final class BalancerState {
+        final EndpointPlan[] endpoints;
+        final Balancer balancer;
+        final long[] names;
+        final @Nullable KeyReader key;
+
+        BalancerState(UpstreamPlan upstream, EndpointPlan[] endpoints, long seed) {
+            this.endpoints = endpoints;
+            balancer = upstream.model().balance().kind().balancer(endpoints.length, seed);
+            names = new long[endpoints.length];
+            for (int i = 0; i < names.length; i++) {
+                names[i] = Rendezvous.hash(endpoints[i].id());
+            }
+            key = upstream.model()
+                    .balance()
+                    .key()
+                    .map(value -> KeyReader.of(value, NO_ROUTE))
+                    .orElse(null);
+        }
+    }
+
+    BalancingPicker(CookieSigner signer, String zone, long seed) {
+        this.zone = zone;
+        this.signer = signer;
+        this.seed = Rendezvous.mix(seed);
+    }
+
+    @Override
+    public @Nullable EndpointPlan pick(
+            UpstreamPlan upstream, CoreContext exchange, LoopLoad loopLoad, long excludedMask, int random) {
+        endpoints = upstream.endpoints();
+        load = loopLoad;
+        boolean panic = Eligibility.panic(upstream);
+        Sticky.Cookie cookie = upstream.model().sticky().orElse(null) instanceof Sticky.Cookie c ? c : null;
+        String session = cookie == null ? exchange.stuckTo() : cookieSession(upstream, cookie, exchange);
+        EndpointPlan kept = session == null ? null : Eligibility.ofSession(endpoints, session, excludedMask, panic);
+        if (kept != null && (panic || !kept.status().movesSessions())) {
+            return kept;
+        }
+        weigh(upstream, excludedMask, panic);
+        BalancerState state = turns(upstream);
+        this.random = Rendezvous.mix(random);
+        key = key(state, exchange);
+        names = state.names;
+        int index = state.balancer.pick(weights, endpoints.length, this);
+        if (index < 0) {
+            return kept;
+        }
+        EndpointPlan chosen = endpoints[index];
+        if (cookie != null) {
+            String value = signer.sign(upstream.name(), chosen.id());
+            exchange.setSessionCookie(cookie.header(value, exchange.isSecure()));
+        }
+        return chosen;
+    }
+
+    @Override
+    public @Nullable EndpointPlan pickFor(
+            UpstreamPlan upstream, byte[] client, LoopLoad loopLoad, long excludedMask, int random) {
+        endpoints = upstream.endpoints();
+        load = loopLoad;
+        weigh(upstream, excludedMask, Eligibility.panic(upstream));
+        BalancerState state = turns(upstream);
+        this.random = Rendezvous.mix(random);
+        key = Rendezvous.hash(client, 0, client.length);
+        names = state.names;
+        int index = state.balancer.pick(weights, endpoints.length, this);
+        return index < 0 ? null : endpoints[index];
+    }
+
+    private @Nullable String cookieSession(UpstreamPlan upstream, Sticky.Cookie cookie, CoreContext exchange) {
+        String value = Cookies.value(exchange.head(), cookie.name());
+        return value == null ? null : signer.verify(upstream.name(), value);
+    }
+
+    private void weigh(UpstreamPlan upstream, long excludedMask, boolean panic) {
+        int count = endpoints.length;
+        if (weights.length < count) {
+            weights = new int[Math.max(count, weights.length * 2)];
+        }
+        // A key has the same endpoint on all nodes, whatever their zones.
+        Eligibility.weigh(
+                endpoints, excludedMask, panic, upstream.model().balance().key().isPresent() ? "" : zone, weights);
+    }
+
+    /** A request without the key gets a random endpoint. */
+    private long key(BalancerState state, CoreContext exchange) {
+        KeyReader reader = state.key;
+        if (reader != null) {
+            byte[] array = reader.array(exchange);
+            long range = reader.range(exchange, array);
+            if (range != KeyReader.NONE) {
+                return Rendezvous.hash(array, KeyReader.start(range), KeyReader.end(range));
+            }
+        }
+        return random;
+    }
+
+    @Override
+    public long load(int endpoint) {
+        EndpointStatus status = endpoints[endpoint].status();
+        return (long) load.inFlight(status) + status.remoteInFlight();
+    }
+
+    @Override
+    public long rank(int endpoint) {
+        return Rendezvous.rank(names[endpoint], key);
+    }
+
+    @Override
+    public long random() {
+        return random;
+    }
+
+    private BalancerState turns(UpstreamPlan upstream) {
+        if (turns.length <= upstream.id()) {
+            turns = Arrays.copyOf(turns, upstream.id() + 8);
+        }
+        BalancerState state = turns[upstream.id()];
+        if (state == null || state.endpoints != endpoints) {
+            state = new BalancerState(upstream, endpoints, seed);
+            turns[upstream.id()] = state;
+        }
+        return state;
+    }
+}

@@ -1,0 +1,209 @@
+package io.weir.node.cache;
+
+import io.weir.config.model.EnumNames;
+import io.weir.node.admin.AdminException;
+import io.weir.node.admin.AdminExtension;
+import io.weir.node.admin.AdminRequest;
+import io.weir.node.admin.AdminResponses;
+import io.weir.node.admin.AdminRole;
+import io.weir.node.admin.AdminRoutes;
+import io.weir.node.admin.AdminServices;
+import io.weir.policy.api.Caches;
+import io.weir.policy.api.Caches.Purge;
+import io.weir.protocol.admin.CachesReport;
+import io.weir.protocol.admin.RevocationsReport;
+import io.weir.protocol.admin.StoredReport;
+import io.weir.protocol.http.ParsedRequest;
+import io.weir.protocol.http.RequestParser;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+
+/** {@code /v1/cache}: inspects this node's caches and purges entries on all nodes. */
+public final class CacheResource implements AdminExtension {
+    private static final String EXPECTED = "one of url, prefix, tag and all=true";
+    private static final String ADDRESS = "http(s)://HOST/PATH, with the host that clients use";
+    private static final int MAX = 5_000;
+    private static final int MAX_LENGTH = 1024;
+
+    private static final int MAX_SHOWN = 100;
+    private static final int MAX_URL_LENGTH = 1024;
+
+    private final PurgeService desk;
+    private final Executor blocking;
+
+    /** @param blocking runs cache scans, which are slow on a large cache */
+    public CacheResource(PurgeService desk, Executor blocking) {
+        this.desk = desk;
+        this.blocking = blocking;
+    }
+
+    @Override
+    public void register(AdminRoutes routes, AdminServices ports, ActorSystem<?> system) {
+        routes.add("GET", "/v1/cache", AdminRole.VIEWER, "cache statistics of this node", this::get)
+                .add("GET", "/v1/cache/lookup", AdminRole.VIEWER, "this node's cache entries for a URL", this::lookup)
+                .add("DELETE", "/v1/cache", AdminRole.OPERATOR, "purges cached responses on all nodes", this::purge);
+    }
+
+    CompletionStage<HttpResponse> get(AdminRequest call) {
+        call.allowQuery();
+        return AdminResponses.ok(new CachesReport(
+                desk.caughtUp(),
+                desk.stats().stream().map(CacheResource::report).toList()));
+    }
+
+    CompletionStage<HttpResponse> lookup(AdminRequest call) {
+        call.allowQuery("url");
+        call.requiredQuery("url", ADDRESS);
+        String url = address(call, "url").orElseThrow();
+        return CompletableFuture.supplyAsync(() -> desk.find(url, MAX_SHOWN), blocking)
+                .thenApply(found -> AdminResponses.json(200, report(found)));
+    }
+
+    private StoredReport report(List<Caches.Found> found) {
+        return new StoredReport(
+                desk.caughtUp(),
+                found.stream()
+                        .map(one -> new StoredReport.Answer(
+                                one.policy(),
+                                one.route(),
+                                one.status(),
+                                one.age(),
+                                one.ttl(),
+                                one.bytes(),
+                                one.etag(),
+                                one.tags()))
+                        .toList());
+    }
+
+    CompletionStage<HttpResponse> purge(AdminRequest call) {
+        call.allowQuery("url", "prefix", "tag", "all");
+        Purge purge = purgeOf(call);
+        if (desk.count() >= MAX) {
+            throw AdminException.of(
+                    409,
+                    "too-many-purges",
+                    "Too many purges",
+                    "There were " + MAX + " within ten minutes. Purge by prefix or tag, or everything.");
+        }
+        String kind = EnumNames.of(purge.kind());
+        call.attempt().changed(List.of("cache: purged " + (kind + " " + purge.value()).strip()));
+        return desk.purge(purge).thenApply(CacheResource::response);
+    }
+
+    private static Purge purgeOf(AdminRequest call) {
+        List<Purge> asked = new ArrayList<>();
+        address(call, "url").ifPresent(url -> asked.add(new Purge(Purge.Kind.URL, url)));
+        address(call, "prefix").ifPresent(url -> asked.add(new Purge(Purge.Kind.PREFIX, url)));
+        call.query("tag").ifPresent(tag -> asked.add(new Purge(Purge.Kind.TAG, tag(tag))));
+        if (call.flag("all")) {
+            asked.add(new Purge(Purge.Kind.ALL, ""));
+        }
+        if (asked.size() != 1) {
+            throw AdminException.badRequest("query", "The request has " + asked.size() + " purge selectors.", EXPECTED);
+        }
+        return asked.get(0);
+    }
+
+    private static Optional<String> address(AdminRequest call, String name) {
+        return call.query(name).map(text -> normalizedUrl(text)
+                .orElseThrow(() -> AdminException.badRequest(
+                        name, "The value is not a valid URL of at most 1024 characters.", ADDRESS)));
+    }
+
+    private static String tag(String tag) {
+        boolean good = !tag.isEmpty()
+                && tag.length() <= MAX_LENGTH
+                && tag.chars().allMatch(c -> c > ' ' && c < 127 && c != ',');
+        if (!good) {
+            throw AdminException.badRequest("tag", "The tag is invalid.", "visible ASCII without commas");
+        }
+        return tag;
+    }
+
+    private static HttpResponse response(PurgeService.Purged purged) {
+        if (!purged.spread().stored()) {
+            throw AdminException.notStored();
+        }
+        return AdminResponses.json(
+                purged.spread().everywhere() ? 200 : 202,
+                new RevocationsReport.Applied(
+                        purged.id(),
+                        purged.spread().applied(),
+                        purged.spread().missing(),
+                        Instant.now().toString()));
+    }
+
+    private static CachesReport.Cache report(Caches.Stats of) {
+        return new CachesReport.Cache(
+                of.policy(),
+                of.entries(),
+                of.bytes(),
+                of.maxBytes(),
+                of.hits(),
+                of.stale(),
+                of.misses(),
+                of.revalidated(),
+                of.coalesced(),
+                of.passed(),
+                of.stored(),
+                of.noRoom(),
+                removed(of.removed()),
+                of.peerHits(),
+                of.peerMisses(),
+                of.peerFailures(),
+                of.peerServed(),
+                disk(of.disk()));
+    }
+
+    private static CachesReport.Disk disk(Caches.Disk of) {
+        return new CachesReport.Disk(of.on(), of.entries(), of.bytes(), of.maxBytes(), of.found(), of.corrupt());
+    }
+
+    private static CachesReport.Removed removed(Caches.Removed of) {
+        return new CachesReport.Removed(of.size(), of.expired(), of.replaced(), of.invalidated(), of.purged());
+    }
+
+    /**
+     * Normalizes a URL as the gateway does for requests, so that purging {@code /caf\u00e9/../a} or a URL with the
+     * default port matches the cached entry. Empty if the text is not a valid request URL.
+     */
+    private static Optional<String> normalizedUrl(String text) {
+        if (text.length() > MAX_URL_LENGTH) {
+            return Optional.empty();
+        }
+        try {
+            URI url = new URI(new URI(text).toASCIIString());
+            boolean secure = "https".equalsIgnoreCase(url.getScheme());
+            boolean http = secure || "http".equalsIgnoreCase(url.getScheme());
+            boolean whole = http && url.getRawAuthority() != null && url.getRawUserInfo() == null;
+            return whole && url.getRawFragment() == null ? asked(url, secure) : Optional.empty();
+        } catch (URISyntaxException malformed) {
+            return Optional.empty();
+        }
+    }
+
+    private static Optional<String> asked(URI url, boolean secure) {
+        String path = url.getRawPath().isEmpty() ? "/" : url.getRawPath();
+        String query = url.getRawQuery() == null ? "" : "?" + url.getRawQuery();
+        byte[] lines = ("GET " + path + query + " HTTP/1.1\r\nHost: " + url.getRawAuthority() + "\r\n\r\n")
+                .getBytes(StandardCharsets.US_ASCII);
+        ParsedRequest head = new ParsedRequest(lines.length);
+        if (!RequestParser.acceptingHiddenParents(head).parseWhole(lines)) {
+            return Optional.empty();
+        }
+        String host = head.text(head.hostStart(), head.authorityEnd());
+        String implied = secure ? ":443" : ":80";
+        String named = host.endsWith(implied) ? host.substring(0, host.length() - implied.length()) : host;
+        return Optional.of((secure ? "https://" : "http://") + named + head.forwardedPath() + query);
+    }
+}

@@ -1,0 +1,260 @@
+package io.weir.node.cache;
+
+import io.weir.node.cluster.Periodic;
+import io.weir.node.cluster.SystemActors;
+import io.weir.node.state.EndpointPlan.BackendTls;
+import io.weir.node.state.EndpointStatus.EndpointStatuses;
+import io.weir.node.state.PeerPlan;
+import io.weir.policy.api.Caches;
+import io.weir.policy.api.PeerDirectory;
+import io.weir.protocol.cluster.PeerMessage;
+import io.weir.protocol.cluster.PeerMessage.Changed;
+import io.weir.protocol.cluster.PeerMessage.There;
+import io.weir.protocol.cluster.PeerMessage.Where;
+import java.net.InetSocketAddress;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.apache.pekko.actor.Address;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.DispatcherSelector;
+import org.apache.pekko.actor.typed.Props;
+import org.apache.pekko.actor.typed.javadsl.AskPattern;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.cluster.Member;
+import org.apache.pekko.cluster.MemberStatus;
+import org.apache.pekko.cluster.UniqueAddress;
+import org.apache.pekko.cluster.typed.Cluster;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Discovers peer caches. Each member replies to a query with its port and access token. Also broadcasts invalidations
+ * caused by unsafe methods. Thread-safe.
+ */
+public final class ClusterPeers implements PeerDirectory {
+    private static final Duration DISCOVERY_INTERVAL = Duration.ofMillis(300);
+    private static final Duration ASK_BOUND = Duration.ofSeconds(2);
+    private static final String WIRE = "weir-peers-wire";
+    private static final int TOKEN_BYTES = 32;
+
+    private final ActorSystem<?> system;
+    private final Executor blocking;
+    private final InvalidationBatcher changes;
+    private final String token;
+    private final Map<UniqueAddress, PeerPlan> known = new HashMap<>();
+    private final Set<UniqueAddress> asked = new HashSet<>();
+    private volatile @Nullable LocalListener listener;
+    private volatile Group group = Group.ALONE;
+    private volatile Map<String, PeerPlan> plans = Map.of();
+
+    /** Available once the peer listener is open. */
+    private record LocalListener(int port, EndpointStatuses statuses, Function<String, Optional<BackendTls>> tls) {}
+
+    private ClusterPeers(ActorSystem<?> system, Caches caches) {
+        this.system = system;
+        this.blocking = system.dispatchers().lookup(DispatcherSelector.blocking());
+        this.changes = new InvalidationBatcher(system, this::broadcast);
+        byte[] bytes = new byte[TOKEN_BYTES];
+        new SecureRandom().nextBytes(bytes);
+        token = Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
+        system.systemActorOf(
+                Behaviors.<PeerMessage>receiveMessage(message -> {
+                    received(message, caches);
+                    return Behaviors.same();
+                }),
+                WIRE,
+                Props.empty());
+    }
+
+    /** Call before the node joins. */
+    public static ClusterPeers start(ActorSystem<?> system, Caches caches) {
+        ClusterPeers peers = new ClusterPeers(system, caches);
+        caches.onInvalidation(peers.changes::add);
+        return peers;
+    }
+
+    private void received(PeerMessage message, Caches caches) {
+        if (message instanceof Where where) {
+            LocalListener open = listener;
+            if (open != null) {
+                where.replyTo().tell(new There(open.port, token));
+            }
+        } else if (message instanceof Changed changed) {
+            changed.urls().forEach(caches::changed);
+        }
+    }
+
+    /**
+     * Starts accepting and discovering peers.
+     *
+     * @param port the peer listener's port
+     * @param tls by host; empty for plaintext
+     */
+    public void open(int port, EndpointStatuses statuses, Function<String, Optional<BackendTls>> tls) {
+        listener = new LocalListener(port, statuses, tls);
+        Periodic.start(
+                system, "cache-peers", Duration.ZERO, DISCOVERY_INTERVAL, this::discover, system.executionContext());
+    }
+
+    private synchronized void discover() {
+        Cluster cluster = Cluster.get(system);
+        Member self = cluster.selfMember();
+        Set<Member> unreachable = cluster.state().getUnreachable();
+        Set<UniqueAddress> here = new HashSet<>();
+        List<String> members = new ArrayList<>();
+        Map<String, PeerPlan> reachable = new HashMap<>();
+        for (Member member : cluster.state().getMembers()) {
+            UniqueAddress address = member.uniqueAddress();
+            here.add(address);
+            boolean takesPart = member.status() == MemberStatus.up() && !unreachable.contains(member);
+            PeerPlan plan = known.get(address);
+            if (address.equals(self.uniqueAddress())) {
+                if (takesPart) {
+                    members.add(name(member.address()));
+                }
+            } else if (takesPart && plan != null) {
+                members.add(plan.member());
+                reachable.put(plan.member(), plan);
+            } else if (takesPart && asked.add(address)) {
+                ask(address);
+            }
+        }
+        known.keySet().retainAll(here);
+        plans = Map.copyOf(reachable);
+        boolean takesPart = members.contains(name(self.address()));
+        group = takesPart ? new Group(name(self.address()), members) : Group.ALONE;
+    }
+
+    private void ask(UniqueAddress member) {
+        AskPattern.ask(wire(member.address()), Where::new, ASK_BOUND, system.scheduler())
+                .whenCompleteAsync((there, failure) -> onReply(member, there), blocking);
+    }
+
+    /** Blocks while it looks up the host. */
+    private void onReply(UniqueAddress member, @Nullable There there) {
+        LocalListener open = listener;
+        PeerPlan plan = null;
+        if (there != null && open != null) {
+            String host = member.address().host().get();
+            plan = PeerPlan.of(
+                    name(member.address()),
+                    new InetSocketAddress(host, there.port()),
+                    there.token(),
+                    open.statuses,
+                    open.tls.apply(host).orElse(null));
+        }
+        synchronized (this) {
+            asked.remove(member);
+            if (plan != null) {
+                known.put(member, plan);
+            }
+        }
+    }
+
+    private void broadcast(List<String> urls) {
+        Cluster cluster = Cluster.get(system);
+        Changed changed = new Changed(urls);
+        for (Member member : cluster.state().getMembers()) {
+            if (!member.uniqueAddress().equals(cluster.selfMember().uniqueAddress())) {
+                wire(member.address()).tell(changed);
+            }
+        }
+    }
+
+    private <T> ActorRef<T> wire(Address address) {
+        return SystemActors.on(system, address, WIRE);
+    }
+
+    private static String name(Address address) {
+        return address.hostPort().replaceFirst("^[^@]*@", "");
+    }
+
+    @Override
+    public Group group() {
+        return group;
+    }
+
+    @Override
+    public @Nullable PeerPlan peer(String member) {
+        return plans.get(member);
+    }
+
+    @Override
+    public String token() {
+        return token;
+    }
+
+    /**
+     * Briefly batches invalidations caused by unsafe methods. Overflow is dropped, as RFC 9111 §4.4 allows.
+     * Thread-safe, never blocks.
+     */
+    private static final class InvalidationBatcher {
+        private static final Logger LOG = LoggerFactory.getLogger(InvalidationBatcher.class);
+        private static final Duration GATHERED = Duration.ofMillis(2);
+        private static final int MAX_WAITING = 4096;
+        private static final int MAX_CHARS = 32 * 1024;
+
+        private final ActorSystem<?> system;
+        private final Consumer<List<String>> tell;
+        private final ConcurrentLinkedQueue<String> waiting = new ConcurrentLinkedQueue<>();
+        private final AtomicInteger count = new AtomicInteger();
+        private final AtomicBoolean telling = new AtomicBoolean();
+        private final AtomicBoolean warned = new AtomicBoolean();
+
+        InvalidationBatcher(ActorSystem<?> system, Consumer<List<String>> tell) {
+            this.system = system;
+            this.tell = tell;
+        }
+
+        void add(String url) {
+            if (url.length() > MAX_CHARS || count.incrementAndGet() > MAX_WAITING) {
+                count.decrementAndGet();
+                if (!warned.getAndSet(true)) {
+                    LOG.warn("too many invalidations for the other nodes' caches: they serve what they"
+                            + " have stored until it is stale");
+                }
+                return;
+            }
+            waiting.add(url);
+            if (!telling.getAndSet(true)) {
+                system.scheduler().scheduleOnce(GATHERED, this::tellAll, system.executionContext());
+            }
+        }
+
+        private void tellAll() {
+            telling.set(false);
+            List<String> urls = new ArrayList<>();
+            int chars = 0;
+            for (String url = waiting.poll(); url != null; url = waiting.poll()) {
+                count.decrementAndGet();
+                if (chars + url.length() > MAX_CHARS) {
+                    tell.accept(urls);
+                    urls = new ArrayList<>();
+                    chars = 0;
+                }
+                urls.add(url);
+                chars += url.length();
+            }
+            if (!urls.isEmpty()) {
+                tell.accept(urls);
+            }
+            warned.set(false);
+        }
+    }
+}

@@ -1,0 +1,5 @@
+/** Purges, peers and the admin resource of the response cache. The cache itself is the module {@code policies/cache}. */
+@NullMarked
+package io.weir.node.cache;
+
+import org.jspecify.annotations.NullMarked;

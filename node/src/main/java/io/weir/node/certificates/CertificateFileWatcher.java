@@ -1,0 +1,85 @@
+package io.weir.node.certificates;
+
+import io.weir.config.model.Certificate;
+import io.weir.node.certificates.ActiveCertificates.CertificateSet;
+import io.weir.node.state.Certificates.CertificateMaterial;
+import io.weir.node.support.FileStamp;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reloads changed files. Polling costs microseconds per file and, unlike kernel notifications, works with symlinks,
+ * swapped directories and network file systems. Used by one thread.
+ */
+final class CertificateFileWatcher {
+    private static final Logger LOG = LoggerFactory.getLogger(CertificateFileWatcher.class);
+
+    private final CertificateFiles files;
+    private final ActiveCertificates active;
+    private final InstantSource clock;
+    private final AtomicLong failures = new AtomicLong();
+
+    CertificateFileWatcher(CertificateFiles files, ActiveCertificates board, InstantSource clock) {
+        this.files = files;
+        this.active = board;
+        this.clock = clock;
+    }
+
+    /** Failed reloads since startup. */
+    long failures() {
+        return failures.get();
+    }
+
+    void poll() {
+        for (CertificateSet shelf : active.sets()) {
+            for (LoadedCertificate held : shelf.all()) {
+                if (held.declared().source() instanceof Certificate.Source.Pem pem) {
+                    poll(held, pem);
+                }
+            }
+        }
+    }
+
+    private void poll(LoadedCertificate held, Certificate.Source.Pem pem) {
+        Map<Path, FileStamp> now = files.marks(pem);
+        switch (held.step(now)) {
+            case WAIT -> active.replace(held, held.seen(now));
+            case READ -> read(held, pem, now);
+            case REST -> {
+                if (!held.changing().equals(now)) {
+                    active.replace(held, held.seen(now));
+                }
+            }
+        }
+    }
+
+    private void read(LoadedCertificate held, Certificate.Source.Pem pem, Map<Path, FileStamp> now) {
+        String name = held.declared().name();
+        try {
+            CertificateTexts texts = files.read(pem);
+            Instant time = clock.instant();
+            CertificateMaterial read = texts.validate(name, time);
+            boolean same = ActiveCertificates.isSame(Optional.of(read), held.material());
+            Optional<CertificateMaterial> material = same ? held.material() : Optional.of(read);
+            Instant since = same ? held.since() : time;
+            active.replace(
+                    held, new LoadedCertificate(held.declared(), material, since, now, now, texts.warning(read, time)));
+            if (!same) {
+                LOG.info("certificate {}: its files have changed and are in use", name);
+            }
+        } catch (UnusableCertificateException e) {
+            failures.incrementAndGet();
+            active.replace(held, held.reloadFailed(now, e.reason()));
+            LOG.error(
+                    "certificate {}: its files have changed and cannot be used: {}; the last good ones stay in use",
+                    name,
+                    e.reason());
+        }
+    }
+}

@@ -1,0 +1,60 @@
+package io.weir.node.certificates;
+
+import io.weir.config.model.Certificate;
+import io.weir.config.model.SecretRef;
+import io.weir.node.secrets.LocalSecrets;
+import io.weir.node.support.FileStamp;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Reads certificates from local secrets and detects changes to their files. Blocks. */
+final class CertificateFiles {
+    private final LocalSecrets secrets;
+
+    CertificateFiles(LocalSecrets secrets) {
+        this.secrets = secrets;
+    }
+
+    CertificateTexts read(Certificate.Source.Pem source) throws UnusableCertificateException {
+        CertificateTexts.Named chain = named(source.chain());
+        CertificateTexts.Named key = source.key().equals(source.chain()) ? chain : named(source.key());
+        Optional<SecretRef> ocsp = source.ocsp();
+        return new CertificateTexts(
+                chain, key, ocsp.isPresent() ? named(ocsp.get()) : new CertificateTexts.Named("", new byte[0]));
+    }
+
+    private CertificateTexts.Named named(SecretRef ref) throws UnusableCertificateException {
+        try {
+            return new CertificateTexts.Named(ref.toString(), secrets.read(ref));
+        } catch (IOException e) {
+            throw new UnusableCertificateException(String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** Checks that this node has the secrets it would need to place the order. */
+    void require(Certificate.Source.Acme source) throws UnusableCertificateException {
+        if (source.trust().isPresent()) {
+            CertificateTexts.Named trust = named(source.trust().get());
+            if (PemText.read(trust.text(), trust.what()).certificates().isEmpty()) {
+                throw new UnusableCertificateException(trust.what() + " has no certificate in PEM");
+            }
+        }
+        if (source.account().isPresent()) {
+            named(source.account().get().secret());
+        }
+    }
+
+    /** The current file stamps. Environment variables never change and have none. */
+    Map<Path, FileStamp> marks(Certificate.Source.Pem source) {
+        Map<Path, FileStamp> marks = new LinkedHashMap<>();
+        Stream.concat(Stream.of(source.chain(), source.key()), source.ocsp().stream())
+                .filter(ref -> ref.kind() == SecretRef.Kind.FILE)
+                .map(secrets::path)
+                .forEach(path -> marks.put(path, FileStamp.of(path)));
+        return marks;
+    }
+}

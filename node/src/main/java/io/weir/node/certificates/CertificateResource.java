@@ -1,0 +1,250 @@
+package io.weir.node.certificates;
+
+import io.weir.config.model.Listener;
+import io.weir.config.parse.ValueParsers;
+import io.weir.node.admin.AdminException;
+import io.weir.node.admin.AdminExtension;
+import io.weir.node.admin.AdminRequest;
+import io.weir.node.admin.AdminResponses;
+import io.weir.node.admin.AdminRole;
+import io.weir.node.admin.AdminRoutes;
+import io.weir.node.admin.AdminServices;
+import io.weir.node.admin.ConfigService;
+import io.weir.node.admin.JsonBody;
+import io.weir.node.admin.TextBody;
+import io.weir.node.certificates.CertificateService.Outcome;
+import io.weir.node.certificates.CertificateService.Status;
+import io.weir.node.certificates.decide.CertificateHosts;
+import io.weir.node.certificates.decide.CertificateRules.KeyKind;
+import io.weir.node.certificates.decide.ExpiryLevel;
+import io.weir.protocol.admin.CertificatesReport;
+import io.weir.protocol.admin.CertificatesReport.Certificate;
+import io.weir.protocol.admin.ProblemReport;
+import io.weir.protocol.hash.Sha256;
+import io.weir.protocol.http.Problem;
+import java.security.cert.CertificateEncodingException;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.Base64;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.jspecify.annotations.Nullable;
+
+/** {@code /v1/certificates}: lists, uploads, deletes and orders certificates. */
+public final class CertificateResource implements AdminExtension {
+    private final ActorSystem<?> system;
+    private final CertificateService desk;
+    private final ConfigService config;
+
+    public CertificateResource(ActorSystem<?> system, CertificateService desk, ConfigService config) {
+        this.system = system;
+        this.desk = desk;
+        this.config = config;
+    }
+
+    @Override
+    public void register(AdminRoutes routes, AdminServices ports, ActorSystem<?> system) {
+        routes.add("GET", "/v1/certificates", AdminRole.VIEWER, "lists certificates, without their keys", this::list)
+                .add("GET", "/v1/certificates/{name}", AdminRole.VIEWER, "one of them", this::get)
+                .addWithBody(
+                        "PUT",
+                        "/v1/certificates/{name}",
+                        AdminRole.ADMIN,
+                        "uploads a certificate to all nodes",
+                        this::put)
+                .add(
+                        "DELETE",
+                        "/v1/certificates/{name}",
+                        AdminRole.ADMIN,
+                        "deletes an uploaded certificate",
+                        this::delete)
+                .add(
+                        "POST",
+                        "/v1/certificates/{name}/order",
+                        AdminRole.ADMIN,
+                        "renews a certificate with ACME",
+                        this::order);
+    }
+
+    CompletionStage<HttpResponse> list(AdminRequest call) {
+        call.allowQuery();
+        return AdminResponses.ok(
+                new CertificatesReport(desk.list().stream().map(this::report).toList()));
+    }
+
+    CompletionStage<HttpResponse> get(AdminRequest call) {
+        call.allowQuery();
+        String name = name(call);
+        return AdminResponses.ok(report(desk.find(name).orElseThrow(() -> unknown(name))));
+    }
+
+    CompletionStage<HttpResponse> put(AdminRequest call) {
+        call.allowQuery();
+        String name = name(call);
+        return CertificateBody.read(call, system)
+                .thenCompose(body -> desk.upload(name, body.chain(), body.key(), body.ocsp()))
+                .thenApply(outcome -> response(call, name, "uploaded certificate " + name + ": kept", outcome));
+    }
+
+    CompletionStage<HttpResponse> delete(AdminRequest call) {
+        call.allowQuery();
+        String name = name(call);
+        return desk.remove(name)
+                .thenApply(outcome -> response(call, name, "uploaded certificate " + name + ": removed", outcome));
+    }
+
+    CompletionStage<HttpResponse> order(AdminRequest call) {
+        call.allowQuery();
+        String name = name(call);
+        return desk.orderAnew(name)
+                .thenApply(outcome -> response(call, name, "certificate " + name + ": to be ordered anew", outcome));
+    }
+
+    private Certificate report(Status status) {
+        List<String> listeners = config.live().document().listeners().stream()
+                .filter(listener -> listener.tls()
+                        .filter(tls -> tls.certificates().contains(status.name()))
+                        .isPresent())
+                .map(Listener::name)
+                .toList();
+        return representation(status, status.live() ? listeners : List.of(), Instant.now());
+    }
+
+    private static HttpResponse response(AdminRequest call, String name, String change, Outcome outcome) {
+        if (outcome instanceof Outcome.Done done) {
+            call.attempt().changed(List.of(change));
+            return AdminResponses.json(
+                    done.everywhere() ? 200 : 202, new CertificatesReport.Changed(name, done.everywhere()));
+        }
+        if (outcome instanceof Outcome.Refused refused) {
+            throw AdminException.of(
+                    422,
+                    "unusable-certificate",
+                    "The certificate cannot be used",
+                    "Certificate " + name + ": " + refused.reason() + ".");
+        }
+        if (outcome instanceof Outcome.InUse used) {
+            throw AdminException.of(
+                    409, "certificate-in-use", "Conflict with the live configuration", used.reason() + ".");
+        }
+        if (outcome instanceof Outcome.NoSecret none) {
+            throw AdminException.of(409, "no-cluster-secret", "Secrets cannot be stored", none.what());
+        }
+        if (outcome instanceof Outcome.Unavailable unavailable) {
+            throw AdminException.of(503, "not-stored", "The cluster did not store the change", unavailable.reason());
+        }
+        throw unknown(name);
+    }
+
+    private static AdminException unknown(String name) {
+        return AdminException.notFound(
+                "name", "There is no certificate \"" + name + "\".", "one of GET /v1/certificates");
+    }
+
+    /** The certificate name in the path. Rejects invalid names. */
+    private static String name(AdminRequest call) {
+        return ValueParsers.name(call.segment("name"))
+                .orElseThrow(() -> AdminException.badRequest(
+                        "name", "The name is invalid.", "a name of letters, digits, '.', '_' or '-', at most 100"));
+    }
+
+    /** The API representation of a certificate. */
+    private static Certificate representation(Status status, List<String> listeners, Instant now) {
+        X509Certificate leaf = status.chain().isEmpty() ? null : status.chain().get(0);
+        Instant end = ExpiryLevel.end(status.chain());
+        return new Certificate(
+                status.name(),
+                status.source(),
+                status.live(),
+                listeners,
+                leaf == null ? "" : String.valueOf(leaf.getSubjectX500Principal()),
+                leaf == null ? "" : String.valueOf(leaf.getIssuerX500Principal()),
+                leaf == null ? "" : leaf.getSerialNumber().toString(16),
+                leaf == null ? List.of() : CertificateHosts.of(leaf).all(),
+                leaf == null ? "" : KeyKind.of(leaf.getPublicKey()).toString(),
+                status.chain().stream()
+                        .map(one -> String.valueOf(one.getSubjectX500Principal()))
+                        .toList(),
+                leaf == null ? "" : leaf.getNotBefore().toInstant().toString(),
+                leaf == null ? "" : leaf.getNotAfter().toInstant().toString(),
+                leaf == null ? null : (long) Math.floor(ExpiryLevel.daysLeft(end, now)),
+                fingerprint(leaf),
+                status.stapled(),
+                status.since().map(Instant::toString).orElse(""),
+                status.problem(),
+                status.order().map(CertificateResource::orderRepresentation).orElse(null));
+    }
+
+    private static CertificatesReport.Order orderRepresentation(CertificateService.Order order) {
+        return new CertificatesReport.Order(
+                order.phase().word(),
+                order.failures(),
+                order.last().map(Instant::toString).orElse(""),
+                order.next().toString(),
+                order.problem());
+    }
+
+    private static String fingerprint(@Nullable X509Certificate leaf) {
+        try {
+            return leaf == null ? "" : Sha256.hex(leaf.getEncoded());
+        } catch (CertificateEncodingException e) {
+            throw new IllegalStateException("a parsed certificate cannot be encoded", e);
+        }
+    }
+
+    /**
+     * An uploaded certificate: one PEM text with chain and key, or JSON with both and an optional OCSP response.
+     *
+     * @param ocsp DER; empty if none
+     */
+    private record CertificateBody(String chain, String key, byte[] ocsp) {
+        private static final long MAX_BYTES = 128 * 1024;
+        private static final int MAX_CHARACTERS = 64 * 1024;
+        private static final String PEM = "application/x-pem-file";
+        private static final String TEXT = "PEM as a JSON string";
+
+        /** Completes exceptionally with a {@link AdminException} when it cannot be read. */
+        static CompletionStage<CertificateBody> read(AdminRequest call, ActorSystem<?> system) {
+            String type = call.request().entity().getContentType().mediaType().toString();
+            return switch (type) {
+                case PEM ->
+                    TextBody.read(call.request(), system, MAX_BYTES)
+                            .thenApply(text -> new CertificateBody(text, text, new byte[0]));
+                case "application/json" ->
+                    JsonBody.read(call, system, MAX_BYTES, "chain", "key", "ocsp")
+                            .thenApply(CertificateBody::of);
+                default ->
+                    throw new AdminException(ProblemReport.of(new Problem(
+                                    415,
+                                    "unsupported-media-type",
+                                    "Not a valid certificate",
+                                    "The media type \"" + type + "\" is not supported."))
+                            .at("Content-Type", PEM + " or application/json"));
+            };
+        }
+
+        private static CertificateBody of(JsonBody body) {
+            Optional<String> ocsp = body.optional("ocsp", MAX_CHARACTERS, "a DER response in base64");
+            return new CertificateBody(
+                    body.lines("chain", MAX_CHARACTERS, TEXT),
+                    body.lines("key", MAX_CHARACTERS, TEXT),
+                    ocsp.map(CertificateBody::decode).orElse(new byte[0]));
+        }
+
+        private static byte[] decode(String base64) {
+            try {
+                return Base64.getDecoder().decode(base64);
+            } catch (IllegalArgumentException e) {
+                throw AdminException.badRequest("ocsp", "The value is not valid base64.", "a DER response in base64");
+            }
+        }
+
+        @Override
+        public String toString() {
+            return "a certificate with its key";
+        }
+    }
+}

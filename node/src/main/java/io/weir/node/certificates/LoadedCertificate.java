@@ -1,0 +1,65 @@
+package io.weir.node.certificates;
+
+import io.weir.config.model.Certificate;
+import io.weir.node.state.Certificates.CertificateMaterial;
+import io.weir.node.support.FileStamp;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * A configured certificate as loaded on this node.
+ *
+ * @param material empty if ordered but not yet issued
+ * @param since when it was read, uploaded or issued
+ * @param marks file stamps taken before the last read
+ * @param changing the latest stamps; equal to {@code marks} if unchanged
+ * @param problem why the newest texts are not used, or a warning; empty if none
+ */
+record LoadedCertificate(
+        Certificate declared,
+        Optional<CertificateMaterial> material,
+        Instant since,
+        Map<Path, FileStamp> marks,
+        Map<Path, FileStamp> changing,
+        String problem) {
+    LoadedCertificate {
+        marks = Map.copyOf(marks);
+        changing = Map.copyOf(changing);
+    }
+
+    /** For a certificate that is not file-based. */
+    static LoadedCertificate kept(
+            Certificate declared, Optional<CertificateMaterial> material, Instant since, String problem) {
+        return new LoadedCertificate(declared, material, since, Map.of(), Map.of(), problem);
+    }
+
+    /** The action to take after polling the files. */
+    enum Step {
+        REST,
+        WAIT,
+        READ
+    }
+
+    /** Files are read only once two polls agree, because chain and key are not written atomically. */
+    Step step(Map<Path, FileStamp> now) {
+        if (now.equals(marks)) {
+            return Step.REST;
+        }
+        return now.equals(changing) ? Step.READ : Step.WAIT;
+    }
+
+    LoadedCertificate seen(Map<Path, FileStamp> now) {
+        return new LoadedCertificate(declared, material, since, marks, now, problem);
+    }
+
+    LoadedCertificate withProblem(String other) {
+        return new LoadedCertificate(declared, material, since, marks, changing, other);
+    }
+
+    /** Records a failed reload and keeps the last valid certificate. */
+    LoadedCertificate reloadFailed(Map<Path, FileStamp> now, String reason) {
+        return new LoadedCertificate(declared, material, since, now, now, reason);
+    }
+}

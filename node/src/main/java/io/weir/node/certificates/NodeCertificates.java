@@ -1,0 +1,329 @@
+package io.weir.node.certificates;
+
+import io.weir.config.model.Certificate;
+import io.weir.config.model.GatewayConfig;
+import io.weir.node.certificates.ActiveCertificates.CertificateSet;
+import io.weir.node.certificates.CertificateTexts.OcspResponse;
+import io.weir.node.certificates.ClusterCertificateStore.Origin;
+import io.weir.node.certificates.decide.ExpiryLevel;
+import io.weir.node.certificates.decide.ValidityPeriod;
+import io.weir.node.secrets.LocalSecrets;
+import io.weir.node.state.Certificates;
+import io.weir.node.state.Certificates.CertificateMaterial;
+import io.weir.node.support.RepeatedTask;
+import io.weir.policy.api.StagingException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** This node's certificates, loaded when a revision is staged and reloaded when their sources change. */
+public final class NodeCertificates implements Certificates, AutoCloseable {
+    /** A changed file is in use after at most two polls. */
+    static final Duration POLL_INTERVAL = Duration.ofMillis(400);
+
+    /** Every ten seconds. */
+    private static final int POLLS_PER_EXPIRY_CHECK = 25;
+
+    private static final Logger LOG = LoggerFactory.getLogger(NodeCertificates.class);
+
+    private final ActiveCertificates active = new ActiveCertificates();
+    private final CertificateSources sources;
+    private final AcmeChallenges challenges;
+    private final CertificateFileWatcher files;
+    private final StoreWatch kept;
+    private final ExpiryWatch expiry;
+    private final InstantSource clock;
+    private int polls;
+    /** Certificates of a revision that is live in the cluster but not yet on this node. */
+    private volatile Map<String, LoadedCertificate> awaited = Map.of();
+
+    private final ScheduledExecutorService watching;
+
+    private NodeCertificates(
+            LocalSecrets secrets, ClusterCertificateStore keeping, AcmeChallenges challenges, InstantSource clock) {
+        CertificateFiles texts = new CertificateFiles(secrets);
+        this.sources = new CertificateSources(texts, keeping, clock);
+        this.challenges = challenges;
+        this.clock = clock;
+        this.files = new CertificateFileWatcher(texts, active, clock);
+        this.kept = new StoreWatch(keeping, sources, active);
+        this.expiry = new ExpiryWatch(active, clock);
+        this.watching = Executors.newSingleThreadScheduledExecutor(NodeCertificates::thread);
+    }
+
+    /** Watches files and the cluster store until closed. */
+    public static NodeCertificates start(
+            LocalSecrets secrets, ClusterCertificateStore keeping, AcmeChallenges challenges, InstantSource clock) {
+        NodeCertificates certificates = new NodeCertificates(secrets, keeping, challenges, clock);
+        ScheduledExecutorService thread = certificates.watching;
+        thread.scheduleWithFixedDelay(
+                new RepeatedTask("certificate-files", certificates::poll),
+                POLL_INTERVAL.toMillis(),
+                POLL_INTERVAL.toMillis(),
+                TimeUnit.MILLISECONDS);
+        keeping.onChange((origin, name) -> {
+            if (!thread.isShutdown()) {
+                thread.execute(certificates::poll);
+            }
+        });
+        return certificates;
+    }
+
+    private static Thread thread(Runnable work) {
+        Thread thread = new Thread(work, "weir-certificates");
+        thread.setDaemon(true);
+        return thread;
+    }
+
+    private void poll() {
+        try {
+            files.poll();
+            kept.look();
+            if (polls++ % POLLS_PER_EXPIRY_CHECK == 0) {
+                expiry.look();
+            }
+        } catch (RuntimeException e) {
+            LOG.error("Checking the certificate files failed", e);
+        }
+    }
+
+    /** The certificates of a staged revision. Exactly one of the two methods is called. */
+    public interface Staged {
+        /** Makes them live. Called before the rest of the revision is activated. */
+        void activate();
+
+        void discard();
+    }
+
+    /**
+     * Loads the certificates of {@code document}, blocking on files and other nodes. Until the revision is activated or
+     * discarded, {@link #current} returns those whose names are not in the live configuration.
+     *
+     * @param decided see {@link io.weir.node.configuration.Stager#stage}
+     * @throws StagingException naming the first unusable certificate and the cause
+     */
+    public Staged stage(GatewayConfig document, boolean decided) {
+        Map<String, LoadedCertificate> loaded = new LinkedHashMap<>();
+        Optional<String> failure = Optional.empty();
+        for (Certificate certificate : document.certificates()) {
+            String name = certificate.name();
+            try {
+                loaded.put(name, sources.load(certificate, decided));
+            } catch (UnusableCertificateException e) {
+                loaded.put(name, LoadedCertificate.kept(certificate, Optional.empty(), Instant.EPOCH, e.reason()));
+                failure = failure.or(() -> Optional.of("certificate " + name + ": " + e.reason()));
+            }
+        }
+        if (decided) {
+            awaited = Map.copyOf(loaded);
+        }
+        if (failure.isPresent()) {
+            throw new StagingException(failure.get());
+        }
+        CertificateSet shelf = new CertificateSet(loaded);
+        active.stage(shelf);
+        return new Staged() {
+            @Override
+            public void activate() {
+                active.activate(shelf);
+                awaited = Map.of();
+            }
+
+            @Override
+            public void discard() {
+                active.discard(shelf);
+            }
+        };
+    }
+
+    /** Certificates of the cluster's live configuration, even if this node cannot apply it. */
+    Collection<LoadedCertificate> live() {
+        Map<String, LoadedCertificate> all = new LinkedHashMap<>(awaited);
+        for (LoadedCertificate used : active.live().all()) {
+            all.merge(
+                    used.declared().name(),
+                    used,
+                    (newer, same) -> newer.problem().isEmpty() ? used : used.withProblem(newer.problem()));
+        }
+        return List.copyOf(all.values());
+    }
+
+    /** Automatically renewed certificates approach expiry without needing operator action. */
+    private static boolean isRenewedInTime(LoadedCertificate held, CertificateMaterial material, Instant now) {
+        return held.declared().source() instanceof Certificate.Source.Acme
+                && now.isBefore(ValidityPeriod.of(material.chain()).overdue());
+    }
+
+    /** By name, whether a live certificate is renewed by ACME and not overdue. */
+    public Map<String, Boolean> renewedInTime() {
+        Map<String, Boolean> all = new LinkedHashMap<>();
+        for (LoadedCertificate held : live()) {
+            held.material()
+                    .ifPresent(material -> all.put(material.name(), isRenewedInTime(held, material, clock.instant())));
+        }
+        return all;
+    }
+
+    /** Days until each live certificate's chain expires, by name; negative once expired. */
+    public Map<String, Double> daysLeft() {
+        Map<String, Double> days = new LinkedHashMap<>();
+        for (LoadedCertificate held : live()) {
+            held.material()
+                    .ifPresent(material -> days.put(
+                            material.name(), ExpiryLevel.daysLeft(ExpiryLevel.end(material.chain()), clock.instant())));
+        }
+        return days;
+    }
+
+    /** Failed file reloads since startup. */
+    public long failures() {
+        return files.failures();
+    }
+
+    @Override
+    public @Nullable CertificateMaterial current(String name) {
+        return active.current(name);
+    }
+
+    @Override
+    public void onChange(Consumer<String> listener) {
+        active.onChange(listener);
+    }
+
+    @Override
+    public @Nullable String httpChallenge(String token) {
+        return challenges.http(token);
+    }
+
+    @Override
+    public @Nullable CertificateMaterial tlsChallenge(String host) {
+        return challenges.tls(host);
+    }
+
+    @Override
+    public void close() {
+        watching.shutdownNow();
+    }
+
+    /** Applies changes from the cluster store. Used by one thread. */
+    private static final class StoreWatch {
+        private static final Logger LOG = LoggerFactory.getLogger(StoreWatch.class);
+
+        private final ClusterCertificateStore kept;
+        private final CertificateSources sources;
+        private final ActiveCertificates board;
+
+        StoreWatch(ClusterCertificateStore kept, CertificateSources sources, ActiveCertificates board) {
+            this.kept = kept;
+            this.sources = sources;
+            this.board = board;
+        }
+
+        void look() {
+            for (CertificateSet shelf : board.sets()) {
+                for (LoadedCertificate held : shelf.all()) {
+                    CertificateSources.origin(held.declared().source()).ifPresent(origin -> look(held, origin));
+                }
+            }
+        }
+
+        private void look(LoadedCertificate held, Origin origin) {
+            String name = held.declared().name();
+            try {
+                if (kept.isUnreadable(origin, name)) {
+                    throw new UnusableCertificateException(
+                            "it cannot be decrypted with the cluster secret of this node");
+                }
+                Optional<Instant> since = kept.since(origin, name);
+                if (since.isPresent()
+                        && (held.material().isEmpty() || !since.get().equals(held.since()))) {
+                    board.replace(
+                            held,
+                            sources.kept(
+                                    held.declared(), kept.stored(origin, name).orElseThrow(), true));
+                    LOG.info("certificate {}: renewed", name);
+                }
+            } catch (UnusableCertificateException e) {
+                if (!held.problem().equals(e.reason())) {
+                    board.replace(held, held.reloadFailed(held.marks(), e.reason()));
+                    LOG.error(
+                            "certificate {}: the new one cannot be used: {}; the last good one stays",
+                            name,
+                            e.reason());
+                }
+            }
+        }
+    }
+
+    /** Warns once when a certificate nears expiry, and stops stapling stale OCSP responses. Used by one thread. */
+    static final class ExpiryWatch {
+        private static final Logger LOG = LoggerFactory.getLogger(ExpiryWatch.class);
+
+        private final ActiveCertificates board;
+        private final InstantSource clock;
+        private Map<String, ExpiryLog> logs = new HashMap<>();
+
+        ExpiryWatch(ActiveCertificates board, InstantSource clock) {
+            this.board = board;
+            this.clock = clock;
+        }
+
+        void look() {
+            Instant now = clock.instant();
+            Map<String, ExpiryLog> next = new HashMap<>();
+            for (LoadedCertificate held : board.live().all()) {
+                held.material().ifPresent(material -> {
+                    String name = held.declared().name();
+                    ExpiryLog log = logs.getOrDefault(name, new ExpiryLog(LOG, name));
+                    Instant end = ExpiryLevel.end(material.chain());
+                    log.check(
+                            end,
+                            isRenewedInTime(held, material, now) ? ExpiryLevel.FINE : ExpiryLevel.of(end, now),
+                            now);
+                    next.put(name, log);
+                    lookAtStaple(held, material, now);
+                });
+            }
+            logs = next;
+        }
+
+        private void lookAtStaple(LoadedCertificate held, CertificateMaterial material, Instant now) {
+            if (material.ocsp().length == 0) {
+                return;
+            }
+            try {
+                OcspResponse response = OcspResponse.read(material.ocsp(), material.leaf(), "its OCSP response");
+                if (now.isAfter(response.until())) {
+                    String problem = "its OCSP response is too old and no longer stapled";
+                    LOG.warn("certificate {}: {}", material.name(), problem);
+                    CertificateMaterial bare =
+                            new CertificateMaterial(material.name(), material.chain(), material.key(), new byte[0]);
+                    board.replace(
+                            held,
+                            new LoadedCertificate(
+                                    held.declared(),
+                                    Optional.of(bare),
+                                    held.since(),
+                                    held.marks(),
+                                    held.changing(),
+                                    problem));
+                }
+            } catch (UnusableCertificateException e) {
+                throw new IllegalStateException("a validated certificate cannot be parsed", e);
+            }
+        }
+    }
+}

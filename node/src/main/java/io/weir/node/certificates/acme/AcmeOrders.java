@@ -1,0 +1,112 @@
+package io.weir.node.certificates.acme;
+
+import io.weir.config.model.Certificate;
+import io.weir.config.model.GatewayConfig;
+import io.weir.node.certificates.AcmeChallenges;
+import io.weir.node.certificates.CertificateManager.CertificateOrders;
+import io.weir.node.certificates.CertificateService;
+import io.weir.node.certificates.CertificateService.OrderCounters;
+import io.weir.node.certificates.ClusterCertificateStore;
+import io.weir.node.certificates.acme.OrderAttempt.Outcome;
+import io.weir.node.certificates.acme.OrderScheduler.OrderPorts;
+import io.weir.node.certificates.decide.OrderState;
+import io.weir.node.certificates.decide.OrderState.OrderPhase;
+import io.weir.node.cluster.ReplicatedValue.WriteQuorum;
+import io.weir.node.secrets.Vault;
+import io.weir.node.state.Certificates;
+import io.weir.node.state.Certificates.CertificateMaterial;
+import io.weir.node.state.Secrets;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.cluster.typed.ClusterSingleton;
+import org.apache.pekko.cluster.typed.SingletonActor;
+
+/** Certificate ordering on this node. Orders run only while it hosts the singleton. */
+public final class AcmeOrders implements CertificateOrders, OrderCounters {
+    private final OrderAttempt run;
+    private final OrderHistory history;
+    private final InstantSource clock;
+    private final AtomicLong issued = new AtomicLong();
+    private final AtomicLong failed = new AtomicLong();
+
+    private AcmeOrders(Ports ports) {
+        AcmeClient client = new AcmeClient(
+                new AcmeAccounts(ports.vault, ports.secrets),
+                ports.challenges,
+                ports.secrets,
+                AcmeClient.Timeouts.DEFAULT);
+        clock = ports.clock;
+        history = new OrderHistory(ports.vault);
+        run = new OrderAttempt(client, history, ports.kept, clock, () -> ThreadLocalRandom.current()
+                .nextDouble());
+    }
+
+    /**
+     * Dependencies.
+     *
+     * @param vault stores accounts and order state
+     * @param kept stores issued certificates
+     * @param challenges publishes challenges to all nodes
+     * @param certificates this node's certificates
+     */
+    public record Ports(
+            Vault vault,
+            ClusterCertificateStore kept,
+            AcmeChallenges challenges,
+            Certificates certificates,
+            Secrets secrets,
+            InstantSource clock) {}
+
+    /** @param live the live configuration */
+    public static AcmeOrders start(ActorSystem<?> system, Ports ports, Supplier<GatewayConfig> live) {
+        AcmeOrders orders = new AcmeOrders(ports);
+        OrderPorts work = new OrderPorts(live, ports.certificates, orders.run, ports.clock, orders::count);
+        ClusterSingleton.get(system).init(SingletonActor.of(OrderScheduler.create(work), "weir-acme"));
+        return orders;
+    }
+
+    private void count(Outcome outcome) {
+        switch (outcome) {
+            case ISSUED -> issued.incrementAndGet();
+            case FAILED -> failed.incrementAndGet();
+            case NOT_DUE, NOT_TRIED -> {}
+        }
+    }
+
+    @Override
+    public Optional<CertificateService.Order> of(Certificate declared, Optional<CertificateMaterial> held) {
+        if (!(declared.source() instanceof Certificate.Source.Acme terms)) {
+            return Optional.empty();
+        }
+        OrderState course = history.get(declared.name());
+        Instant now = clock.instant();
+        Instant due = run.due(declared.name(), terms, held.orElse(null));
+        return Optional.of(new CertificateService.Order(
+                OrderPhase.of(course, held.isPresent(), now),
+                course.failures(),
+                Optional.of(course.since()).filter(since -> since.isAfter(Instant.EPOCH)),
+                due.isBefore(now) ? now : due,
+                course.problem()));
+    }
+
+    @Override
+    public CompletionStage<WriteQuorum> renew(String certificate) {
+        return history.requestRenewal(certificate);
+    }
+
+    @Override
+    public long issued() {
+        return issued.get();
+    }
+
+    @Override
+    public long failed() {
+        return failed.get();
+    }
+}

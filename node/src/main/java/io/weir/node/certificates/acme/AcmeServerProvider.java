@@ -1,0 +1,158 @@
+package io.weir.node.certificates.acme;
+
+import io.weir.config.model.SecretRef;
+import io.weir.config.parse.NamedFiles;
+import io.weir.node.certificates.PemText;
+import io.weir.node.certificates.UnusableCertificateException;
+import io.weir.node.state.Secrets;
+import io.weir.node.state.TlsContexts;
+import java.io.IOException;
+import java.net.Authenticator;
+import java.net.CookieHandler;
+import java.net.MalformedURLException;
+import java.net.ProxySelector;
+import java.net.URI;
+import java.net.URL;
+import java.net.http.HttpClient;
+import java.security.GeneralSecurityException;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLParameters;
+import org.shredzone.acme4j.connector.HttpConnector;
+import org.shredzone.acme4j.connector.NetworkSettings;
+import org.shredzone.acme4j.provider.AbstractAcmeProvider;
+
+/** An acme4j provider for any ACME server whose certificate verifies against {@code trust}. */
+final class AcmeServerProvider extends AbstractAcmeProvider {
+    private final HttpClient client;
+
+    private AcmeServerProvider(HttpClient client) {
+        this.client = client;
+    }
+
+    /**
+     * @param patience timeout per request
+     * @throws OrderFailure if {@code trust} cannot be read
+     */
+    static AcmeServerProvider trusting(Optional<SecretRef> trust, Secrets secrets, Duration patience)
+            throws OrderFailure {
+        HttpClient.Builder builder =
+                HttpClient.newBuilder().connectTimeout(patience).followRedirects(HttpClient.Redirect.NORMAL);
+        if (trust.isPresent()) {
+            builder.sslContext(context(trust.get(), secrets));
+        }
+        return new AcmeServerProvider(new BoundedHttpClient(builder.build(), patience));
+    }
+
+    private static SSLContext context(SecretRef trust, Secrets secrets) throws OrderFailure {
+        try {
+            String text = NamedFiles.decodeAny(secrets.read(trust));
+            List<X509Certificate> anchors = PemText.read(text, trust.toString()).certificates();
+            if (anchors.isEmpty()) {
+                throw new OrderFailure(trust + " has no certificate in PEM");
+            }
+            return TlsContexts.of(null, TlsContexts.trusting(anchors));
+        } catch (UnusableCertificateException e) {
+            throw new OrderFailure(e.reason());
+        } catch (IOException e) {
+            throw new OrderFailure("trust: " + e.getMessage());
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("this Java cannot verify certificates", e);
+        }
+    }
+
+    @Override
+    protected HttpConnector createHttpConnector(NetworkSettings settings) {
+        return new HttpConnector(settings) {
+            @Override
+            public HttpClient.Builder createClientBuilder() {
+                return new OneClient(client);
+            }
+        };
+    }
+
+    @Override
+    public boolean accepts(URI server) {
+        return true;
+    }
+
+    @Override
+    public URL resolve(URI server) {
+        try {
+            return server.toURL();
+        } catch (MalformedURLException e) {
+            throw new IllegalArgumentException(e);
+        }
+    }
+
+    /**
+     * Always builds the same client. acme4j requests a new one for every request, which would cost a thread and a TLS
+     * handshake each time.
+     */
+    private static final class OneClient implements HttpClient.Builder {
+        private final HttpClient client;
+
+        OneClient(HttpClient client) {
+            this.client = client;
+        }
+
+        @Override
+        public HttpClient build() {
+            return client;
+        }
+
+        @Override
+        public HttpClient.Builder cookieHandler(CookieHandler handler) {
+            return this;
+        }
+
+        @Override
+        public HttpClient.Builder connectTimeout(Duration duration) {
+            return this;
+        }
+
+        @Override
+        public HttpClient.Builder sslContext(SSLContext context) {
+            return this;
+        }
+
+        @Override
+        public HttpClient.Builder sslParameters(SSLParameters parameters) {
+            return this;
+        }
+
+        @Override
+        public HttpClient.Builder executor(Executor executor) {
+            return this;
+        }
+
+        @Override
+        public HttpClient.Builder followRedirects(HttpClient.Redirect policy) {
+            return this;
+        }
+
+        @Override
+        public HttpClient.Builder version(HttpClient.Version version) {
+            return this;
+        }
+
+        @Override
+        public HttpClient.Builder priority(int priority) {
+            return this;
+        }
+
+        @Override
+        public HttpClient.Builder proxy(ProxySelector selector) {
+            return this;
+        }
+
+        @Override
+        public HttpClient.Builder authenticator(Authenticator authenticator) {
+            return this;
+        }
+    }
+}

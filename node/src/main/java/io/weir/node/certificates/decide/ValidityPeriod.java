@@ -1,0 +1,29 @@
+package io.weir.node.certificates.decide;
+
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+
+/** A chain's validity period. */
+public record ValidityPeriod(Instant from, Instant until) {
+    public static ValidityPeriod of(List<X509Certificate> chain) {
+        return new ValidityPeriod(chain.get(0).getNotBefore().toInstant(), ExpiryLevel.end(chain));
+    }
+
+    /** Not negative. */
+    Duration lifetime() {
+        Duration lifetime = Duration.between(from, until);
+        return lifetime.isNegative() ? Duration.ZERO : lifetime;
+    }
+
+    /** The renewal time, when a third of the lifetime remains. */
+    public Instant renewal() {
+        return until.minus(lifetime().dividedBy(3));
+    }
+
+    /** When renewal is overdue, allowing for a failure or two: a quarter of the lifetime remains. */
+    public Instant overdue() {
+        return until.minus(lifetime().dividedBy(4));
+    }
+}

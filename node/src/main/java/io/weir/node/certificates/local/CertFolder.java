@@ -1,0 +1,200 @@
+package io.weir.node.certificates.local;
+
+import io.weir.node.certificates.local.LocalAuthority.CertifiedKey;
+import java.io.IOException;
+import java.io.StringReader;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.security.GeneralSecurityException;
+import java.security.PrivateKey;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
+import org.bouncycastle.cert.X509CertificateHolder;
+import org.bouncycastle.cert.jcajce.JcaX509CertificateConverter;
+import org.bouncycastle.openssl.PEMParser;
+import org.bouncycastle.openssl.jcajce.JcaPEMKeyConverter;
+import org.bouncycastle.util.io.pem.PemObject;
+import org.bouncycastle.util.io.pem.PemWriter;
+
+/**
+ * A directory of CAs and their leaf certificates. Valid files are reused, so repeated calls change nothing: a CA
+ * indefinitely, a leaf until a third of its lifetime remains.
+ *
+ * <p>Nodes have a separate CA, so that a client certificate cannot be used to join the cluster.
+ */
+public final class CertFolder {
+    static final String CLIENTS_AND_SERVERS = "ca";
+    static final String NODES = "cluster-ca";
+    /** In every node certificate. Nodes only accept peers that share a name with them. */
+    static final String EVERY_NODE = "weir-node";
+
+    private static final List<String> LOCAL_NAMES = List.of("localhost", "127.0.0.1", "0:0:0:0:0:0:0:1");
+
+    private final Path folder;
+    private final Instant now;
+
+    public CertFolder(Path folder, Instant now) {
+        this.folder = folder;
+        this.now = now;
+    }
+
+    /** A leaf certificate's files and expiry, and the action taken. */
+    public record Leaf(Outcome outcome, Path chain, Path key, Path authority, Set<String> names, Instant until) {}
+
+    /** The action taken for a leaf certificate. */
+    public enum Outcome {
+        MADE,
+        RENEWED,
+        KEPT
+    }
+
+    /** @param hosts added to this machine's names and those already in the certificate */
+    public Leaf server(List<String> hosts) throws IOException, GeneralSecurityException {
+        return leaf(
+                "localhost", CLIENTS_AND_SERVERS, new LeafSubject("localhost", names(hosts), LeafSubject.Use.SERVER));
+    }
+
+    public Leaf client(String name) throws IOException, GeneralSecurityException {
+        return leaf("client-" + name, CLIENTS_AND_SERVERS, new LeafSubject(name, Set.of(name), LeafSubject.Use.CLIENT));
+    }
+
+    /** @param hosts where other nodes reach it, besides this machine's own names */
+    public Leaf node(String name, List<String> hosts) throws IOException, GeneralSecurityException {
+        Set<String> names = names(hosts);
+        names.addAll(List.of(name, EVERY_NODE));
+        return leaf("node-" + name, NODES, new LeafSubject(name, names, LeafSubject.Use.NODE));
+    }
+
+    private static Set<String> names(List<String> hosts) {
+        Set<String> names = new LinkedHashSet<>(LOCAL_NAMES);
+        for (String host : hosts) {
+            names.add(LeafSubject.canonical(host)
+                    .orElseThrow(
+                            () -> new IllegalArgumentException("'" + host + "' is not a host name or an address")));
+        }
+        return names;
+    }
+
+    private Leaf leaf(String name, String authorityName, LeafSubject wanted)
+            throws IOException, GeneralSecurityException {
+        LocalAuthority authority = authority(authorityName);
+        PemPair files = PemPair.in(folder, name);
+        Optional<CertifiedKey> held = files.read().filter(credential -> authority.issued(credential.leaf()));
+        LeafSubject subject =
+                held.map(credential -> wanted.withNamesOf(credential.leaf())).orElse(wanted);
+        boolean keep = held.isPresent()
+                && wanted.isCoveredBy(held.get().leaf())
+                && isFresh(held.get().leaf());
+        CertifiedKey credential = keep ? held.get() : authority.issue(subject, now);
+        if (!keep) {
+            files.write(credential);
+        }
+        Outcome outcome = keep ? Outcome.KEPT : held.isPresent() ? Outcome.RENEWED : Outcome.MADE;
+        return new Leaf(
+                outcome,
+                files.chain(),
+                files.key(),
+                PemPair.in(folder, authorityName).chain(),
+                subject.alternatives(),
+                credential.leaf().getNotAfter().toInstant());
+    }
+
+    private boolean isFresh(X509Certificate leaf) {
+        Instant end = leaf.getNotAfter().toInstant();
+        Duration third = Duration.between(leaf.getNotBefore().toInstant(), end).dividedBy(3);
+        return now.isBefore(end.minus(third));
+    }
+
+    private LocalAuthority authority(String name) throws IOException, GeneralSecurityException {
+        Files.createDirectories(folder);
+        PemPair files = PemPair.in(folder, name);
+        Optional<CertifiedKey> held = files.read();
+        if (held.isPresent()) {
+            if (held.get().leaf().getNotAfter().toInstant().isBefore(now.plus(LocalAuthority.LEAF_LIFE))) {
+                throw new IOException(files.chain()
+                        + " expires too soon to issue certificates; remove it and its key to create a new CA");
+            }
+            return new LocalAuthority(held.get());
+        }
+        if (Files.exists(files.chain())) {
+            throw new IOException(files.chain() + " exists without its key " + files.key()
+                    + " and cannot issue certificates; choose another --dir");
+        }
+        LocalAuthority made =
+                LocalAuthority.create(name.equals(NODES) ? "Weir local cluster CA" : "Weir local CA", now);
+        files.write(made.own());
+        return made;
+    }
+
+    /** {@code NAME.pem} with a chain and owner-only {@code NAME.key} with its PKCS#8 key. Each file is replaced atomically. */
+    private record PemPair(Path chain, Path key) {
+        private static final String OWNER_ONLY = "rw-------";
+        private static final String FOR_ALL = "rw-r--r--";
+
+        static PemPair in(Path folder, String name) {
+            return new PemPair(folder.resolve(name + ".pem"), folder.resolve(name + ".key"));
+        }
+
+        /** Empty when a file is missing. */
+        Optional<CertifiedKey> read() throws IOException, GeneralSecurityException {
+            if (!Files.exists(chain) || !Files.exists(key)) {
+                return Optional.empty();
+            }
+            List<X509Certificate> certificates = new ArrayList<>();
+            PrivateKey secret = null;
+            try (PEMParser parser =
+                    new PEMParser(new StringReader(Files.readString(chain) + "\n" + Files.readString(key)))) {
+                for (Object part = parser.readObject(); part != null; part = parser.readObject()) {
+                    if (part instanceof X509CertificateHolder holder) {
+                        certificates.add(new JcaX509CertificateConverter().getCertificate(holder));
+                    } else if (part instanceof PrivateKeyInfo info) {
+                        secret = new JcaPEMKeyConverter().getPrivateKey(info);
+                    }
+                }
+            }
+            if (certificates.isEmpty() || secret == null) {
+                throw new IOException(chain + " and " + key + " are not a certificate and its key (PEM, PKCS#8)");
+            }
+            return Optional.of(new CertifiedKey(certificates, secret));
+        }
+
+        void write(CertifiedKey credential) throws IOException {
+            StringWriter certificates = new StringWriter();
+            try (PemWriter pem = new PemWriter(certificates)) {
+                for (X509Certificate certificate : credential.chain()) {
+                    pem.writeObject(new PemObject("CERTIFICATE", certificate.getEncoded()));
+                }
+            } catch (GeneralSecurityException e) {
+                throw new IOException(e);
+            }
+            StringWriter secret = new StringWriter();
+            try (PemWriter pem = new PemWriter(secret)) {
+                pem.writeObject(new PemObject("PRIVATE KEY", credential.key().getEncoded()));
+            }
+            Path newKey = beside(key, secret.toString(), OWNER_ONLY);
+            Path newChain = beside(chain, certificates.toString(), FOR_ALL);
+            Files.move(newKey, key, StandardCopyOption.ATOMIC_MOVE);
+            Files.move(newChain, chain, StandardCopyOption.ATOMIC_MOVE);
+        }
+
+        /** Writes a temporary sibling file, setting permissions before content. */
+        private static Path beside(Path file, String content, String permissions) throws IOException {
+            Path fresh = file.resolveSibling(file.getFileName() + ".new");
+            Files.deleteIfExists(fresh);
+            Files.createFile(fresh, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(OWNER_ONLY)));
+            Files.writeString(fresh, content);
+            Files.setPosixFilePermissions(fresh, PosixFilePermissions.fromString(permissions));
+            return fresh;
+        }
+    }
+}

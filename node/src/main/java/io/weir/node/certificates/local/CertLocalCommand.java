@@ -1,0 +1,142 @@
+package io.weir.node.certificates.local;
+
+import io.weir.config.parse.NamedFiles;
+import io.weir.node.certificates.local.CertFolder.Leaf;
+import io.weir.node.certificates.local.CertFolder.Outcome;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.FileSystemException;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** {@code weir cert local}: creates certificates and prints how to use them. */
+@Command(
+        name = "local",
+        description = {
+            "Creates a local certificate authority (once) and certificates signed by it, for this machine.",
+            "Existing valid files are kept, so the command can be repeated."
+        },
+        mixinStandardHelpOptions = true)
+final class CertLocalCommand implements Callable<Integer> {
+    private static final Pattern FILE_NAME = Pattern.compile("[a-zA-Z0-9][a-zA-Z0-9.@-]{0,62}");
+
+    @Spec
+    @SuppressWarnings("NullAway.Init") // picocli sets it before call()
+    private CommandSpec spec;
+
+    @Option(names = "--dir", paramLabel = "FOLDER", description = "Output directory. Default: ${DEFAULT-VALUE}")
+    private Path folder = Path.of("weir-certs");
+
+    @Option(
+            names = "--host",
+            paramLabel = "NAME",
+            arity = "1..*",
+            description = "More names or addresses for the certificate, besides localhost, 127.0.0.1 and ::1.")
+    private List<String> hosts = new ArrayList<>();
+
+    @Option(names = "--client", paramLabel = "NAME", description = "Also creates a client certificate.")
+    private List<String> clients = new ArrayList<>();
+
+    @Option(
+            names = "--node",
+            paramLabel = "NAME",
+            description = "Creates a node certificate for cluster traffic, signed by a separate CA.")
+    private List<String> nodes = new ArrayList<>();
+
+    @Override
+    public Integer call() {
+        clients.forEach(this::checkName);
+        nodes.forEach(this::checkName);
+        PrintWriter out = spec.commandLine().getOut();
+        try {
+            CertFolder made = new CertFolder(folder.toAbsolutePath().normalize(), Instant.now());
+            make(made, out);
+            out.flush();
+            return 0;
+        } catch (IllegalArgumentException e) {
+            throw new ParameterException(spec.commandLine(), e.getMessage(), e);
+        } catch (FileSystemException e) {
+            spec.commandLine().getErr().println("weir: --dir: " + NamedFiles.unwritable(folder, e));
+            return 1;
+        } catch (IOException | GeneralSecurityException e) {
+            spec.commandLine().getErr().println("weir: " + e.getMessage());
+            return 1;
+        }
+    }
+
+    private void checkName(String name) {
+        if (!FILE_NAME.matcher(name).matches() || LeafSubject.canonical(name).isEmpty()) {
+            throw new ParameterException(
+                    spec.commandLine(), "'" + name + "' is not a name of letters, digits, dots and hyphens");
+        }
+    }
+
+    private void make(CertFolder made, PrintWriter out) throws IOException, GeneralSecurityException {
+        Leaf server = made.server(hosts);
+        print(out, server);
+        List<Leaf> forClients = new ArrayList<>();
+        for (String client : clients) {
+            forClients.add(made.client(client));
+        }
+        List<Leaf> forNodes = new ArrayList<>();
+        for (String node : nodes) {
+            forNodes.add(made.node(node, hosts));
+        }
+        forClients.forEach(leaf -> print(out, leaf));
+        forNodes.forEach(leaf -> print(out, leaf));
+        out.print(document(server));
+        forClients.forEach(leaf -> out.print(client(server, leaf)));
+        forNodes.forEach(leaf -> out.print(settings(leaf)));
+    }
+
+    private static void print(PrintWriter out, Leaf leaf) {
+        String done = leaf.outcome() == Outcome.KEPT ? "kept" : leaf.outcome() == Outcome.MADE ? "made" : "renewed";
+        out.println(done + " " + leaf.chain() + " (until "
+                + leaf.until().atZone(ZoneOffset.UTC).toLocalDate() + ") for "
+                + leaf.names().stream().sorted().collect(Collectors.joining(", ")));
+    }
+
+    private static String document(Leaf leaf) {
+        return """
+
+               In the configuration:
+
+                 certificates:
+                   - { name: local, chain: "file:%s", key: "file:%s" }
+                 listeners:
+                   - { name: secure, address: "127.0.0.1:8443", tls: { certificates: [local] } }
+
+               Configure clients to trust the CA, and keep its key private:
+
+                 curl --cacert %s https://localhost:8443/
+               """
+                .formatted(leaf.chain(), leaf.key(), leaf.authority());
+    }
+
+    private static String client(Leaf server, Leaf leaf) {
+        return "  curl --cacert " + server.authority() + " --cert " + leaf.chain() + " --key " + leaf.key()
+                + " https://localhost:8443/\n";
+    }
+
+    private static String settings(Leaf leaf) {
+        return """
+
+               In a node's settings:
+
+                 weir.cluster.tls { certificate = "%s", key = "%s", trust = "%s" }
+               """
+                .formatted(leaf.chain(), leaf.key(), leaf.authority());
+    }
+}

@@ -1,0 +1,5 @@
+/** {@code weir cert local}: test certificates from a local CA. Start with {@code CertLocalCommand}. */
+@NullMarked
+package io.weir.node.certificates.local;
+
+import org.jspecify.annotations.NullMarked;

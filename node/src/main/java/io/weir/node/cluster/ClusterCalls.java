@@ -1,0 +1,218 @@
+package io.weir.node.cluster;
+
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import io.weir.protocol.cluster.CallMessage;
+import io.weir.protocol.cluster.CallMessage.Part;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.Props;
+import org.apache.pekko.actor.typed.javadsl.AskPattern;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.cluster.Member;
+import org.apache.pekko.cluster.MemberStatus;
+import org.apache.pekko.cluster.typed.Cluster;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Carries {@link NodeCalls}. The caller fetches a long reply part by part, so that other messages are not held up. */
+public final class ClusterCalls implements NodeCalls {
+    private static final Logger LOG = LoggerFactory.getLogger(ClusterCalls.class);
+    private static final String WIRE = "weir-calls";
+    private static final int PART_BYTES = 200 * 1024;
+    private static final int MAX_REPLY_BYTES = 16 << 20;
+    private static final Part FAILED = new Part(0, -1, new byte[0]);
+    private static final ObjectMapper CBOR =
+            new CBORMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
+
+    private final ActorSystem<?> system;
+    private final Cluster cluster;
+    private final Map<String, Function<byte[], CompletionStage<byte[]>>> handlers = new ConcurrentHashMap<>();
+    private final Cache<Long, byte[]> unfinished = Caffeine.newBuilder()
+            .expireAfterAccess(Duration.ofSeconds(20))
+            .maximumWeight(2L * MAX_REPLY_BYTES)
+            .weigher((Long id, byte[] reply) -> reply.length)
+            .build();
+
+    private ClusterCalls(ActorSystem<?> system) {
+        this.system = system;
+        this.cluster = Cluster.get(system);
+    }
+
+    /** Call before the node joins. */
+    public static ClusterCalls start(ActorSystem<?> system) {
+        ClusterCalls calls = new ClusterCalls(system);
+        system.systemActorOf(
+                Behaviors.receive(CallMessage.class)
+                        .onMessage(CallMessage.Call.class, calls::onCall)
+                        .onMessage(CallMessage.Next.class, calls::onNext)
+                        .build(),
+                WIRE,
+                Props.empty());
+        return calls;
+    }
+
+    private Behavior<CallMessage> onCall(CallMessage.Call call) {
+        handle(call.topic(), call.body()).whenComplete((reply, failure) -> {
+            if (failure != null) {
+                LOG.debug("the call {} failed", call.topic(), failure);
+            }
+            call.replyTo()
+                    .tell(
+                            reply == null
+                                    ? FAILED
+                                    : part(ThreadLocalRandom.current().nextLong(), reply, 0));
+        });
+        return Behaviors.same();
+    }
+
+    private Behavior<CallMessage> onNext(CallMessage.Next next) {
+        byte[] reply = unfinished.getIfPresent(next.reply());
+        next.replyTo().tell(reply == null ? FAILED : part(next.reply(), reply, next.offset()));
+        return Behaviors.same();
+    }
+
+    private Part part(long id, byte[] reply, int offset) {
+        int end = Math.min(reply.length, offset + PART_BYTES);
+        if (end < reply.length) {
+            unfinished.put(id, reply);
+        } else {
+            unfinished.invalidate(id);
+        }
+        return new Part(id, reply.length, Arrays.copyOfRange(reply, offset, end));
+    }
+
+    private CompletionStage<byte[]> handle(String topic, byte[] body) {
+        Function<byte[], CompletionStage<byte[]>> handler = handlers.get(topic);
+        return handler == null
+                ? failed("this node does not serve " + topic)
+                : CompletableFuture.completedFuture(body).thenComposeAsync(handler, system.executionContext());
+    }
+
+    @Override
+    public String self() {
+        return ClusterMembers.nameOrAddress(cluster.selfMember());
+    }
+
+    @Override
+    public List<String> members() {
+        return Stream.concat(Stream.of(self()), serving().map(ClusterMembers::nameOrAddress))
+                .distinct()
+                .sorted()
+                .toList();
+    }
+
+    @Override
+    public CompletionStage<List<String>> withCutOff(List<String> missing) {
+        return CutOffNodes.get(system).names().thenApply(names -> Stream.concat(missing.stream(), names.stream())
+                .distinct()
+                .sorted()
+                .toList());
+    }
+
+    private Stream<Member> serving() {
+        return StreamSupport.stream(cluster.state().getMembers().spliterator(), false)
+                .filter(member -> member.status().equals(MemberStatus.up())
+                        || member.status().equals(MemberStatus.leaving()));
+    }
+
+    @Override
+    public <Q, R> void serve(Topic<Q, R> topic, Function<Q, CompletionStage<R>> handler) {
+        handlers.put(topic.name(), body -> handler.apply(decode(body, topic.request()))
+                .thenApply(reply -> encode(reply, MAX_REPLY_BYTES)));
+    }
+
+    @Override
+    public <Q, R> CompletionStage<R> call(String node, Topic<Q, R> topic, Q request, Duration timeout) {
+        return CompletableFuture.completedFuture(request)
+                .thenCompose(body -> send(node, topic.name(), encode(body, PART_BYTES), timeout))
+                .thenApplyAsync(reply -> decode(reply, topic.reply()), system.executionContext())
+                .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    private CompletionStage<byte[]> send(String node, String topic, byte[] body, Duration timeout) {
+        if (node.equals(self())) {
+            return handle(topic, body);
+        }
+        Set<Member> unreachable = cluster.state().getUnreachable();
+        Optional<Member> found = serving()
+                .filter(member -> ClusterMembers.nameOrAddress(member).equals(node)
+                        && member.hasRole(CallMessage.ROLE)
+                        && !unreachable.contains(member))
+                .findFirst();
+        if (found.isEmpty()) {
+            return failed(node + " cannot be called");
+        }
+        return receive(
+                SystemActors.on(system, found.get().address(), WIRE),
+                replyTo -> new CallMessage.Call(topic, body, replyTo),
+                new ByteArrayOutputStream(),
+                timeout);
+    }
+
+    private CompletionStage<byte[]> receive(
+            ActorRef<CallMessage> peer,
+            Function<ActorRef<Part>, CallMessage> request,
+            ByteArrayOutputStream reply,
+            Duration timeout) {
+        return AskPattern.<CallMessage, Part>ask(peer, request::apply, timeout, system.scheduler())
+                .thenCompose(part -> {
+                    if (part.length() < 0) {
+                        return failed("the call failed on " + peer.path().address());
+                    }
+                    reply.writeBytes(part.bytes());
+                    return reply.size() >= part.length()
+                            ? CompletableFuture.completedFuture(reply.toByteArray())
+                            : receive(
+                                    peer,
+                                    replyTo -> new CallMessage.Next(part.reply(), reply.size(), replyTo),
+                                    reply,
+                                    timeout);
+                });
+    }
+
+    private static CompletionStage<byte[]> failed(String why) {
+        return CompletableFuture.failedFuture(new IOException(why));
+    }
+
+    private static byte[] encode(Object value, int maxBytes) {
+        try {
+            byte[] bytes = CBOR.writeValueAsBytes(value);
+            if (bytes.length > maxBytes) {
+                throw new IOException("a message has " + bytes.length + " bytes (expected at most " + maxBytes + ")");
+            }
+            return bytes;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static <T> T decode(byte[] bytes, Class<T> type) {
+        try {
+            return CBOR.readValue(bytes, type);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

@@ -1,0 +1,48 @@
+package io.weir.node.cluster;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/** The cluster as this node sees it now. Thread-safe, never blocks. */
+public interface ClusterView {
+    /** All members in the order of their addresses; without this node until it has begun to join. */
+    List<Node> members();
+
+    /** Whether this node cannot reach a majority. It then serves with local state and accepts no changes. */
+    boolean isolated();
+
+    /** When this node saw others removed as unreachable, by name, until they return, are replaced or are forgotten. */
+    default Map<String, Instant> lost() {
+        return Map.of();
+    }
+
+    /** Names of nodes that were removed as unreachable but may still be serving stale state. */
+    default CompletionStage<List<String>> cutOff() {
+        return CompletableFuture.completedFuture(List.of());
+    }
+
+    /**
+     * Records an operator's confirmation that such a node has stopped.
+     *
+     * @return whether there was one of that name
+     */
+    default boolean forget(String name) {
+        return false;
+    }
+
+    /** Whether this node is up and not leaving. */
+    boolean up();
+
+    /**
+     * @param name empty if the member reported none
+     * @param address its cluster address, {@code host:port}
+     * @param status {@code joining}, {@code up}, {@code leaving}, {@code exiting}, {@code down}, …
+     * @param reachable whether it replies to heartbeats from this node or its other monitors
+     * @param self whether it is this node
+     * @param leader whether it is the cluster leader
+     */
+    record Node(String name, String address, String status, boolean reachable, boolean self, boolean leader) {}
+}

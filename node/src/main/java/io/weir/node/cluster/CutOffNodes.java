@@ -1,0 +1,172 @@
+package io.weir.node.cluster;
+
+import io.weir.config.model.HostPort;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import org.apache.pekko.actor.Address;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.DispatcherSelector;
+import org.apache.pekko.actor.typed.Extension;
+import org.apache.pekko.actor.typed.ExtensionId;
+import org.apache.pekko.actor.typed.Props;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.cluster.ClusterEvent.MemberRemoved;
+import org.apache.pekko.cluster.Member;
+import org.apache.pekko.cluster.MemberStatus;
+import org.apache.pekko.cluster.typed.Cluster;
+import org.apache.pekko.cluster.typed.Subscribe;
+
+/**
+ * Nodes removed for being unreachable. They may keep serving stale state until they rejoin or stop, which is checked on
+ * demand. Replicated and durable. Thread-safe.
+ */
+public final class CutOffNodes implements Extension {
+    /** Shorter than the time a change waits for confirmations. */
+    private static final Duration PROBE_BOUND = Duration.ofMillis(800);
+
+    private static final Id ID = new Id();
+
+    private final Cluster cluster;
+    private final Executor blocking;
+    private final SharedEntries entries;
+    private final Map<String, CutOff> known = new ConcurrentHashMap<>();
+
+    /** @param address of its actor system */
+    private record CutOff(String name, HostPort address) {
+        static CutOff parse(String text) {
+            String[] parts = text.split(" ", 3);
+            return new CutOff(parts[0], new HostPort(parts[2], Integer.parseInt(parts[1])));
+        }
+
+        String text() {
+            return name + ' ' + address.port() + ' ' + address.host();
+        }
+    }
+
+    private static final class Id extends ExtensionId<CutOffNodes> {
+        @Override
+        public CutOffNodes createExtension(ActorSystem<?> system) {
+            return new CutOffNodes(system);
+        }
+    }
+
+    private CutOffNodes(ActorSystem<?> system) {
+        cluster = Cluster.get(system);
+        blocking = system.dispatchers().lookup(DispatcherSelector.blocking());
+        entries = SharedEntries.start(system, "cut-off", 1, this::changed);
+        Behavior<MemberRemoved> watch = Behaviors.setup(context -> {
+            cluster.subscriptions().tell(Subscribe.create(context.getSelf(), MemberRemoved.class));
+            return Behaviors.receiveMessage(removed -> {
+                removed(removed);
+                return Behaviors.same();
+            });
+        });
+        system.systemActorOf(watch, "weir-cut-off-watch", Props.empty());
+    }
+
+    /** The first call starts watching; make it before the node joins. */
+    public static CutOffNodes get(ActorSystem<?> system) {
+        return system.registerExtension(ID);
+    }
+
+    private void changed(Map<String, String> texts) {
+        texts.forEach((id, text) -> {
+            if (text.isEmpty()) {
+                known.remove(id);
+            } else {
+                known.put(id, CutOff.parse(text));
+            }
+        });
+    }
+
+    private void removed(MemberRemoved removed) {
+        Member member = removed.member();
+        if (removed.previousStatus().equals(MemberStatus.down())
+                && !member.uniqueAddress().equals(cluster.selfMember().uniqueAddress())) {
+            CutOff cutOff = new CutOff(ClusterMembers.nameOrAddress(member), addressOf(member));
+            known.put(member.uniqueAddress().toString(), cutOff); // changes may come before the entry does
+            entries.putLocal(member.uniqueAddress().toString(), cutOff.text());
+        }
+    }
+
+    private static HostPort addressOf(Member member) {
+        Address address = member.address();
+        return new HostPort(address.host().get(), (Integer) address.port().get());
+    }
+
+    /** The sorted node names. Takes up to a second if a node is unreachable. */
+    public CompletionStage<List<String>> names() {
+        if (known.isEmpty()) {
+            return CompletableFuture.completedFuture(List.of());
+        }
+        Set<Object> present = new HashSet<>();
+        cluster.state().getMembers().forEach(member -> {
+            if (member.status() != MemberStatus.down() && member.status() != MemberStatus.exiting()) {
+                present.add(ClusterMembers.nameOrAddress(member));
+                present.add(addressOf(member));
+            }
+        });
+        Map<String, CompletableFuture<Boolean>> over = new ConcurrentHashMap<>();
+        known.forEach((id, node) -> over.put(
+                id,
+                present.contains(node.name) || present.contains(node.address)
+                        ? CompletableFuture.completedFuture(true)
+                        : CompletableFuture.supplyAsync(() -> hasEnded(node.address), blocking)));
+        return CompletableFuture.allOf(over.values().toArray(CompletableFuture[]::new))
+                .thenApply(done -> left(over));
+    }
+
+    /** Drops nodes of this name that the caller has confirmed as stopped. Returns whether there were any. */
+    public boolean forget(String name) {
+        List<String> gone = known.entrySet().stream()
+                .filter(node -> node.getValue().name.equals(name))
+                .map(Map.Entry::getKey)
+                .toList();
+        known.keySet().removeAll(gone);
+        entries.forget(gone);
+        return !gone.isEmpty();
+    }
+
+    private List<String> left(Map<String, CompletableFuture<Boolean>> over) {
+        List<String> names = new ArrayList<>();
+        List<String> gone = new ArrayList<>();
+        over.forEach((id, ended) -> {
+            CutOff node = known.get(id);
+            if (ended.join()) {
+                gone.add(id);
+                known.remove(id);
+            } else if (node != null) {
+                names.add(node.name);
+            }
+        });
+        if (!gone.isEmpty()) {
+            entries.forget(gone);
+        }
+        return names.stream().distinct().sorted().toList();
+    }
+
+    /** A refused connection means that the process has exited; without a reply it may still run. Blocks. */
+    public static boolean hasEnded(HostPort there) {
+        try (Socket socket = new Socket()) {
+            socket.connect(new InetSocketAddress(there.host(), there.port()), (int) PROBE_BOUND.toMillis());
+            return false;
+        } catch (ConnectException e) {
+            return true;
+        } catch (IOException e) {
+            return false;
+        }
+    }
+}

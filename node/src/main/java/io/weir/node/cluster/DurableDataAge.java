@@ -1,0 +1,66 @@
+package io.weir.node.cluster;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The age of the durable distributed data a node starts with, published as a member role. Members prune deletion
+ * markers after ten days ({@code pekko.cluster.distributed-data.durable.pruning-marker-time-to-live}), so a node absent
+ * for longer would resurrect deleted entries. Pure.
+ *
+ * <p>Only the time that others ran without the node counts. If a whole cluster restarts after weeks, nothing was
+ * missed.
+ *
+ * @param started when the node started
+ * @param lastContact when its data was last in sync; empty if it has none
+ */
+public record DurableDataAge(Instant started, Optional<Instant> lastContact) {
+    private static final Duration MAX_MISSED = Duration.ofDays(9);
+    private static final Pattern ROLE = Pattern.compile("durable:(\\d{1,12}):(\\d{0,12})");
+
+    /** Whether the data must be checked against other members before use. */
+    public boolean mayBeOutdated() {
+        return lastContact
+                .filter(last -> Duration.between(last, started).compareTo(MAX_MISSED) > 0)
+                .isPresent();
+    }
+
+    /** @param others the other members of the joined cluster; empty if this node formed it */
+    public boolean isOutdated(Collection<DurableDataAge> others, Instant now) {
+        return lastContact.isPresent()
+                && others.stream()
+                        .map(other -> other.ranAfter(lastContact.get(), now))
+                        .anyMatch(missed -> missed.compareTo(MAX_MISSED) > 0);
+    }
+
+    /** How long this node was in a cluster after {@code time}, as far as it is known. */
+    private Duration ranAfter(Instant time, Instant now) {
+        Duration sinceStart = between(started.isAfter(time) ? started : time, now);
+        return lastContact.map(last -> between(time, last).plus(sinceStart)).orElse(sinceStart);
+    }
+
+    private static Duration between(Instant from, Instant to) {
+        return to.isAfter(from) ? Duration.between(from, to) : Duration.ZERO;
+    }
+
+    public String role() {
+        return "durable:" + started.getEpochSecond() + ":"
+                + lastContact.map(last -> Long.toString(last.getEpochSecond())).orElse("");
+    }
+
+    /** Empty for any other role. Members of release 0.1.0 lack this role, so their uptime is unknown. */
+    static Optional<DurableDataAge> ofRole(String role) {
+        Matcher matcher = ROLE.matcher(role);
+        return matcher.matches()
+                ? Optional.of(new DurableDataAge(
+                        Instant.ofEpochSecond(Long.parseLong(matcher.group(1))),
+                        Optional.of(matcher.group(2))
+                                .filter(last -> !last.isEmpty())
+                                .map(last -> Instant.ofEpochSecond(Long.parseLong(last)))))
+                : Optional.empty();
+    }
+}

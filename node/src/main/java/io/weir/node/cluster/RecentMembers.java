@@ -1,0 +1,108 @@
+package io.weir.node.cluster;
+
+import io.weir.node.cluster.ReplicatedValue.WriteQuorum;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+import org.apache.pekko.actor.Address;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.Extension;
+import org.apache.pekko.actor.typed.ExtensionId;
+import org.apache.pekko.actor.typed.Props;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.cluster.ClusterEvent.MemberEvent;
+import org.apache.pekko.cluster.Member;
+import org.apache.pekko.cluster.MemberStatus;
+import org.apache.pekko.cluster.UniqueAddress;
+import org.apache.pekko.cluster.typed.Cluster;
+import org.apache.pekko.cluster.typed.Subscribe;
+
+/**
+ * The nodes that are up, and those that failed a short time ago. A restarted node is removed some seconds before it joins
+ * again, so all remaining members can be a minority of the nodes. A change that only they have stored is lost if they crash
+ * and the others form a cluster. Thread-safe.
+ */
+public final class RecentMembers implements Extension {
+    /** A restarted node joins within seconds. If it does not, the cluster continues at its smaller size. */
+    private static final Duration REJOIN_TIMEOUT = Duration.ofSeconds(30);
+
+    private static final Id ID = new Id();
+
+    private final Cluster cluster;
+    private final Map<UniqueAddress, Member> recent = new ConcurrentHashMap<>();
+
+    private static final class Id extends ExtensionId<RecentMembers> {
+        @Override
+        public RecentMembers createExtension(ActorSystem<?> system) {
+            return new RecentMembers(system);
+        }
+    }
+
+    private RecentMembers(ActorSystem<?> system) {
+        cluster = Cluster.get(system);
+        Behavior<MemberEvent> watch = Behaviors.setup(context -> {
+            cluster.subscriptions().tell(Subscribe.create(context.getSelf(), MemberEvent.class));
+            return Behaviors.receiveMessage(event -> {
+                changed(event.member(), system);
+                return Behaviors.same();
+            });
+        });
+        system.systemActorOf(watch, "weir-recent-members", Props.empty());
+    }
+
+    /** The first call starts watching. */
+    public static RecentMembers get(ActorSystem<?> system) {
+        return system.registerExtension(ID);
+    }
+
+    private void changed(Member member, ActorSystem<?> system) {
+        MemberStatus status = member.status();
+        if (status == MemberStatus.up()) {
+            recent.put(member.uniqueAddress(), member);
+        } else if (status == MemberStatus.leaving() || status == MemberStatus.exiting()) {
+            recent.values().removeIf(known -> known.address().equals(member.address()));
+        } else if (status == MemberStatus.removed() && !cluster.isTerminated()) {
+            system.scheduler()
+                    .scheduleOnce(
+                            REJOIN_TIMEOUT, () -> recent.remove(member.uniqueAddress()), system.executionContext());
+        }
+    }
+
+    /** One name for each node, however often it was restarted. */
+    List<String> names() {
+        Map<Address, String> names = new HashMap<>();
+        recent.values().forEach(member -> names.put(member.address(), ClusterMembers.nameOrAddress(member)));
+        return List.copyOf(names.values());
+    }
+
+    /** The number of nodes that must store a change, so that every majority includes one of them. */
+    public int requiredCopies() {
+        return (names().size() + 1) / 2;
+    }
+
+    /**
+     * Call before a write to distributed data, whose quorums count the current members only.
+     *
+     * @return tells after the write whether the members that have confirmed it are enough
+     */
+    public Predicate<WriteQuorum> beforeWrite() {
+        int before = members();
+        return quorum -> {
+            int members = Math.min(before, members());
+            return (quorum == WriteQuorum.EVERY_NODE ? members : members / 2 + 1) >= requiredCopies();
+        };
+    }
+
+    private int members() {
+        return Math.max(
+                1,
+                cluster.state()
+                        .members()
+                        .count(member ->
+                                member.status() == MemberStatus.up() || member.status() == MemberStatus.leaving()));
+    }
+}

@@ -1,0 +1,335 @@
+package io.weir.node.cluster;
+
+import io.weir.config.formation.ControlPlaneConfig;
+import io.weir.node.cluster.ReplicatedValue.WriteQuorum;
+import io.weir.node.support.ReplicationResult;
+import io.weir.protocol.cluster.EntryMessage;
+import io.weir.protocol.cluster.EntryMessage.Held;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Props;
+import org.apache.pekko.actor.typed.javadsl.AskPattern;
+import org.apache.pekko.cluster.Member;
+import org.apache.pekko.cluster.MemberStatus;
+import org.apache.pekko.cluster.ddata.Key;
+import org.apache.pekko.cluster.ddata.LWWMap;
+import org.apache.pekko.cluster.ddata.LWWMapKey;
+import org.apache.pekko.cluster.ddata.SelfUniqueAddress;
+import org.apache.pekko.cluster.ddata.typed.javadsl.DistributedData;
+import org.apache.pekko.cluster.ddata.typed.javadsl.Replicator;
+import org.apache.pekko.cluster.typed.Cluster;
+
+/**
+ * A durable, replicated map from ids to short texts. A change is written to all replicas, and its result lists the
+ * members that have applied it. Thread-safe, never blocks.
+ */
+public final class SharedEntries {
+    /** Generous: the replicator always replies, and timing out first would leave the outcome unknown. */
+    private static final Duration ASK_TIMEOUT = Duration.ofSeconds(10);
+
+    private final ActorSystem<?> system;
+    private final EntryShards shards;
+    private final SyncState catchUp;
+    private final ActorRef<EntriesCommand> keeper;
+    private final SelfUniqueAddress self;
+    /** How long members may take to confirm a change. */
+    private final Duration confirmWithin;
+
+    private SharedEntries(
+            ActorSystem<?> system, EntryShards shards, SyncState catchUp, ActorRef<EntriesCommand> keeper) {
+        this.keeper = keeper;
+        this.system = system;
+        this.shards = shards;
+        this.catchUp = catchUp;
+        this.self = DistributedData.get(system).selfUniqueAddress();
+        this.confirmWithin =
+                system.settings().config().getDuration("pekko.cluster.distributed-data.weir.confirm-within");
+    }
+
+    /** Receives all existing entries, then each change. One thread at a time. */
+    public interface Listener {
+        /** @param texts by id; an empty text means removed */
+        void changed(Map<String, String> texts);
+    }
+
+    /**
+     * Call before the node joins, so that the others can find it.
+     *
+     * @param name part of the keys on disk
+     * @param shards number of keys; aim for about 100 entries of 300 bytes in each
+     */
+    public static SharedEntries start(ActorSystem<?> system, String name, int shards, Listener listener) {
+        RecentMembers.get(system);
+        EntryShards keys = new EntryShards(name, shards);
+        SyncState catchUp = new SyncState();
+        ActorRef<EntriesCommand> keeper =
+                system.systemActorOf(EntriesSubscriber.create(keys, catchUp, listener), "weir-" + name, Props.empty());
+        system.systemActorOf(SystemActors.forwarding(keeper, EntriesCommand.Wire::new), keys.wire(), Props.empty());
+        return new SharedEntries(system, keys, catchUp, keeper);
+    }
+
+    /** @param text not empty */
+    public CompletionStage<ReplicationResult> put(String id, String text) {
+        return change(id, text, entries -> entries.put(self, id, text));
+    }
+
+    public CompletionStage<ReplicationResult> remove(String id) {
+        return change(id, "", entries -> entries.remove(self, id));
+    }
+
+    /** Completes with whether a majority has the entry on disk; the others get it by gossip. */
+    public CompletionStage<Boolean> add(String id, String text) {
+        Predicate<WriteQuorum> enough = RecentMembers.get(system).beforeWrite();
+        return update(id, new Replicator.WriteMajority(confirmWithin), entries -> entries.put(self, id, text))
+                .handle((response, failure) ->
+                        response instanceof Replicator.UpdateSuccess<?> && enough.test(WriteQuorum.MAJORITY));
+    }
+
+    /** A best-effort local write that spreads by gossip. */
+    public void putLocal(String id, String text) {
+        update(id, Replicator.writeLocal(), entries -> entries.put(self, id, text));
+    }
+
+    /** Removes obsolete entries locally; the removal spreads by gossip. */
+    public void forget(Collection<String> ids) {
+        ids.stream().collect(Collectors.groupingBy(shards::of)).forEach((shard, gone) -> {
+            DistributedData.get(system)
+                    .replicator()
+                    .tell(new Replicator.Update<>(
+                            shards.key(shard),
+                            LWWMap.create(),
+                            Replicator.writeLocal(),
+                            system.ignoreRef(),
+                            entries -> without(entries, gone)));
+        });
+    }
+
+    private LWWMap<String, String> without(LWWMap<String, String> entries, List<String> gone) {
+        LWWMap<String, String> left = entries;
+        for (String id : gone) {
+            left = left.remove(self, id);
+        }
+        return left;
+    }
+
+    /** Whether this node has all that a majority of the members has. */
+    public boolean caughtUp() {
+        return catchUp.done();
+    }
+
+    /** Marks the node as out of sync after an absence, until it has reread everything. */
+    public void wasAway() {
+        catchUp.wasAway();
+        keeper.tell(EntriesCommand.Own.READ_AGAIN);
+    }
+
+    /** Completes when this node has caught up for the first time. */
+    public CompletionStage<Void> whenCaughtUp() {
+        return catchUp.first();
+    }
+
+    private CompletionStage<ReplicationResult> change(
+            String id, String text, UnaryOperator<LWWMap<String, String>> modify) {
+        CompletionStage<Boolean> stored = write(id, modify);
+        return spread(system, true, member -> ask(member, id, text))
+                .thenCombine(stored, (spread, kept) -> new ReplicationResult(spread.applied(), spread.missing(), kept));
+    }
+
+    /**
+     * Asks every member whether it has a change.
+     *
+     * @param stored whether this node has written it
+     * @param ask never completes exceptionally
+     */
+    static CompletionStage<ReplicationResult> spread(
+            ActorSystem<?> system, boolean stored, Function<Member, CompletableFuture<Boolean>> ask) {
+        return MemberPoll.call(() -> members(system), ask)
+                .thenApply(replies -> new ReplicationResult(names(replies, true), names(replies, false), stored))
+                .thenApply(spread -> withFailedNodes(spread, RecentMembers.get(system)))
+                .thenCompose(spread -> CutOffNodes.get(system).names().thenApply(spread::missingAlso));
+    }
+
+    /** A change that only a minority has is not complete, even if the other nodes are not members at the moment. */
+    private static ReplicationResult withFailedNodes(ReplicationResult result, RecentMembers recent) {
+        return result.applied().size() >= recent.requiredCopies()
+                ? result
+                : result.missingAlso(recent.names().stream()
+                        .filter(name -> !result.applied().contains(name))
+                        .toList());
+    }
+
+    private CompletionStage<Boolean> write(String id, UnaryOperator<LWWMap<String, String>> modify) {
+        // A write that timed out is on this node's disk and goes on by gossip.
+        return update(id, new Replicator.WriteAll(confirmWithin), modify)
+                .handle((response, failure) -> response instanceof Replicator.UpdateSuccess<?>
+                        || response instanceof Replicator.UpdateTimeout<?>);
+    }
+
+    private CompletionStage<Replicator.UpdateResponse<LWWMap<String, String>>> update(
+            String id, Replicator.WriteConsistency consistency, UnaryOperator<LWWMap<String, String>> modify) {
+        return AskPattern.ask(
+                DistributedData.get(system).replicator(),
+                (ActorRef<Replicator.UpdateResponse<LWWMap<String, String>>> replyTo) -> new Replicator.Update<>(
+                        shards.key(shards.of(id)), LWWMap.create(), consistency, replyTo, modify),
+                ASK_TIMEOUT,
+                system.scheduler());
+    }
+
+    private CompletableFuture<Boolean> ask(Member member, String id, String text) {
+        ActorRef<EntryMessage> there = SystemActors.on(system, member.address(), shards.wire());
+        CompletionStage<Held> held = AskPattern.ask(
+                there,
+                (ActorRef<Held> replyTo) -> new EntryMessage.Await(id, text, replyTo),
+                confirmWithin,
+                system.scheduler());
+        return held.handle((reply, failure) -> reply != null).toCompletableFuture();
+    }
+
+    private static List<String> names(Map<Member, Boolean> replies, boolean held) {
+        return replies.entrySet().stream()
+                .filter(reply -> reply.getValue() == held)
+                .map(reply -> ClusterMembers.nameOrAddress(reply.getKey()))
+                .sorted()
+                .toList();
+    }
+
+    /** Members that take traffic or soon may. Joining ones are included so that they miss no change. */
+    private static List<Member> members(ActorSystem<?> system) {
+        List<Member> members = new ArrayList<>();
+        Cluster.get(system).state().getMembers().forEach(member -> {
+            if (member.status() != MemberStatus.down() && member.status() != MemberStatus.exiting()) {
+                members.add(member);
+            }
+        });
+        return members;
+    }
+
+    /**
+     * Polls all members for a change, then any that joined meanwhile, until there are no new ones. A joining node may
+     * have read from a majority before the change reached it.
+     */
+    static final class MemberPoll {
+        private MemberPoll() {}
+
+        /**
+         * @param members supplies the current members
+         * @param ask never completes exceptionally
+         * @return each member's reply
+         */
+        static <M> CompletableFuture<Map<M, Boolean>> call(
+                Supplier<? extends Collection<M>> members, Function<M, CompletableFuture<Boolean>> ask) {
+            return goOn(Map.of(), members, ask);
+        }
+
+        private static <M> CompletableFuture<Map<M, Boolean>> goOn(
+                Map<M, Boolean> known,
+                Supplier<? extends Collection<M>> members,
+                Function<M, CompletableFuture<Boolean>> ask) {
+            Map<M, CompletableFuture<Boolean>> asked = new LinkedHashMap<>();
+            for (M member : members.get()) {
+                if (!known.containsKey(member)) {
+                    asked.put(member, ask.apply(member));
+                }
+            }
+            if (asked.isEmpty()) {
+                return CompletableFuture.completedFuture(known);
+            }
+            return CompletableFuture.allOf(asked.values().toArray(CompletableFuture<?>[]::new))
+                    .thenCompose(replied -> {
+                        Map<M, Boolean> all = new HashMap<>(known);
+                        asked.forEach((member, reply) -> all.put(member, reply.join()));
+                        return goOn(all, members, ask);
+                    });
+        }
+    }
+
+    /** Tracks whether this node is in sync with the others. Thread-safe. */
+    static final class SyncState {
+        private static final int NEVER = -1;
+
+        private final CompletableFuture<Void> first = new CompletableFuture<>();
+        private final AtomicInteger absences = new AtomicInteger();
+        private volatile int covered = NEVER;
+
+        boolean done() {
+            return covered == absences.get();
+        }
+
+        CompletionStage<Void> first() {
+            return first.minimalCompletionStage();
+        }
+
+        /** Invalidates completed and running reads after an absence. */
+        void wasAway() {
+            absences.incrementAndGet();
+        }
+
+        /** @return a token for the read that starts now, to pass to {@link #end} */
+        int begin() {
+            return absences.get();
+        }
+
+        void end(int begun) {
+            covered = begun;
+            first.complete(null);
+        }
+
+        /** Contact with the other nodes was lost. */
+        void lost() {
+            covered = NEVER;
+        }
+    }
+
+    /**
+     * Spreads entries over distributed data keys, keeping each far below the frame size. The shard count is part of the
+     * on-disk format and must not change.
+     */
+    static final class EntryShards {
+        private final List<Key<LWWMap<String, String>>> keys = new ArrayList<>();
+        private final String wire;
+
+        EntryShards(String name, int count) {
+            wire = "weir-" + name + "-wire";
+            for (int shard = 0; shard < count; shard++) {
+                keys.add(LWWMapKey.create(ControlPlaneConfig.DURABLE_PREFIX + name + '-' + shard));
+            }
+        }
+
+        /** The name of each node's actor for remote messages. */
+        String wire() {
+            return wire;
+        }
+
+        int count() {
+            return keys.size();
+        }
+
+        Key<LWWMap<String, String>> key(int shard) {
+            return keys.get(shard);
+        }
+
+        /** The shard number of a key. */
+        int numbered(String keyId) {
+            return Integer.parseInt(keyId.substring(keyId.lastIndexOf('-') + 1));
+        }
+
+        int of(String id) {
+            return Math.floorMod(id.hashCode(), keys.size());
+        }
+    }
+}

@@ -1,0 +1,31 @@
+package io.weir.node.cluster;
+
+import java.util.function.Function;
+import org.apache.pekko.actor.Address;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorRefResolver;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+
+/** Addresses of system actors, which each node starts under the same name. */
+public final class SystemActors {
+    private SystemActors() {}
+
+    /** The actor of that name on the node at {@code node}; messages to one that does not exist are dropped there. */
+    public static <T> ActorRef<T> on(ActorSystem<?> system, Address node, String name) {
+        return ActorRefResolver.get(system).resolveActorRef(path(node, name));
+    }
+
+    public static String path(Address node, String name) {
+        return node + "/system/" + name;
+    }
+
+    /** An actor that wraps each message and passes it to {@code target}. Unlike a message adapter, it can have a name. */
+    public static <M, C> Behavior<M> forwarding(ActorRef<C> target, Function<M, C> wrap) {
+        return Behaviors.receiveMessage(message -> {
+            target.tell(wrap.apply(message));
+            return Behaviors.same();
+        });
+    }
+}

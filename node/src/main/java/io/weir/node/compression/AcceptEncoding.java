@@ -1,0 +1,78 @@
+package io.weir.node.compression;
+
+import io.weir.config.model.ContentCoding;
+import io.weir.protocol.http.value.QualityValue;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * A parsed {@code Accept-Encoding} (RFC 9110 §12.5.3), with weights in thousandths. Unlisted codings get the weight of
+ * {@code *}. Without it, {@code identity} is acceptable but ranks below any listed coding.
+ */
+public final class AcceptEncoding {
+    private static final int UNSPECIFIED = QualityValue.MALFORMED;
+
+    private final Map<ContentCoding, Integer> weights = new EnumMap<>(ContentCoding.class);
+    private int identity = UNSPECIFIED;
+    private int others = UNSPECIFIED;
+
+    private AcceptEncoding() {}
+
+    /**
+     * Selects a coding. Empty means identity, even if the client excluded it, since an unlisted coding could be worse.
+     *
+     * @param field all header values, joined by commas
+     * @param offered in order of preference, which breaks ties
+     */
+    public static Optional<ContentCoding> choose(String field, List<ContentCoding> offered) {
+        AcceptEncoding said = new AcceptEncoding();
+        for (String element : field.split(",", -1)) {
+            said.take(element);
+        }
+        return said.best(offered);
+    }
+
+    private void take(String element) {
+        int semicolon = element.indexOf(';');
+        String token = (semicolon < 0 ? element : element.substring(0, semicolon))
+                .strip()
+                .toLowerCase(Locale.ROOT);
+        int weight = semicolon < 0 ? QualityValue.MAX : weight(element.substring(semicolon + 1));
+        if (weight == UNSPECIFIED) {
+            return; // ignore malformed elements
+        }
+        if (token.equals("*")) {
+            others = weight;
+        } else if (token.equals("identity")) {
+            identity = weight;
+        } else {
+            ContentCoding.of(token).ifPresent(coding -> weights.put(coding, weight));
+        }
+    }
+
+    /** {@code q=0.123}: RFC 9110 §12.4.2. */
+    private static int weight(String parameter) {
+        String text = parameter.strip();
+        if (!text.startsWith("q=") && !text.startsWith("Q=")) {
+            return UNSPECIFIED;
+        }
+        return QualityValue.parse(text.substring(2).strip());
+    }
+
+    private Optional<ContentCoding> best(List<ContentCoding> offered) {
+        ContentCoding best = null;
+        int max = identity == UNSPECIFIED ? 0 : identity;
+        for (ContentCoding coding : offered) {
+            int weight = weights.getOrDefault(coding, others);
+            boolean better = best == null ? weight >= max && weight > 0 : weight > max;
+            if (better) {
+                best = coding;
+                max = weight;
+            }
+        }
+        return Optional.ofNullable(best);
+    }
+}

@@ -1,0 +1,5 @@
+/** Streaming compression of responses, and decompression of requests and responses. Start with {@code CompressFilter}. */
+@NullMarked
+package io.weir.node.compression;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,163 @@
+package io.weir.node.configuration;
+
+import io.weir.config.change.ErrorRate;
+import io.weir.config.parse.Configuration;
+import io.weir.config.parse.Parts;
+import io.weir.config.parse.Parts.Pending;
+import io.weir.node.admin.ConfigService;
+import io.weir.node.admin.ConfigService.Live;
+import io.weir.node.admin.ConfigService.Outcome;
+import io.weir.node.cluster.NodeCalls;
+import io.weir.node.usage.UsageService;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.ArrayDeque;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Rolls a pending change back at its deadline, or when its routes fail. Runs on every node. The live revision has all that this needs,
+ * and confirmation and rollback both replace that revision, so only one of them succeeds. One thread at a time.
+ */
+final class AutomaticRollback {
+    static final Duration INTERVAL = Duration.ofMillis(250);
+
+    private static final Logger LOG = LoggerFactory.getLogger(AutomaticRollback.class);
+    private static final Duration SAMPLE = Duration.ofSeconds(2);
+    private static final int MAX_SAMPLES = 150;
+    private static final long RETRY_MILLIS = 2_000;
+    private static final String AUTHOR = "automatic rollback";
+
+    private final ConfigService config;
+    private final UsageService usage;
+    private final NodeCalls calls;
+    private final InstantSource clock;
+    /** Newest first. */
+    private final Deque<ErrorRate> samples = new ArrayDeque<>();
+
+    private Optional<Pending> watched = Optional.empty();
+    private @Nullable CompletableFuture<ErrorRate> sampling;
+    /** Why the watched change has to be rolled back; empty while it may stay. */
+    private String reason = "";
+
+    private String loggedFailure = "";
+    private long notBeforeMillis;
+
+    AutomaticRollback(ConfigService config, UsageService usage, NodeCalls calls, InstantSource clock) {
+        this.config = config;
+        this.usage = usage;
+        this.calls = calls;
+        this.clock = clock;
+    }
+
+    /** Blocks during a rollback. */
+    void poll() {
+        if (clock.millis() < notBeforeMillis) {
+            return;
+        }
+        try {
+            Optional<Pending> pending =
+                    Parts.pendingOf(config.newest().configuration().text());
+            if (!pending.equals(watched)) {
+                watched = pending;
+                samples.clear();
+                sampling = null;
+                reason = "";
+                loggedFailure = "";
+            }
+            if (pending.isPresent() && reason.isEmpty()) {
+                reason = clock.millis() >= pending.get().deadlineMillis()
+                        ? "it was not confirmed in time"
+                        : checkErrors(pending.get());
+            }
+            if (pending.isPresent() && !reason.isEmpty()) {
+                rollBack(pending.get());
+            }
+            if (config.live().revision() == 0) {
+                notBeforeMillis = clock.millis() + RETRY_MILLIS; // each poll reads the disk now
+            }
+        } catch (RuntimeException e) {
+            failed(String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** A sample covers all nodes, so only the first member takes them. */
+    private String checkErrors(Pending pending) {
+        if (pending.routes().isEmpty() || !Collections.min(calls.members()).equals(calls.self())) {
+            return "";
+        }
+        if (sampling != null) {
+            if (!sampling.isDone()) {
+                return "";
+            }
+            samples.addFirst(sampling.join());
+            if (samples.size() > MAX_SAMPLES) {
+                samples.removeLast();
+            }
+        }
+        sampling = usage.watch(UsageService.Selection.of(Map.of(), UsageService.Dimension.ROUTE), SAMPLE)
+                .thenApply(report -> ErrorRate.of(report, pending.routes()))
+                .exceptionally(failure -> ErrorRate.NONE)
+                .toCompletableFuture();
+        ErrorRate before = new ErrorRate(pending.requests(), pending.errors());
+        ErrorRate recent = ErrorRate.NONE;
+        for (ErrorRate sample : samples) {
+            recent = recent.plus(sample);
+            if (recent.isClearlyAbove(before)) {
+                return recent + " requests failed, and " + before + " before the change";
+            }
+        }
+        return "";
+    }
+
+    private void rollBack(Pending pending) {
+        String message =
+                "the change by " + pending.by() + " after revision " + pending.base() + " was rolled back: " + reason;
+        Outcome outcome = propose(message, true);
+        if (outcome instanceof Outcome.Stale) {
+            outcome = propose(message, false);
+        }
+        if (outcome instanceof Outcome.Refused refused) {
+            failed(refused.node() + ": " + refused.reason());
+        } else if (outcome instanceof Outcome.Unavailable unavailable) {
+            failed(unavailable.reason());
+        }
+    }
+
+    /** If the change is no longer pending, this proposes what is live, which only ends this node's turn. */
+    private Outcome propose(String message, boolean retries) {
+        Live live = config.newest();
+        Configuration next = live.configuration();
+        boolean pending = Parts.pendingOf(next.text()).equals(watched);
+        if (pending) {
+            String text = next.parts().rolledBack().stored();
+            next = new Configuration(text, config.read(text, Parts.MAIN).orThrow());
+        }
+        Outcome outcome = config.put(
+                        next,
+                        OptionalLong.of(live.revision()),
+                        false,
+                        new ConfigService.Origin(AUTHOR, message, retries))
+                .toCompletableFuture()
+                .join();
+        if (pending && outcome instanceof Outcome.Accepted) {
+            LOG.warn("{}", message);
+        }
+        return outcome;
+    }
+
+    private void failed(String failure) {
+        notBeforeMillis = clock.millis() + RETRY_MILLIS;
+        if (!failure.equals(loggedFailure)) {
+            loggedFailure = failure;
+            LOG.error("The pending change cannot be rolled back now; retrying: {}", failure);
+        }
+    }
+}

@@ -1,0 +1,54 @@
+package io.weir.node.configuration;
+
+import io.weir.config.change.ConfigDiff.ResourceChange;
+import io.weir.config.parse.Configuration;
+import io.weir.config.parse.Parts;
+import io.weir.config.parse.Parts.Pending;
+import io.weir.node.admin.ChangeOptions;
+import io.weir.node.admin.ConfigService.Outcome;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+
+/**
+ * A requested change of the configuration.
+ *
+ * @param target the object, if the change is about just one
+ * @param edit may throw {@code AdminException}; runs again if another node makes a revision first
+ */
+record ConfigChange(ChangeOptions options, Optional<Target> target, UnaryOperator<Parts> edit) {
+    record Target(String section, String name) {}
+
+    /** @param changes with {@code diff}, only those of this request, although the revision may have more */
+    record Applied(
+            Outcome.Accepted accepted,
+            List<ResourceChange> changes,
+            String diff,
+            List<String> warnings,
+            Optional<Pending> pending,
+            Configuration before,
+            Configuration after) {}
+
+    /** A revision has one author and one message, and the result of one change must not depend on another that may still fail. */
+    boolean canShareRevisionWith(ConfigChange other) {
+        return isPlain()
+                && other.isPlain()
+                && !target.equals(other.target)
+                && options.message().equals(other.options.message())
+                && options.caller().name().equals(other.options.caller().name())
+                && options.caller().part().equals(other.options.caller().part());
+    }
+
+    private boolean isPlain() {
+        return target.isPresent()
+                && !options.dryRun()
+                && options.confirm().isEmpty()
+                && options.revision().isEmpty();
+    }
+
+    boolean covers(ResourceChange change) {
+        return target.isEmpty()
+                || target.get().name.equals(change.name())
+                        && target.get().section.equals(change.report().section());
+    }
+}

@@ -1,0 +1,427 @@
+package io.weir.node.configuration;
+
+import io.weir.config.change.AffectedRoutes;
+import io.weir.config.change.ConfigDiff;
+import io.weir.config.change.ConfigDiff.ResourceChange;
+import io.weir.config.change.ErrorRate;
+import io.weir.config.change.RestoredAccess;
+import io.weir.config.model.GatewayConfig;
+import io.weir.config.parse.ConfigReader;
+import io.weir.config.parse.Configuration;
+import io.weir.config.parse.HiddenValues;
+import io.weir.config.parse.ParseResult.InvalidTextException;
+import io.weir.config.parse.Parts;
+import io.weir.config.parse.Parts.Pending;
+import io.weir.config.parse.UnknownNames;
+import io.weir.config.parse.Warnings;
+import io.weir.node.admin.AdminException;
+import io.weir.node.admin.AdminRequest;
+import io.weir.node.admin.AdminRequest.AdminCaller;
+import io.weir.node.admin.AdminResponses;
+import io.weir.node.admin.ChangeOptions;
+import io.weir.node.admin.ConfigProblems;
+import io.weir.node.admin.ConfigService;
+import io.weir.node.admin.ConfigService.Live;
+import io.weir.node.admin.ConfigService.Outcome;
+import io.weir.node.auth.Revocations.Kind;
+import io.weir.node.auth.revocation.RevocationService;
+import io.weir.node.certificates.CertificateService;
+import io.weir.node.cluster.ClusterView;
+import io.weir.node.configuration.ConfigChange.Applied;
+import io.weir.node.usage.UsageService;
+import io.weir.protocol.admin.ConfigReport;
+import io.weir.protocol.admin.UsageReport;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+
+/**
+ * Turns this node's requested changes into revisions, one revision at a time. Changes of single objects that are waiting share the next one. Each proposal
+ * names its base revision; if another node was first, the edits are made again on top of its revision. Thread-safe.
+ */
+public final class ConfigChanges {
+    static final int MAX_PARTS = 1_000;
+
+    private static final int MAX_WAITING = 256;
+    private static final int MAX_ATTEMPTS = 10;
+    private static final Duration MAX_WAIT = Duration.ofSeconds(15);
+    private static final Duration CATCH_UP = Duration.ofSeconds(2);
+    private static final Duration BASELINE = Duration.ofMinutes(2);
+
+    private final Services ports;
+    private final ConfigService config;
+    private final PartIndex index;
+    private final Executor blocking;
+    private final Queue<Waiting> queue = new ArrayDeque<>();
+    private boolean running;
+
+    /** @param usage by route before the change, if it is to be confirmed */
+    private record Waiting(
+            ConfigChange change, Optional<UsageReport> usage, long sinceNanos, CompletableFuture<Applied> result) {}
+
+    private record Edited(Waiting waiting, String diff) {}
+
+    /** What a change consults besides the configuration. */
+    public record Services(
+            ClusterView cluster, UsageService usage, CertificateService certificates, RevocationService revocations) {}
+
+    ConfigChanges(ConfigService config, Services ports, PartIndex index, Executor blocking) {
+        this.ports = ports;
+        this.config = config;
+        this.index = index;
+        this.blocking = blocking;
+    }
+
+    CompletionStage<HttpResponse> submit(AdminRequest call, ConfigChange change) {
+        return baseline(change.options())
+                .thenCompose(usage -> enqueue(new Waiting(change, usage, System.nanoTime(), new CompletableFuture<>())))
+                .thenCompose(applied -> ports.cluster()
+                        .cutOff()
+                        .thenApplyAsync(missing -> response(call, change.options(), applied, missing), blocking));
+    }
+
+    private CompletionStage<Optional<UsageReport>> baseline(ChangeOptions options) {
+        if (options.confirm().isEmpty()) {
+            return CompletableFuture.completedFuture(Optional.empty());
+        }
+        Instant now = Instant.now();
+        return ports.usage()
+                .report(new UsageService.Query(
+                        now.minus(BASELINE),
+                        now,
+                        UsageService.Selection.of(Map.of(), UsageService.Dimension.ROUTE),
+                        Optional.empty(),
+                        false))
+                .thenApply(Optional::of);
+    }
+
+    private synchronized CompletionStage<Applied> enqueue(Waiting waiting) {
+        if (queue.size() >= MAX_WAITING) {
+            throw unavailable("too many changes are waiting");
+        }
+        queue.add(waiting);
+        if (!running) {
+            running = true;
+            blocking.execute(this::drain);
+        }
+        return waiting.result;
+    }
+
+    private void drain() {
+        for (List<Waiting> batch = nextBatch(); !batch.isEmpty(); batch = nextBatch()) {
+            apply(batch);
+        }
+    }
+
+    private synchronized List<Waiting> nextBatch() {
+        List<Waiting> batch = new ArrayList<>();
+        for (Iterator<Waiting> all = queue.iterator(); all.hasNext(); ) {
+            Waiting next = all.next();
+            if (batch.stream().allMatch(taken -> taken.change.canShareRevisionWith(next.change))) {
+                batch.add(next);
+                all.remove();
+            }
+        }
+        running = !batch.isEmpty();
+        return batch;
+    }
+
+    /** Completes every change of the batch. */
+    private void apply(List<Waiting> batch) {
+        try {
+            for (int attempt = 1; batch.stream().anyMatch(waiting -> !waiting.result.isDone()); attempt++) {
+                attempt(batch, attempt);
+            }
+        } catch (RuntimeException | OutOfMemoryError | StackOverflowError e) {
+            // If the content was rejected, nothing was changed, and one change may be the cause.
+            boolean rejected = ConfigProblems.translate(e) instanceof AdminException problem
+                    && problem.report().status() < 500;
+            if (rejected && batch.size() > 1) {
+                apply(batch.subList(0, batch.size() / 2));
+                apply(batch.subList(batch.size() / 2, batch.size()));
+            } else {
+                batch.forEach(waiting -> waiting.result.completeExceptionally(e));
+            }
+        }
+    }
+
+    /** Leaves the changes open if another node was first. */
+    private void attempt(List<Waiting> batch, int attempt) {
+        if (ports.cluster().isolated()) {
+            throw unavailable("this node cannot reach a majority of the cluster");
+        }
+        ChangeOptions options = batch.get(0).change.options();
+        // A whole text replaces later changes too, so it has one deadline from its arrival on.
+        Duration waited = Duration.ofNanos(
+                batch.get(0).change.target().isPresent() ? 0 : System.nanoTime() - batch.get(0).sinceNanos);
+        Live base = config.newest();
+        List<Edited> edited = new ArrayList<>();
+        Optional<Configuration> next = Optional.empty();
+        try {
+            next = build(base, batch, edited);
+        } finally {
+            if (next.isEmpty() && attempt > 1) {
+                // The other nodes are waiting for this one's second proposal.
+                config.put(
+                        base.configuration(),
+                        OptionalLong.of(base.revision()),
+                        true,
+                        options.caller().name());
+            }
+        }
+        if (next.isEmpty()) {
+            return;
+        }
+        boolean retries = options.revision().isEmpty() && attempt < MAX_ATTEMPTS;
+        Outcome outcome = config.put(
+                        next.get(),
+                        OptionalLong.of(options.revision().orElse(base.revision())),
+                        options.dryRun(),
+                        new ConfigService.Origin(options.caller().name(), options.message(), retries, waited))
+                .toCompletableFuture()
+                .join();
+        if (outcome instanceof Outcome.Accepted accepted) {
+            complete(edited, accepted, base, next.get());
+        } else if (retries && outcome instanceof Outcome.Stale stale) {
+            awaitRevision(stale.liveRevision());
+        } else {
+            throw ConfigProblems.of(outcome, options.revision());
+        }
+    }
+
+    /** The edit needs the other parts of the live revision. */
+    private void awaitRevision(long revision) {
+        long end = System.nanoTime() + CATCH_UP.toNanos();
+        while (config.newest().revision() < revision) {
+            if (System.nanoTime() - end > 0) {
+                throw unavailable("this node has not applied revision " + revision + " yet; use another node");
+            }
+            LockSupport.parkNanos(CATCH_UP.toNanos() / 100);
+        }
+    }
+
+    /** Also a text that is live already must not be acknowledged while a rollback may take it away. */
+    static void requireSettled(AdminRequest call, Parts parts, String part) {
+        if (parts.fallback().containsKey(part) && !call.flag("dry-run")) {
+            throw ConfigProblems.pending(
+                    parts.pending().orElseThrow(), "its rollback would undo this change of the part " + part);
+        }
+    }
+
+    /** Fails the changes whose edit fails, and adds the others to {@code edited}. Empty if there are none. */
+    private Optional<Configuration> build(Live base, List<Waiting> batch, List<Edited> edited) {
+        Waiting first = batch.get(0);
+        ChangeOptions options = first.change.options();
+        long expected = options.revision().orElse(base.revision());
+        if (expected > base.revision()
+                || expected < base.revision() && first.change.target().isPresent()) {
+            throw ConfigProblems.stale(base.revision(), options.revision());
+        }
+        Parts before = base.configuration().parts();
+        Parts after = before;
+        for (Waiting waiting :
+                batch.stream().filter(one -> !one.result.isDone()).toList()) {
+            try {
+                Parts next = edit(waiting, after);
+                edited.add(new Edited(waiting, PartAccess.diff(options.caller(), after, next)));
+                after = next;
+            } catch (AdminException | InvalidTextException e) {
+                waiting.result.completeExceptionally(e);
+            }
+        }
+        if (edited.isEmpty()) {
+            return Optional.empty();
+        }
+        // The writer accepts the repetition of a text that has just become live.
+        if (expected < base.revision() && !after.equals(before)) {
+            throw ConfigProblems.stale(base.revision(), options.revision());
+        }
+        Configuration next = validate(options.caller(), base, after);
+        if (after.pending().isPresent()
+                && config.read(after.rolledBack().stored(), Parts.MAIN)
+                        .document()
+                        .isEmpty()) {
+            throw ConfigProblems.pending(after.pending().get(), "this change would be invalid after its rollback");
+        }
+        if (options.confirm().isEmpty() || after.equals(before)) {
+            return Optional.of(next);
+        }
+        List<String> routes = AffectedRoutes.between(base.document(), next.document());
+        ErrorRate rate = ErrorRate.of(first.usage.orElseThrow(), routes);
+        long now = System.currentTimeMillis();
+        Pending pending = new Pending(
+                base.revision(),
+                options.caller().name(),
+                now,
+                now + options.confirm().get().toMillis(),
+                after.changedSince(before),
+                routes,
+                rate.requests(),
+                rate.errors());
+        return Optional.of(new Configuration(after.awaiting(pending, before).stored(), next.document()));
+    }
+
+    private static Parts edit(Waiting waiting, Parts before) {
+        if (System.nanoTime() - waiting.sinceNanos > MAX_WAIT.toNanos()) {
+            throw unavailable("the change timed out in the queue");
+        }
+        if (before.pending().isPresent() && waiting.change.options().confirm().isPresent()) {
+            throw ConfigProblems.pending(before.pending().get(), "only one change can be pending");
+        }
+        Parts after = waiting.change.edit().apply(before);
+        after.fallback().forEach((part, text) -> {
+            if (!after.text(part).equals(before.text(part))
+                    && text.equals(before.fallback().get(part))) {
+                throw ConfigProblems.pending(
+                        after.pending().orElseThrow(), "its rollback would undo this change of the part " + part);
+            }
+        });
+        return after;
+    }
+
+    /** Checks that the result is valid and that the caller may make it. Blocks. */
+    Configuration validate(AdminCaller caller, Live base, Parts after) {
+        if (after.texts().size() > MAX_PARTS
+                || after.texts().values().stream().mapToLong(String::length).sum() > ConfigReader.MAX_CHARACTERS) {
+            throw AdminException.of(
+                    413,
+                    "content-too-large",
+                    "The configuration is too large",
+                    "The limit is " + MAX_PARTS + " parts with " + ConfigReader.MAX_CHARACTERS + " characters in all.");
+        }
+        String text = after.stored();
+        GatewayConfig document = config.read(text, Parts.MAIN).orThrow();
+        if (caller.isLimited()) {
+            Parts before = base.configuration().parts();
+            // A rollback restores only what the part has had.
+            if (!after.equals(before.rolledBack())) {
+                PartAccess.check(caller, before, after, index);
+                PartAccess.checkRecipients(caller, base.document(), document);
+            }
+            PartAccess.check(caller, base.document(), document);
+        }
+        return new Configuration(text, document);
+    }
+
+    private void complete(List<Edited> edited, Outcome.Accepted accepted, Live base, Configuration next) {
+        List<ResourceChange> changes = ConfigDiff.between(base.document(), next.document());
+        List<String> warnings = new ArrayList<>(Warnings.of(next.document()));
+        warnings.addAll(ports.certificates().warnings(next.document()));
+        Optional<Pending> pending = Parts.pendingOf(next.text());
+        if (accepted.revision() == base.revision() && pending.isPresent()) {
+            warnings.add("a change is pending, and is rolled back unless it is confirmed");
+        }
+        for (Edited one : edited) {
+            ConfigChange change = one.waiting.change;
+            one.waiting.result.complete(new Applied(
+                    accepted,
+                    changes.stream().filter(change::covers).toList(),
+                    one.diff,
+                    warnings,
+                    change.options().confirm().flatMap(time -> pending),
+                    base.configuration(),
+                    next));
+        }
+    }
+
+    /** Reads the earlier revisions, if the change grants anything. Blocks. */
+    private List<String> restoredAccess(Applied applied) {
+        RestoredAccess access = new RestoredAccess(
+                applied.before().document(),
+                applied.after().document(),
+                new RestoredAccess.Revoked(revoked(Kind.CONSUMER), revoked(Kind.API_KEY), revoked(Kind.SIGNATURE_KEY)),
+                Instant.now());
+        if (access.needsHistory()) {
+            for (ConfigService.Revision earlier :
+                    config.history().toCompletableFuture().join()) {
+                if (access.needsHistory()) {
+                    config.revision(earlier.id())
+                            .toCompletableFuture()
+                            .join()
+                            .filter(access::mayBeIn)
+                            .flatMap(text -> config.read(text, Parts.MAIN).document())
+                            .ifPresent(access::compareWith);
+                }
+            }
+        }
+        return access.actions();
+    }
+
+    private Predicate<String> revoked(Kind kind) {
+        RevocationService revocations = ports.revocations();
+        return value -> revocations.find(revocations.idOf(kind, value)).isPresent();
+    }
+
+    private HttpResponse response(AdminRequest call, ChangeOptions options, Applied applied, List<String> missing) {
+        List<String> lines =
+                applied.changes().stream().map(ResourceChange::toString).toList();
+        call.attempt().changed(lines);
+        long revision = applied.accepted().revision();
+        // The revision may also have the changes of other requests.
+        Set<String> own = applied.changes().stream()
+                .filter(change -> change.kind() == ResourceChange.Kind.CONSUMER)
+                .map(ResourceChange::name)
+                .collect(Collectors.toSet());
+        HttpResponse response = AdminResponses.json(
+                200,
+                new ConfigReport(
+                        revision,
+                        applied.accepted().hash(),
+                        options.dryRun(),
+                        lines,
+                        applied.warnings(),
+                        missing,
+                        applied.changes().stream().map(ResourceChange::report).toList(),
+                        applied.diff(),
+                        applied.pending().map(ConfigChanges::report).orElse(null),
+                        ConfigDiff.removedKeys(
+                                        applied.before().document(),
+                                        applied.after().document())
+                                .stream()
+                                .filter(key -> own.contains(key.consumer()))
+                                .toList(),
+                        options.dryRun() ? restoredAccess(applied) : null,
+                        options.dryRun()
+                                ? UnknownNames.introduced(
+                                        applied.before().document(),
+                                        applied.after().document())
+                                : null,
+                        options.dryRun()
+                                ? HiddenValues.added(
+                                        applied.before().parts(),
+                                        applied.after().parts())
+                                : null));
+        return options.dryRun()
+                ? response
+                : response.addHeader(AdminResponses.header("ETag", ChangeOptions.entityTag(revision)));
+    }
+
+    static ConfigReport.Pending report(Pending pending) {
+        return new ConfigReport.Pending(
+                pending.base(),
+                pending.by(),
+                Instant.ofEpochMilli(pending.sinceMillis()).toString(),
+                Instant.ofEpochMilli(pending.deadlineMillis()).toString(),
+                pending.parts(),
+                pending.routes());
+    }
+
+    private static AdminException unavailable(String reason) {
+        return ConfigProblems.of(new Outcome.Unavailable(reason), OptionalLong.empty());
+    }
+}

@@ -1,0 +1,254 @@
+package io.weir.node.configuration;
+
+import io.weir.config.model.EnumNames;
+import io.weir.config.model.GatewayConfig;
+import io.weir.config.parse.ConfigText;
+import io.weir.config.parse.ConfigurationSchema;
+import io.weir.config.parse.PartText;
+import io.weir.config.parse.Parts;
+import io.weir.config.parse.SyntaxNode;
+import io.weir.config.parse.SyntaxNodes;
+import io.weir.node.admin.AdminException;
+import io.weir.node.admin.AdminExtension;
+import io.weir.node.admin.AdminRequest;
+import io.weir.node.admin.AdminResponses;
+import io.weir.node.admin.AdminRole;
+import io.weir.node.admin.AdminRoutes;
+import io.weir.node.admin.AdminServices;
+import io.weir.node.admin.ChangeOptions;
+import io.weir.node.admin.ConfigProblems;
+import io.weir.node.admin.ConfigService;
+import io.weir.node.admin.ConfigService.Live;
+import io.weir.node.admin.TextBody;
+import io.weir.protocol.admin.PartsReport;
+import java.nio.charset.StandardCharsets;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+
+/** {@code /v1/config} and its parts. */
+public final class ConfigResource implements AdminExtension {
+    private static final String PART = "/v1/config/parts/{name}";
+
+    private final ActorSystem<?> system;
+    private final ConfigService config;
+    private final Executor blocking;
+    private final PartIndex index = new PartIndex();
+    private final ConfigChanges changes;
+
+    /** @param blocking parses and renders configurations, which is slow for large ones */
+    public ConfigResource(
+            ActorSystem<?> system, ConfigService config, ConfigChanges.Services services, Executor blocking) {
+        this.system = system;
+        this.config = config;
+        this.blocking = blocking;
+        changes = new ConfigChanges(config, services, index, blocking);
+    }
+
+    /** Adds everything below {@code /v1/config}. */
+    @Override
+    public void register(AdminRoutes routes, AdminServices ports, ActorSystem<?> unused) {
+        routes.add("GET", "/v1/config", AdminRole.VIEWER, "the live configuration", this::get)
+                .addWithBody(
+                        "PUT",
+                        "/v1/config",
+                        AdminRole.ADMIN,
+                        "replaces the configuration on all nodes or on none",
+                        this::put)
+                .alsoForParts()
+                .add("GET", "/v1/config/schema", AdminRole.VIEWER, "the JSON Schema of configurations", this::schema)
+                .add("GET", "/v1/config/parts", AdminRole.VIEWER, "lists the parts", this::list)
+                .addWithBody(
+                        "PATCH",
+                        "/v1/config/parts",
+                        AdminRole.ADMIN,
+                        "changes several parts in one revision",
+                        this::patch)
+                .alsoForParts()
+                .add("GET", PART, AdminRole.VIEWER, "the text of a part", this::get)
+                .addWithBody("PUT", PART, AdminRole.ADMIN, "creates or replaces a part", this::put)
+                .alsoForParts()
+                .add("DELETE", PART, AdminRole.ADMIN, "deletes a part", this::delete)
+                .alsoForParts();
+        new HistoryResource(config, changes, blocking).register(routes);
+        new ObjectResource(system, config, changes, index, blocking).register(routes);
+    }
+
+    /** The configuration schema of this node's release. */
+    private CompletionStage<HttpResponse> schema(AdminRequest call) {
+        call.allowQuery();
+        return CompletableFuture.supplyAsync(
+                () -> AdminResponses.text(200, AdminResponses.JSON, ConfigurationSchema.text()), blocking);
+    }
+
+    private static String part(AdminRequest call) {
+        return PartAccess.name(call.path().getOrDefault("name", Parts.MAIN));
+    }
+
+    private CompletionStage<HttpResponse> get(AdminRequest call) {
+        call.allowQuery();
+        Live live = ConfigProblems.requireLive(config);
+        String part = part(call);
+        return CompletableFuture.supplyAsync(
+                () -> {
+                    String text = existing(live.configuration().parts(), part);
+                    String tag = call.path().isEmpty()
+                            ? ChangeOptions.entityTag(live.revision())
+                            : ChangeOptions.entityTag(text);
+                    return revalidated(call, tag, () -> shown(call, part, text));
+                },
+                blocking);
+    }
+
+    /** Clients may cache the response but must revalidate it. */
+    static HttpResponse revalidated(AdminRequest call, String tag, Supplier<HttpResponse> response) {
+        boolean known = call.header("If-None-Match").orElse("").contains(tag);
+        return (known ? HttpResponse.create().withStatus(304) : response.get().removeHeader("Cache-Control"))
+                .addHeader(AdminResponses.header("ETag", tag))
+                .addHeader(AdminResponses.header("Cache-Control", "no-cache"))
+                .addHeader(AdminResponses.header("Vary", "Accept, Authorization"));
+    }
+
+    static String existing(Parts parts, String part) {
+        if (!parts.texts().containsKey(part)) {
+            throw ConfigProblems.noSuchPart(part);
+        }
+        return parts.text(part);
+    }
+
+    static HttpResponse shown(AdminRequest call, String part, String text) {
+        ConfigFormat form = ConfigFormat.negotiate(call.request(), text);
+        return AdminResponses.text(
+                200,
+                form == ConfigFormat.JSON ? AdminResponses.JSON : AdminResponses.YAML,
+                PartAccess.shown(call.caller(), part, text, form));
+    }
+
+    private CompletionStage<HttpResponse> list(AdminRequest call) {
+        call.allowQuery();
+        Live live = ConfigProblems.requireLive(config);
+        return CompletableFuture.supplyAsync(
+                () -> {
+                    Parts parts = live.configuration().parts();
+                    return AdminResponses.json(
+                            200,
+                            new PartsReport(
+                                    live.revision(),
+                                    parts.texts().keySet().stream()
+                                            .map(name -> report(name, index.of(parts, name)))
+                                            .toList()));
+                },
+                blocking);
+    }
+
+    private static PartsReport.Part report(String name, PartText part) {
+        Map<String, Integer> counts = new LinkedHashMap<>();
+        PartText.SECTIONS.forEach(
+                section -> counts.put(section, part.items(section).size()));
+        counts.values().removeIf(count -> count == 0);
+        String text = part.text();
+        return new PartsReport.Part(
+                name,
+                EnumNames.of(ConfigFormat.of(text)),
+                text.getBytes(StandardCharsets.UTF_8).length,
+                ChangeOptions.entityTag(text),
+                counts);
+    }
+
+    private CompletionStage<HttpResponse> put(AdminRequest call) {
+        call.allowQuery("dry-run", "confirm");
+        ChangeOptions options = ChangeOptions.of(call);
+        String part = part(call);
+        return body(call, part)
+                .thenCompose(text -> changes.submit(call, new ConfigChange(options, Optional.empty(), parts -> {
+                    options.checkPreconditions(parts.text(part));
+                    ConfigChanges.requireSettled(call, parts, part);
+                    return parts.with(part, text);
+                })));
+    }
+
+    private CompletionStage<String> body(AdminRequest call, String part) {
+        PartAccess.require(call.caller(), part);
+        ConfigFormat form = ConfigFormat.ofRequest(call.request());
+        return TextBody.read(call.request(), system)
+                .thenApplyAsync(
+                        text -> {
+                            if (form == ConfigFormat.JSON && !ConfigText.isJson(text)) {
+                                SyntaxNodes.fromJson(text); // reports the error; from here on, the format is detected
+                            }
+                            return text;
+                        },
+                        blocking);
+    }
+
+    /** The configuration that a PUT of this request would result in. */
+    public CompletionStage<GatewayConfig> candidate(AdminRequest call) {
+        call.allowQuery("part");
+        Live live = ConfigProblems.requireLive(config);
+        String part = PartAccess.named(call).orElse(Parts.MAIN);
+        return body(call, part)
+                .thenApplyAsync(
+                        text -> changes.validate(
+                                        call.caller(),
+                                        live,
+                                        live.configuration().parts().with(part, text))
+                                .document(),
+                        blocking);
+    }
+
+    private CompletionStage<HttpResponse> delete(AdminRequest call) {
+        call.allowQuery("dry-run", "confirm");
+        ChangeOptions options = ChangeOptions.of(call);
+        String part = part(call);
+        PartAccess.require(call.caller(), part);
+        ConfigProblems.requireLive(config);
+        return changes.submit(call, new ConfigChange(options, Optional.empty(), parts -> {
+            options.checkPreconditions(existing(parts, part));
+            return without(parts, part);
+        }));
+    }
+
+    private static Parts without(Parts parts, String part) {
+        if (part.equals(Parts.MAIN)) {
+            throw AdminException.badRequest(
+                    "part", "The part main cannot be deleted.", "another part, or \"weir: 1\" as the text of main");
+        }
+        return parts.without(part);
+    }
+
+    private CompletionStage<HttpResponse> patch(AdminRequest call) {
+        call.allowQuery("dry-run", "confirm");
+        ChangeOptions options = ChangeOptions.of(call).ofRevision();
+        return ObjectResource.body(call, system, TextBody.MAX_BYTES, blocking)
+                .thenCompose(body -> changes.submit(
+                        call,
+                        new ConfigChange(
+                                options, Optional.empty(), parts -> patched(call, parts, SyntaxNodes.fields(body)))));
+    }
+
+    private static Parts patched(AdminRequest call, Parts parts, Map<String, SyntaxNode> texts) {
+        if (texts.size() > ConfigChanges.MAX_PARTS) {
+            throw AdminException.badRequest("body", "There are too many parts.", "at most " + ConfigChanges.MAX_PARTS);
+        }
+        Parts next = parts;
+        for (Map.Entry<String, SyntaxNode> entry : texts.entrySet()) {
+            String part = PartAccess.name(entry.getKey());
+            PartAccess.require(call.caller(), part);
+            ConfigChanges.requireSettled(call, parts, part);
+            String text = ConfigText.stripBom(SyntaxNodes.text(entry.getValue()));
+            if (!(entry.getValue() instanceof SyntaxNode.Scalar)
+                    || !StandardCharsets.UTF_8.newEncoder().canEncode(text)) {
+                throw AdminException.badRequest(
+                        part, "The value is not a text.", "the text of the part as a string, or null");
+            }
+            next = SyntaxNodes.isNull(entry.getValue()) ? without(next, part) : next.with(part, text);
+        }
+        return next;
+    }
+}

@@ -1,0 +1,344 @@
+package io.weir.node.configuration;
+
+import io.weir.node.cluster.ClusterMembers;
+import io.weir.node.cluster.RecentMembers;
+import io.weir.node.configuration.ConfigRound.Action;
+import io.weir.node.configuration.ConfigRound.Step;
+import io.weir.node.configuration.ProposalQueue.Waiting;
+import io.weir.protocol.cluster.ConfigAgentMessage;
+import io.weir.protocol.cluster.ConfigMark;
+import io.weir.protocol.cluster.ConfigWriterMessage;
+import io.weir.protocol.cluster.ConfigWriterMessage.Decided;
+import io.weir.protocol.cluster.ConfigWriterMessage.Propose;
+import io.weir.protocol.cluster.ConfigWriterMessage.Report;
+import io.weir.protocol.cluster.ConfigWriterMessage.Verdict;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.LongFunction;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.Receive;
+import org.apache.pekko.cluster.ClusterEvent.CurrentClusterState;
+import org.apache.pekko.cluster.Member;
+import org.apache.pekko.cluster.MemberStatus;
+import org.apache.pekko.cluster.UniqueAddress;
+import org.apache.pekko.cluster.typed.Cluster;
+
+/**
+ * The cluster's single configuration writer. It first collects every member's state ({@link Recovery}), then runs
+ * proposals one at a time through a {@link ConfigRound}. Between rounds it informs members whether they are up to date.
+ */
+final class ConfigWriter extends AbstractBehavior<WriterCommand> {
+    static final Duration TICK = Duration.ofMillis(200);
+
+    private static final long COLLECT_NANOS = Duration.ofSeconds(5).toNanos();
+    private static final long STAGE_NANOS = Duration.ofSeconds(30).toNanos();
+
+    private final WriterView view;
+    private final RecentMembers recent;
+    private final ActorRef<ConfigWriterMessage> self;
+    private final RevisionLedger ledger;
+    private final ProposalQueue proposals = new ProposalQueue();
+    private final long begun = System.nanoTime();
+    private long rounds;
+    private Optional<ConfigRound> running = Optional.empty();
+    /** Deadline for all members to stage the candidate. */
+    private long roundEnds;
+
+    /** The number of members that must commit in the running round. */
+    private int requiredCopies;
+
+    /** @param hashes of the ancestors of this node's live revision */
+    ConfigWriter(
+            ActorContext<WriterCommand> context, WriterView view, RecentMembers recent, LongFunction<String> hashes) {
+        super(context);
+        this.ledger = new RevisionLedger(hashes);
+        this.view = view;
+        this.recent = recent;
+        this.self = context.messageAdapter(ConfigWriterMessage.class, WriterCommand.Wire::new);
+    }
+
+    @Override
+    public Receive<WriterCommand> createReceive() {
+        return newReceiveBuilder()
+                .onMessage(WriterCommand.Wire.class, wire -> then(() -> onMessage(wire.message())))
+                .onMessageEquals(WriterCommand.Own.MEMBERS_CHANGED, () -> then(this::checkProgress))
+                .onMessageEquals(WriterCommand.Own.TICK, () -> then(this::checkProgress))
+                .build();
+    }
+
+    private Behavior<WriterCommand> then(Runnable effect) {
+        effect.run();
+        return this;
+    }
+
+    private void onMessage(ConfigWriterMessage message) {
+        if (message instanceof Report report) {
+            reported(report);
+        } else if (message instanceof Propose propose) {
+            proposals.add(propose, System.nanoTime(), ledger.live());
+            nextRound();
+        } else if (message instanceof ConfigWriterMessage.ListRevisions list) {
+            list.replyTo()
+                    .tell(new ConfigWriterMessage.Revisions(
+                            ledger.liveByNode(),
+                            ledger.recovered() ? ledger.live().number() : -1));
+        } else {
+            onReply(message);
+        }
+    }
+
+    private void onReply(ConfigWriterMessage message) {
+        if (message instanceof ConfigWriterMessage.Staged it && isOfRound(it.epoch(), it.round())) {
+            applyStep(running.orElseThrow().staged(it.member()));
+        } else if (message instanceof ConfigWriterMessage.NotStaged it && isOfRound(it.epoch(), it.round())) {
+            applyStep(running.orElseThrow().notStaged(it.member(), it.reason(), it.refused()));
+        } else if (message instanceof ConfigWriterMessage.Committed it && isOfRound(it.epoch(), it.round())) {
+            applyStep(running.orElseThrow().committed(it.member()));
+        } else if (message instanceof ConfigWriterMessage.NotCommitted it && isOfRound(it.epoch(), it.round())) {
+            applyStep(running.orElseThrow().notCommitted(it.member(), it.reason()));
+        }
+    }
+
+    private boolean isOfRound(long epoch, long round) {
+        return running.isPresent() && epoch == view.epoch() && round == rounds;
+    }
+
+    private void reported(Report report) {
+        view.refresh();
+        if (!view.leads() || !view.members().containsKey(report.member())) {
+            return;
+        }
+        if (report.epoch() != view.epoch()) {
+            report.agent().tell(new ConfigAgentMessage.Lead(view.epoch()));
+            return;
+        }
+        ledger.onReport(report);
+        if (!ledger.recovered()) {
+            recoverIfAllReported();
+        } else if (running.isPresent()) {
+            resendCommit(running.get(), report);
+        } else {
+            advise(report);
+            nextRound();
+        }
+    }
+
+    /** Resends a commit if it or its reply was lost. */
+    private void resendCommit(ConfigRound round, Report report) {
+        if (!round.owesCommit(report.member())) {
+            return;
+        }
+        if (report.live().same(round.mark())) {
+            applyStep(round.committed(report.member()));
+        } else {
+            report.agent().tell(new ConfigAgentMessage.Commit(view.epoch(), rounds, self));
+        }
+    }
+
+    private void recoverIfAllReported() {
+        boolean all = ledger.hasReportsFrom(view.members().keySet());
+        if (!ledger.reports().isEmpty() && (all || System.nanoTime() - begun >= COLLECT_NANOS)) {
+            ledger.recover();
+            ledger.reports().forEach(this::advise);
+        }
+    }
+
+    private void advise(Report report) {
+        ledger.advise(report, view.epoch(), view::reachable)
+                .ifPresent(advice -> report.agent().tell(advice));
+    }
+
+    private void nextRound() {
+        proposals.expireTurn(System.nanoTime());
+        while (ledger.recovered() && running.isEmpty() && proposals.first().isPresent()) {
+            Waiting first = proposals.first().get();
+            Optional<Decided> atOnce = System.nanoTime() - first.endNanos() > 0
+                    ? Optional.of(ProposalQueue.unavailable(ledger.live(), "", timeoutReason()))
+                    : ProposalQueue.withoutRound(first.propose(), ledger.live()).or(() -> blocker(first));
+            if (atOnce.isPresent()) {
+                if (atOnce.get().verdict() == Verdict.ACCEPTED && ledger.liveCopies() < recent.requiredCopies()) {
+                    return; // already live here, but the others have yet to catch up
+                }
+                proposals.replyToFirst(atOnce.get());
+                if (atOnce.get().verdict() == Verdict.STALE && first.propose().retries()) {
+                    proposals.reserveTurn(first.propose().source(), System.nanoTime());
+                }
+            } else if (!isMinority() && ledger.hasReportsFrom(view.members().keySet())) {
+                roundEnds = Math.min(first.endNanos(), System.nanoTime() + STAGE_NANOS);
+                begin(proposals.begin());
+            } else {
+                return;
+            }
+        }
+    }
+
+    private boolean isMinority() {
+        return view.members().size() < recent.requiredCopies();
+    }
+
+    private String timeoutReason() {
+        return isMinority()
+                ? "most nodes have failed and have not joined again yet"
+                : "the change timed out in the queue";
+    }
+
+    /** The reason, if any, why a round cannot start now or soon. */
+    private Optional<Decided> blocker(Waiting waiting) {
+        boolean late = System.nanoTime() - waiting.sinceNanos() > STAGE_NANOS;
+        for (Map.Entry<String, String> member : view.members().entrySet()) {
+            if (!view.reachable(member.getKey())) {
+                return Optional.of(
+                        ProposalQueue.unavailable(ledger.live(), nameOf(member.getKey()), "cannot be reached"));
+            }
+            if (late && ledger.report(member.getKey()).isEmpty()) {
+                return Optional.of(ProposalQueue.unavailable(ledger.live(), member.getValue(), "has not reported yet"));
+            }
+        }
+        return Optional.empty();
+    }
+
+    private void begin(Propose propose) {
+        ConfigMark mark = ledger.next(propose, System.currentTimeMillis());
+        rounds++;
+        requiredCopies = Math.min(view.members().size(), recent.requiredCopies());
+        Map<String, String> members = new TreeMap<>();
+        view.members().keySet().forEach(member -> members.put(member, nameOf(member)));
+        applyStep(ConfigRound.start(mark, propose.dryRun(), view.self(), Map.copyOf(members)));
+    }
+
+    private String nameOf(String member) {
+        return ledger.report(member).map(Report::node).orElseGet(() -> view.members()
+                .getOrDefault(member, member));
+    }
+
+    private void applyStep(Step step) {
+        ConfigRound round = step.round();
+        running = Optional.of(round);
+        step.actions().forEach(action -> act(round, action));
+        if (round.phase() == ConfigRound.Phase.ENDED) {
+            running = Optional.empty();
+            nextRound();
+        }
+    }
+
+    private void act(ConfigRound round, Action action) {
+        long epoch = view.epoch();
+        if (action instanceof Action.Prepare it) {
+            ActorRef<ConfigAgentMessage> source = proposals.underWay().source();
+            tell(it.members(), new ConfigAgentMessage.Prepare(epoch, rounds, round.mark(), source, self));
+        } else if (action instanceof Action.Commit it) {
+            tell(it.members(), new ConfigAgentMessage.Commit(epoch, rounds, self));
+        } else if (action instanceof Action.Abort it) {
+            tell(it.members(), new ConfigAgentMessage.Abort(epoch, false));
+        } else if (action instanceof Action.Reply it) {
+            boolean committed = it.decided().verdict() == Verdict.ACCEPTED && !round.dryRun();
+            if (committed) {
+                ledger.accepted(round.mark(), proposals.underWay().initial());
+            }
+            proposals.replyToRunning(
+                    committed && round.members().size() < requiredCopies
+                            ? ProposalQueue.unknown(
+                                    ledger.live(), "most nodes failed before they had stored the change")
+                            : it.decided());
+        }
+    }
+
+    private void tell(Iterable<String> members, ConfigAgentMessage message) {
+        for (String member : members) {
+            ledger.report(member).ifPresent(report -> report.agent().tell(message));
+        }
+    }
+
+    /** Checks membership and deadlines. */
+    private void checkProgress() {
+        view.refresh();
+        ledger.keepOnly(view.members().keySet());
+        if (!ledger.recovered()) {
+            recoverIfAllReported();
+        }
+        running.ifPresent(round -> round.members().keySet().forEach(this::checkMember));
+        if (running.isPresent() && System.nanoTime() - roundEnds > 0) {
+            applyStep(running.get().timedOut());
+        }
+        nextRound();
+    }
+
+    private void checkMember(String member) {
+        if (!view.members().containsKey(member)) {
+            running.ifPresent(round -> applyStep(round.removed(member)));
+        } else if (!view.reachable(member)) {
+            running.ifPresent(round -> applyStep(round.unreachable(member)));
+        }
+    }
+
+    /** The writer's view of the cluster: which members must have each revision, and which are reachable. */
+    static final class WriterView {
+
+        private final Cluster cluster;
+        private final long restarts;
+        private Map<String, String> members = Map.of();
+        private Set<String> unreachable = Set.of();
+
+        /** @param restarts incremented each time the writer restarts on this node */
+        WriterView(Cluster cluster, long restarts) {
+            this.cluster = cluster;
+            this.restarts = restarts;
+            refresh();
+        }
+
+        void refresh() {
+            CurrentClusterState state = cluster.state();
+            Map<String, String> up = new TreeMap<>();
+            for (Member member : state.getMembers()) {
+                if (member.status() == MemberStatus.up()
+                        || member.uniqueAddress().equals(selfAddress())) {
+                    up.put(member.uniqueAddress().toString(), name(member));
+                }
+            }
+            Set<String> silent = new HashSet<>();
+            state.getUnreachable()
+                    .forEach(member -> silent.add(member.uniqueAddress().toString()));
+            members = Map.copyOf(up);
+            unreachable = Set.copyOf(silent);
+        }
+
+        /** Whether the epoch is known: this node is up. */
+        boolean leads() {
+            return cluster.selfMember().upNumber() != Integer.MAX_VALUE;
+        }
+
+        /** Higher for each later writer, because the writer runs on the oldest member and up-numbers never repeat. */
+        long epoch() {
+            return ((long) cluster.selfMember().upNumber() << 20) + restarts;
+        }
+
+        String self() {
+            return selfAddress().toString();
+        }
+
+        /** Names by unique address. */
+        Map<String, String> members() {
+            return members;
+        }
+
+        boolean reachable(String member) {
+            return members.containsKey(member) && !unreachable.contains(member);
+        }
+
+        private UniqueAddress selfAddress() {
+            return cluster.selfMember().uniqueAddress();
+        }
+
+        private static String name(Member member) {
+            return ClusterMembers.configuredName(member)
+                    .orElseGet(() -> member.address().toString());
+        }
+    }
+}

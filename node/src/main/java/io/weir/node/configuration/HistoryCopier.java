@@ -1,0 +1,79 @@
+package io.weir.node.configuration;
+
+import io.weir.node.cluster.NodeCalls;
+import io.weir.node.configuration.RevisionStore.Stored;
+import io.weir.protocol.cluster.ConfigMark;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Copies the revisions that were made while this node was not a member. One thread at a time. */
+final class HistoryCopier {
+    static final Duration INTERVAL = Duration.ofSeconds(5);
+
+    private static final Logger LOG = LoggerFactory.getLogger(HistoryCopier.class);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
+    private static final NodeCalls.Topic<Long, Stored> REVISION =
+            new NodeCalls.Topic<>("config-revision", Long.class, Stored.class);
+
+    private final RevisionStore store;
+    private final NodeCalls calls;
+    /** The live revision for which nothing more can be copied. */
+    private long completed;
+
+    HistoryCopier(RevisionStore store, NodeCalls calls, Executor blocking) {
+        this.store = store;
+        this.calls = calls;
+        calls.serve(REVISION, number -> CompletableFuture.supplyAsync(() -> read(number), blocking));
+    }
+
+    private Stored read(long number) {
+        try {
+            return store.read(number);
+        } catch (IOException missingOrCorrupt) {
+            return new Stored(ConfigMark.NONE, "");
+        }
+    }
+
+    /** Blocks. */
+    void poll() {
+        long live = store.state().live();
+        if (live == completed) {
+            return;
+        }
+        completed = live;
+        try {
+            Map<String, ConfigMark> kept = store.kept();
+            ConfigMark mark = kept.get(Long.toString(live));
+            for (int count = 1; mark != null && mark.base() > 0 && count < RevisionStore.MAX_REVISIONS; count++) {
+                ConfigMark parent = kept.get(Long.toString(mark.base()));
+                mark = parent != null && mark.follows(parent) ? parent : copyParent(mark);
+            }
+        } catch (IOException | RuntimeException e) {
+            LOG.warn("Earlier revisions could not be stored: {}", e.toString());
+        }
+    }
+
+    private @Nullable ConfigMark copyParent(ConfigMark mark) throws IOException {
+        for (String node : calls.members()) {
+            try {
+                Stored parent = calls.call(node, REVISION, mark.base(), TIMEOUT)
+                        .toCompletableFuture()
+                        .join();
+                if (mark.follows(parent.mark())) {
+                    store.addEarlier(parent);
+                    return parent.mark();
+                }
+            } catch (CompletionException e) {
+                completed = 0; // ask again at the next poll
+            }
+        }
+        return null;
+    }
+}

@@ -1,0 +1,224 @@
+package io.weir.node.configuration;
+
+import io.weir.config.change.ConfigDiff;
+import io.weir.config.change.ConfigDiff.ResourceChange;
+import io.weir.config.model.EnumNames;
+import io.weir.config.model.GatewayConfig;
+import io.weir.config.parse.Configuration;
+import io.weir.config.parse.Parts;
+import io.weir.config.parse.Parts.Pending;
+import io.weir.node.admin.AdminException;
+import io.weir.node.admin.AdminRequest;
+import io.weir.node.admin.AdminRequest.AdminCaller;
+import io.weir.node.admin.AdminResponses;
+import io.weir.node.admin.AdminRole;
+import io.weir.node.admin.AdminRoutes;
+import io.weir.node.admin.ChangeOptions;
+import io.weir.node.admin.ConfigProblems;
+import io.weir.node.admin.ConfigService;
+import io.weir.protocol.admin.ConfigReport;
+import io.weir.protocol.admin.RevisionsReport;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.UnaryOperator;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+
+/** {@code /v1/config/revisions} and {@code /v1/config/confirm}. */
+final class HistoryResource {
+    private static final String REVISION = "/v1/config/revisions/{id}";
+    private static final String CONFIRM = "/v1/config/confirm";
+
+    private final ConfigService config;
+    private final ConfigChanges changes;
+    private final Executor blocking;
+
+    HistoryResource(ConfigService config, ConfigChanges changes, Executor blocking) {
+        this.config = config;
+        this.changes = changes;
+        this.blocking = blocking;
+    }
+
+    void register(AdminRoutes routes) {
+        routes.add("GET", "/v1/config/revisions", AdminRole.VIEWER, "earlier revisions stored on this node", this::list)
+                .add("GET", REVISION, AdminRole.VIEWER, "one of them", this::get)
+                .add("GET", REVISION + "/diff", AdminRole.VIEWER, "compares two revisions", this::diff)
+                .add("POST", REVISION + "/restore", AdminRole.ADMIN, "restores a revision", this::restore)
+                .alsoForParts()
+                .add("GET", CONFIRM, AdminRole.VIEWER, "the change that waits for confirmation", this::pending)
+                .add(
+                        "POST",
+                        CONFIRM,
+                        AdminRole.ADMIN,
+                        "keeps the pending change",
+                        call -> decide(call, "confirmed", Parts::confirmed))
+                .alsoForParts()
+                .add(
+                        "DELETE",
+                        CONFIRM,
+                        AdminRole.ADMIN,
+                        "rolls the pending change back",
+                        call -> decide(call, "rolled back", Parts::rolledBack))
+                .alsoForParts();
+    }
+
+    private CompletionStage<HttpResponse> list(AdminRequest call) {
+        call.allowQuery();
+        return config.history()
+                .thenApply(all -> AdminResponses.json(
+                        200,
+                        new RevisionsReport(
+                                all.stream().map(HistoryResource::report).toList())));
+    }
+
+    private static RevisionsReport.Revision report(ConfigService.Revision one) {
+        return new RevisionsReport.Revision(
+                one.id(),
+                one.number(),
+                EnumNames.of(one.state()),
+                Instant.ofEpochMilli(one.atMillis()).toString(),
+                one.author(),
+                one.note().message(),
+                one.note().objects(),
+                one.note().changed());
+    }
+
+    private CompletionStage<Parts> parts(String id) {
+        return config.revision(id).thenApply(text -> Parts.of(text.orElseThrow(() -> unknown(id))));
+    }
+
+    private static AdminException unknown(String id) {
+        return AdminException.of(
+                404,
+                "not-found",
+                "This node does not have that revision",
+                "Revision " + id + " is not among those that GET /v1/config/revisions lists.");
+    }
+
+    private CompletionStage<HttpResponse> get(AdminRequest call) {
+        call.allowQuery("part");
+        String part = call.query("part").orElse(Parts.MAIN);
+        return parts(call.segment("id"))
+                .thenApplyAsync(
+                        parts -> ConfigResource.shown(call, part, ConfigResource.existing(parts, part))
+                                .addHeader(AdminResponses.header(
+                                        "Weir-Parts",
+                                        String.join(",", parts.texts().keySet()))),
+                        blocking);
+    }
+
+    private CompletionStage<HttpResponse> diff(AdminRequest call) {
+        call.allowQuery("to");
+        String id = call.segment("id");
+        Optional<String> to = call.query("to")
+                .map(other -> other.equals("live") ? Long.toString(config.live().revision()) : other);
+        if (to.isPresent()) {
+            return compare(call, id, to.get());
+        }
+        return config.history()
+                .thenCompose(all -> compare(
+                        call,
+                        Long.toString(all.stream()
+                                .filter(one -> one.id().equals(id))
+                                .findFirst()
+                                .orElseThrow(() -> unknown(id))
+                                .base()),
+                        id));
+    }
+
+    private CompletionStage<HttpResponse> compare(AdminRequest call, String from, String to) {
+        CompletionStage<Parts> first =
+                from.equals("0") ? CompletableFuture.completedFuture(Configuration.EMPTY.parts()) : parts(from);
+        return first.thenCombineAsync(
+                parts(to),
+                (before, after) -> {
+                    List<ResourceChange> changed = ConfigDiff.between(model(from, before), model(to, after));
+                    return AdminResponses.json(
+                            200,
+                            new RevisionsReport.Diff(
+                                    from,
+                                    to,
+                                    changed.stream()
+                                            .map(ResourceChange::toString)
+                                            .toList(),
+                                    changed.stream().map(ResourceChange::report).toList(),
+                                    PartAccess.diff(call.caller(), before, after)));
+                },
+                blocking);
+    }
+
+    /** The mistakes are not shown, because they quote the text. */
+    private GatewayConfig model(String id, Parts parts) {
+        return config.read(parts.stored(), Parts.MAIN)
+                .document()
+                .orElseThrow(() -> AdminException.of(
+                        422,
+                        "invalid-document",
+                        "Invalid configuration",
+                        "This release cannot read revision " + id + "."));
+    }
+
+    private CompletionStage<HttpResponse> restore(AdminRequest call) {
+        call.allowQuery("dry-run", "confirm", "part");
+        Optional<String> part = PartAccess.named(call);
+        part.ifPresent(name -> PartAccess.require(call.caller(), name));
+        String id = call.segment("id");
+        ChangeOptions options = ChangeOptions.of(
+                        call,
+                        "restored " + part.map(name -> "part " + name + " of ").orElse("") + "revision " + id)
+                .ofRevision();
+        return parts(id)
+                .thenCompose(
+                        earlier -> changes.submit(call, new ConfigChange(options, Optional.empty(), live -> part.map(
+                                        name -> live.with(name, ConfigResource.existing(earlier, name)))
+                                .orElseGet(earlier::confirmed))));
+    }
+
+    private CompletionStage<HttpResponse> pending(AdminRequest call) {
+        call.allowQuery();
+        return AdminResponses.ok(new ConfigReport.Confirmation(Parts.pendingOf(
+                        ConfigProblems.requireLive(config).configuration().text())
+                .map(ConfigChanges::report)
+                .orElse(null)));
+    }
+
+    private CompletionStage<HttpResponse> decide(AdminRequest call, String verb, UnaryOperator<Parts> decision) {
+        call.allowQuery("dry-run", "base");
+        int base = call.number("base", 0, Integer.MAX_VALUE, -1);
+        ConfigProblems.requireLive(config);
+        long shown = base >= 0
+                ? base
+                : Parts.pendingOf(config.live().configuration().text())
+                        .orElseThrow(HistoryResource::nothingPending)
+                        .base();
+        AdminCaller caller = call.caller();
+        return changes.submit(
+                call,
+                new ConfigChange(
+                        ChangeOptions.of(call, verb + " the change after revision " + shown)
+                                .ofRevision(),
+                        Optional.empty(),
+                        parts -> {
+                            Pending pending = parts.pending()
+                                    .filter(change -> change.base() == shown)
+                                    .orElseThrow(HistoryResource::nothingPending);
+                            if (caller.isLimited()
+                                    && !(pending.by().equals(caller.name())
+                                            && pending.parts().stream().allMatch(caller::owns))) {
+                                throw PartAccess.denied(caller, "decide on the change by " + pending.by());
+                            }
+                            return decision.apply(parts);
+                        }));
+    }
+
+    private static AdminException nothingPending() {
+        return AdminException.of(
+                409,
+                "nothing-pending",
+                "No such change waits for confirmation",
+                "GET /v1/config/revisions shows whether it was confirmed or rolled back.");
+    }
+}

@@ -1,0 +1,81 @@
+package io.weir.node.configuration;
+
+import io.weir.config.parse.Configuration;
+import io.weir.node.admin.ConfigService;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** This node's live configuration. Readable from any thread, written only by the agent. */
+final class LiveConfigState {
+    private volatile ConfigService.Live live = new ConfigService.Live(0, "", Configuration.EMPTY);
+    private final Map<Long, String> hashes = new ConcurrentHashMap<>();
+    private final Map<String, Configuration> proposed = new ConcurrentHashMap<>();
+    private volatile boolean caughtUp;
+    private volatile boolean awaitsInitial;
+    private volatile String failure = "";
+
+    /** @param awaitsInitial the node has a configuration to propose if the cluster has none */
+    LiveConfigState(boolean awaitsInitial) {
+        this.awaitsInitial = awaitsInitial;
+    }
+
+    ConfigService.Live live() {
+        return live;
+    }
+
+    void activated(ConfigService.Live next) {
+        live = next;
+        failure = "";
+        addAncestor(next.revision(), next.hash());
+    }
+
+    /** Caches a local proposal, so that staging it here needs no transfer and no second parse. */
+    void propose(String hash, Configuration configuration) {
+        proposed.put(hash, configuration);
+    }
+
+    void withdraw(String hash) {
+        proposed.remove(hash);
+    }
+
+    Optional<Configuration> proposed(String hash) {
+        return Optional.ofNullable(proposed.get(hash));
+    }
+
+    /** Records the live revision or one of its ancestors. */
+    void addAncestor(long revision, String hash) {
+        hashes.put(revision, hash);
+    }
+
+    /** Empty: not known. */
+    String hashOf(long revision) {
+        return hashes.getOrDefault(revision, "");
+    }
+
+    void caughtUp() {
+        caughtUp = true;
+    }
+
+    /** The cluster rejected the initial configuration. */
+    void initialRefused(String reason) {
+        awaitsInitial = false;
+        failure = reason;
+    }
+
+    /** @return whether the reason changed */
+    boolean failed(String reason) {
+        boolean known = reason.equals(failure);
+        failure = reason;
+        return !known;
+    }
+
+    /** Why this node cannot apply the cluster's live revision; empty if there is no known failure. */
+    String failure() {
+        return failure;
+    }
+
+    boolean ready() {
+        return caughtUp && !(awaitsInitial && live.revision() == 0);
+    }
+}

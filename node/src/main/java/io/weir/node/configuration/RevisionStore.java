@@ -1,0 +1,307 @@
+package io.weir.node.configuration;
+
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.weir.node.admin.ConfigService.Revision;
+import io.weir.node.admin.ConfigService.RevisionState;
+import io.weir.node.support.PrivateFiles;
+import io.weir.protocol.cluster.ConfigMark;
+import io.weir.protocol.hash.Sha256;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Revisions on disk. {@code state} names the live and candidate revisions; {@code revision-N} holds a mark and its
+ * configuration. A revision whose number was also used by a divergent history becomes {@code apart-N-HASH}. Each file
+ * starts with the SHA-256 of the rest, and is synced and then renamed into place. Blocks; only reads and {@link #addEarlier} are thread-safe.
+ */
+final class RevisionStore {
+    /** Older revisions are deleted. */
+    static final int MAX_REVISIONS = 100;
+
+    private static final int HASH_CHARACTERS = 64;
+
+    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final String REVISION = "revision-";
+    private static final String APART = "apart-";
+    private static final Pattern ID = Pattern.compile("\\d{1,18}(-[0-9a-f]{8})?");
+    private static final Logger LOG = LoggerFactory.getLogger(RevisionStore.class);
+
+    private final Path directory;
+    private volatile State state;
+
+    /**
+     * @param candidate 0 if none
+     * @param highest the highest number that must not be reused
+     */
+    record State(long live, long candidate, long highest) {}
+
+    /** @param text the configuration as it was submitted */
+    record Stored(ConfigMark mark, String text) {}
+
+    private RevisionStore(Path directory, State state) {
+        this.directory = directory;
+        this.state = state;
+    }
+
+    /** @throws IOException also for a corrupt file, naming it and the remedy */
+    static RevisionStore open(Path directory) throws IOException {
+        Files.createDirectories(directory);
+        Path file = directory.resolve("state");
+        State state = Files.exists(file) ? JSON.readValue(unseal(file), State.class) : new State(0, 0, 0);
+        RevisionStore store = new RevisionStore(directory, state);
+        store.live();
+        return store;
+    }
+
+    State state() {
+        return state;
+    }
+
+    Optional<Stored> live() throws IOException {
+        return state.live() == 0 ? Optional.empty() : Optional.of(read(state.live()));
+    }
+
+    Stored read(long number) throws IOException {
+        return read(file(number));
+    }
+
+    /** Reads a revision by its id from {@link #kept}; empty if there is none. */
+    Optional<Stored> read(String id) throws IOException {
+        if (!ID.matcher(id).matches()) {
+            return Optional.empty();
+        }
+        Path file = directory.resolve((id.indexOf('-') < 0 ? REVISION : APART) + id);
+        return Files.exists(file) ? Optional.of(read(file)) : Optional.empty();
+    }
+
+    /** The stored revisions that were once live, by id. */
+    Map<String, ConfigMark> kept() throws IOException {
+        Map<String, ConfigMark> kept = new TreeMap<>();
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, "{revision,apart}-*")) {
+            for (Path file : files) {
+                String id = id(file);
+                if (ID.matcher(id).matches() && !id.equals(Long.toString(state.candidate()))) {
+                    readMark(file).ifPresent(mark -> kept.put(id, mark));
+                }
+            }
+        }
+        return kept;
+    }
+
+    /** Reads an earlier revision; empty if corrupt, which is fatal only for the live one. */
+    private static Optional<Stored> readWhole(Path file) {
+        try {
+            return Optional.of(read(file));
+        } catch (IOException e) {
+            LOG.warn("{} cannot be read and is skipped", file);
+            return Optional.empty();
+        }
+    }
+
+    private static Stored read(Path file) throws IOException {
+        String text = unseal(file);
+        int end = text.indexOf('\n');
+        ConfigMark mark = mark(text.substring(0, end));
+        return new Stored(mark, text.substring(end + 1));
+    }
+
+    /** The note is a second JSON value on the line, which earlier releases do not read. */
+    private static String header(ConfigMark mark) throws IOException {
+        return JSON.writeValueAsString(mark.with(null))
+                + (mark.note() == null ? "" : " " + JSON.writeValueAsString(mark.note())) + "\n";
+    }
+
+    private static ConfigMark mark(String header) throws IOException {
+        try (JsonParser parser = JSON.createParser(header)) {
+            ConfigMark mark = parser.readValueAs(ConfigMark.class);
+            return parser.nextToken() == null ? mark : mark.with(parser.readValueAs(ConfigMark.Note.class));
+        }
+    }
+
+    /** Skips the text, which may have megabytes. Empty if the file is corrupt or has just been deleted. */
+    private static Optional<ConfigMark> readMark(Path file) {
+        try (BufferedReader lines = Files.newBufferedReader(file)) {
+            lines.readLine(); // the checksum
+            return Optional.of(mark(Objects.requireNonNullElse(lines.readLine(), "")));
+        } catch (IOException e) {
+            if (Files.exists(file)) {
+                LOG.warn("{} cannot be read and is skipped", file);
+            }
+            return Optional.empty();
+        }
+    }
+
+    /** Stores an ancestor of the live revision that this node has missed. */
+    void addEarlier(Stored revision) throws IOException {
+        if (revision.mark().number() < state.live()) {
+            setApart(revision.mark());
+            write(file(revision.mark().number()), header(revision.mark()) + revision.text());
+        }
+    }
+
+    /** Stores a staged, undecided revision, replacing any other candidate. */
+    void keepCandidate(ConfigMark mark, String text) throws IOException {
+        discard(false);
+        setApart(mark);
+        write(file(mark.number()), header(mark) + text);
+        save(new State(state.live(), mark.number(), state.highest()));
+    }
+
+    /** Makes the candidate this node's live revision. */
+    void commit(long number) throws IOException {
+        save(new State(number, 0, Math.max(state.highest(), number)));
+        try {
+            deleteOld();
+        } catch (IOException e) {
+            // The revision is already durable, so a failed cleanup must not fail the commit.
+            LOG.warn("Old revisions could not be deleted: {}", e.toString());
+        }
+    }
+
+    /** Stores a decided revision in one step, replacing the live one and any candidate. */
+    void adopt(ConfigMark mark, String text) throws IOException {
+        discard(false);
+        setApart(mark);
+        write(file(mark.number()), header(mark) + text);
+        commit(mark.number());
+    }
+
+    /** Keeps a revision retrievable that was acknowledged under this number in a divergent history. */
+    private void setApart(ConfigMark next) throws IOException {
+        Path file = file(next.number());
+        Optional<Stored> stored = Files.exists(file) ? readWhole(file) : Optional.empty();
+        if (stored.isPresent() && !stored.get().mark().same(next)) {
+            ConfigMark before = stored.get().mark();
+            Path apart = directory.resolve(
+                    APART + before.number() + "-" + before.hash().substring(0, 8));
+            Files.move(file, apart, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+        }
+    }
+
+    /** @param burn whether its number must never be reused */
+    void discard(boolean burn) throws IOException {
+        long candidate = state.candidate();
+        if (candidate != 0) {
+            save(new State(state.live(), 0, burn ? Math.max(state.highest(), candidate) : state.highest()));
+            if (candidate != state.live()) {
+                Files.deleteIfExists(file(candidate));
+            }
+        }
+    }
+
+    /** Prevents reuse of all numbers up to this one. */
+    void burn(long highest) throws IOException {
+        save(new State(state.live(), state.candidate(), Math.max(state.highest(), highest)));
+    }
+
+    private void save(State next) throws IOException {
+        write(directory.resolve("state"), JSON.writeValueAsString(next));
+        state = next;
+    }
+
+    private void deleteOld() throws IOException {
+        deleteOld(REVISION, file(state.live()));
+        deleteOld(APART, file(state.live()));
+    }
+
+    private void deleteOld(String prefix, Path live) throws IOException {
+        List<Map.Entry<Long, Path>> old = new ArrayList<>();
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, prefix + "*")) {
+            for (Path file : files) {
+                if (!file.equals(live) && ID.matcher(id(file)).matches()) {
+                    old.add(Map.entry(number(file), file));
+                }
+            }
+        }
+        old.sort(Map.Entry.comparingByKey());
+        for (Map.Entry<Long, Path> file : old.subList(0, Math.max(0, old.size() - MAX_REVISIONS + 1))) {
+            Files.deleteIfExists(file.getValue());
+        }
+    }
+
+    private static String id(Path file) {
+        String name = file.getFileName().toString();
+        return name.substring(name.indexOf('-') + 1);
+    }
+
+    private static long number(Path file) {
+        return Long.parseLong(id(file).split("-", 2)[0]);
+    }
+
+    private Path file(long number) {
+        return directory.resolve(REVISION + number);
+    }
+
+    private static String unseal(Path file) throws IOException {
+        byte[] bytes = Files.readAllBytes(file);
+        int from = HASH_CHARACTERS + 1;
+        if (bytes.length < from
+                || bytes[HASH_CHARACTERS] != '\n'
+                || !Sha256.hex(ByteBuffer.wrap(bytes, from, bytes.length - from))
+                        .equals(new String(bytes, 0, HASH_CHARACTERS, StandardCharsets.ISO_8859_1))) {
+            throw new IOException(file + " is damaged; remove " + file.getParent()
+                    + " to let this node fetch the configuration from the cluster again");
+        }
+        return new String(bytes, from, bytes.length - from, StandardCharsets.UTF_8);
+    }
+
+    private void write(Path target, String text) throws IOException {
+
+        ByteBuffer content = ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8));
+        ByteBuffer seal = ByteBuffer.wrap((Sha256.hex(content.duplicate()) + "\n").getBytes(StandardCharsets.US_ASCII));
+        PrivateFiles.replace(target, seal, content);
+    }
+
+    /**
+     * Determines which of a node's revisions are ancestors of the live one. Pure. Returns the revisions newest first.
+     *
+     * @param kept the stored revisions by id
+     */
+    static List<Revision> ancestors(Map<String, ConfigMark> kept, ConfigMark live) {
+        Set<ConfigMark> led = new HashSet<>();
+
+        ConfigMark next = live;
+        while (next != null && led.add(next)) {
+
+            ConfigMark after = next;
+            next = kept.values().stream().filter(after::follows).findFirst().orElse(null);
+        }
+        // From this number on, all ancestors are known.
+        long knownFrom = led.stream().mapToLong(ConfigMark::base).min().orElseThrow();
+        List<Revision> all = new ArrayList<>();
+        kept.forEach((id, mark) -> {
+            boolean apart = !led.contains(mark) && mark.number() >= knownFrom;
+            RevisionState state =
+                    mark.same(live) ? RevisionState.LIVE : apart ? RevisionState.APART : RevisionState.EARLIER;
+            all.add(new Revision(
+                    id,
+                    mark.number(),
+                    state,
+                    mark.atMillis(),
+                    mark.author(),
+                    mark.base(),
+                    Objects.requireNonNullElse(mark.note(), ConfigMark.Note.NONE)));
+        });
+        all.sort(Comparator.comparingLong(Revision::number).reversed().thenComparing(Revision::id));
+        return all;
+    }
+}

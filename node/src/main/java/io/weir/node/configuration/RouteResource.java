@@ -1,0 +1,113 @@
+package io.weir.node.configuration;
+
+import io.weir.config.model.Api;
+import io.weir.config.model.EnumNames;
+import io.weir.config.model.Route;
+import io.weir.config.model.Route.Action;
+import io.weir.config.model.Route.Match;
+import io.weir.config.parse.ConfigText;
+import io.weir.node.admin.AdminExtension;
+import io.weir.node.admin.AdminRequest;
+import io.weir.node.admin.AdminResponses;
+import io.weir.node.admin.AdminRole;
+import io.weir.node.admin.AdminRoutes;
+import io.weir.node.admin.AdminServices;
+import io.weir.node.admin.ConfigProblems;
+import io.weir.node.admin.ConfigService;
+import io.weir.protocol.admin.RoutesReport;
+import java.time.LocalDate;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+
+/** {@code /v1/routes}: the live routes and API versions, in configuration order. */
+public final class RouteResource implements AdminExtension {
+    private final ConfigService config;
+
+    public RouteResource(ConfigService config) {
+        this.config = config;
+    }
+
+    @Override
+    public void register(AdminRoutes routes, AdminServices ports, ActorSystem<?> system) {
+        routes.add("GET", "/v1/routes", AdminRole.VIEWER, "routes and API versions", this::get);
+    }
+
+    CompletionStage<HttpResponse> get(AdminRequest call) {
+        call.allowQuery();
+        ConfigService.Live live = ConfigProblems.requireLive(config);
+        List<RoutesReport.Route> routes = new ArrayList<>();
+        ConfigText.Secrets secrets =
+                call.caller().role().includes(AdminRole.ADMIN) ? ConfigText.Secrets.SHOWN : ConfigText.Secrets.HIDDEN;
+        live.document().routes().forEach(route -> routes.add(ofRoute(route, secrets)));
+        for (Api api : live.document().apis()) {
+            api.versions().forEach(version -> routes.add(ofVersion(api, version)));
+        }
+        return AdminResponses.ok(new RoutesReport(live.revision(), routes));
+    }
+
+    private static RoutesReport.Route ofRoute(Route route, ConfigText.Secrets secrets) {
+        Match match = route.match();
+        return new RoutesReport.Route(
+                route.name(),
+                match.hosts(),
+                match.pathText(),
+                "",
+                match.methods(),
+                fields(match.headers(), secrets),
+                fields(match.query(), secrets),
+                fields(match.cookies(), secrets),
+                match.priority(),
+                match.listeners(),
+                route.policies(),
+                to(route.action()),
+                "",
+                "");
+    }
+
+    private static RoutesReport.Route ofVersion(Api api, Api.Version version) {
+        List<String> policies = new ArrayList<>(api.policies());
+        policies.addAll(version.policies());
+        return new RoutesReport.Route(
+                api.name() + "/" + version.name(),
+                api.hosts(),
+                api.path(),
+                versionBy(api.versioning()),
+                List.of(),
+                List.of(),
+                List.of(),
+                List.of(),
+                0,
+                List.of(),
+                policies,
+                to(version.to()),
+                version.deprecated().map(LocalDate::toString).orElse(""),
+                version.sunset().map(LocalDate::toString).orElse(""));
+    }
+
+    private static String versionBy(Api.Versioning versioning) {
+        String by = EnumNames.of(versioning.by());
+        return versioning.name().isEmpty() ? by : by + ":" + versioning.name();
+    }
+
+    private static List<String> fields(List<Match.FieldMatch> matches, ConfigText.Secrets secrets) {
+        return matches.stream()
+                .map(match -> ConfigText.describe(match, secrets))
+                .toList();
+    }
+
+    private static List<String> to(Action action) {
+        if (action instanceof Action.Forward forward) {
+            return forward.targets().stream()
+                    .map(target -> target.upstream()
+                            + (forward.targets().size() == 1 ? "" : " (weight " + target.weight() + ")"))
+                    .toList();
+        }
+        if (action instanceof Action.Redirect redirect) {
+            return List.of("redirect " + redirect.status() + " " + redirect.location());
+        }
+        return List.of("respond " + ((Action.Respond) action).status());
+    }
+}

@@ -1,0 +1,173 @@
+package io.weir.node.dataplane.decide;
+
+import io.weir.node.certificates.decide.CertificateHosts;
+import io.weir.node.dataplane.decide.ClientHello.KeyType;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Selects a listener's certificate by SNI: exact name, then wildcard, then the default. Among several it picks a key
+ * type that the client supports, ECDSA before RSA. Immutable.
+ *
+ * @param <C> a certificate ready for use
+ */
+public final class CertificateTable<C> {
+    /** @param order lower is preferred */
+    private record Candidate<C>(C certificate, KeyType key, CoveredNames names, int order) {}
+
+    private final Map<String, List<Candidate<C>>> exact = new HashMap<>();
+    private final Map<String, List<Candidate<C>>> bySuffix = new HashMap<>();
+    private final List<Candidate<C>> standard;
+    private final boolean strict;
+
+    /** Accessors for a certificate's properties. */
+    public interface Description<C> {
+        CoveredNames names(C certificate);
+
+        KeyType key(C certificate);
+    }
+
+    /**
+     * @param standard the default for a missing or unknown server name; null for none
+     * @param strict whether to reject such clients
+     */
+    public CertificateTable(List<C> certificates, @Nullable C standard, boolean strict, Description<C> description) {
+        this.strict = strict;
+        List<Candidate<C>> all = new ArrayList<>();
+        for (C certificate : certificates) {
+            KeyType key = description.key(certificate);
+            int order = key == KeyType.RSA ? certificates.size() + all.size() : all.size();
+            all.add(new Candidate<>(certificate, key, description.names(certificate), order));
+        }
+        all.sort(java.util.Comparator.comparingInt(Candidate::order));
+        for (Candidate<C> one : all) {
+            one.names.names().exact().forEach(name -> exact.computeIfAbsent(name, any -> new ArrayList<>())
+                    .add(one));
+            one.names.names().wildcards().forEach(name -> bySuffix.computeIfAbsent(name, any -> new ArrayList<>())
+                    .add(one));
+        }
+        this.standard = standard == null ? List.of() : group(all, standard, description.names(standard));
+    }
+
+    /** The default certificate and those with identical names, which offer alternative key types. */
+    private static <C> List<Candidate<C>> group(List<Candidate<C>> all, C standard, CoveredNames names) {
+        return all.stream()
+                .filter(one ->
+                        one.certificate.equals(standard) || one.names.names().equals(names.names()))
+                .toList();
+    }
+
+    /** Null if the client must be rejected (unrecognized_name, RFC 6066 §3). */
+    public @Nullable C choose(ClientHello hello) {
+        String name = hello.serverName();
+        List<Candidate<C>> named = name.isEmpty() ? null : exact.get(name);
+        if (named == null && !name.isEmpty()) {
+            int dot = name.indexOf('.');
+            named = dot > 0 ? bySuffix.get(name.substring(dot)) : null;
+        }
+        if (named != null) {
+            return fitting(named, hello);
+        }
+        return strict || standard.isEmpty() ? null : fitting(standard, hello);
+    }
+
+    private C fitting(List<Candidate<C>> candidates, ClientHello hello) {
+        for (Candidate<C> candidate : candidates) {
+            if (hello.keys().contains(candidate.key)) {
+                return candidate.certificate;
+            }
+        }
+        return candidates.get(0).certificate;
+    }
+
+    /** The hosts that a certificate covers, for allocation-free lookups on the request path. Immutable. */
+    public static final class CoveredNames {
+        private final CertificateHosts names;
+        private final NameBytes exact;
+        private final NameBytes suffixes;
+
+        public CoveredNames(CertificateHosts names) {
+            this.names = names;
+            exact = new NameBytes(bytes(names.exact()));
+            suffixes = new NameBytes(bytes(names.wildcards()));
+        }
+
+        private static List<byte[]> bytes(Set<String> names) {
+            List<byte[]> all = new ArrayList<>();
+            names.forEach(name -> all.add(name.getBytes(StandardCharsets.ISO_8859_1)));
+            return all;
+        }
+
+        /**
+         * Whether the lower-case, portless host {@code buffer[start, end)} is covered. A wildcard matches one label; a
+         * trailing dot is ignored.
+         */
+        public boolean covers(byte[] buffer, int start, int end) {
+            int last = end > start && buffer[end - 1] == '.' ? end - 1 : end;
+            if (exact.contains(buffer, start, last)) {
+                return true;
+            }
+            if (suffixes.isEmpty()) {
+                return false;
+            }
+            int dot = start;
+            while (dot < last && buffer[dot] != '.') {
+                dot++;
+            }
+            return dot > start && suffixes.contains(buffer, dot, last);
+        }
+
+        public CertificateHosts names() {
+            return names;
+        }
+
+        /** A set of byte strings with allocation-free lookups. Open addressing, at most half full. Immutable. */
+        private static final class NameBytes {
+            private final byte[][] slots;
+
+            NameBytes(List<byte[]> names) {
+                slots = new byte[Integer.highestOneBit(Math.max(1, names.size()) * 2) * 2][];
+                for (byte[] name : names) {
+                    int slot = hash(name, 0, name.length) & slots.length - 1;
+                    while (slots[slot] != null) {
+                        slot = slot + 1 & slots.length - 1;
+                    }
+                    slots[slot] = name;
+                }
+                empty = names.isEmpty();
+            }
+
+            private final boolean empty;
+
+            boolean isEmpty() {
+                return empty;
+            }
+
+            boolean contains(byte[] buffer, int start, int end) {
+                int slot = hash(buffer, start, end) & slots.length - 1;
+                while (slots[slot] != null) {
+                    byte[] name = slots[slot];
+                    if (Arrays.equals(name, 0, name.length, buffer, start, end)) {
+                        return true;
+                    }
+                    slot = slot + 1 & slots.length - 1;
+                }
+                return false;
+            }
+
+            private static int hash(byte[] buffer, int start, int end) {
+                int hash = 0;
+                for (int i = start; i < end; i++) {
+                    hash = hash * 31 + buffer[i];
+                }
+                return hash ^ hash >>> 16;
+            }
+        }
+    }
+}

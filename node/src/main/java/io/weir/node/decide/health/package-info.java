@@ -1,8 +1,0 @@
-/**
- * Derives endpoint health from observations. Pure; the same data gives the same result on every node. Start with {@code
- * HealthStatus}.
- */
-@NullMarked
-package io.weir.node.decide.health;
-
-import org.jspecify.annotations.NullMarked;

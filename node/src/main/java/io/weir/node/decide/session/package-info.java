@@ -1,5 +1,0 @@
-/** Assigns learned sessions to endpoints. Pure; the caller supplies the time. Start with {@code SessionTable}. */
-@NullMarked
-package io.weir.node.decide.session;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,278 @@
+package io.weir.node.discovery;
+
+import io.weir.config.formation.NodeSettings;
+import io.weir.node.cluster.Periodic;
+import io.weir.node.cluster.SharedEntries;
+import io.weir.node.state.Snapshots;
+import java.io.IOException;
+import java.net.UnknownHostException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.pekko.actor.Address;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.DispatcherSelector;
+import org.apache.pekko.cluster.typed.Cluster;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Follows the names of endpoints. Every node looks them up, but all use the result of one, the publisher of the name: servers
+ * may give each node other addresses, and sessions, hashes and health need the same. Another node becomes the publisher when
+ * that one is unreachable or its look-ups fail. Results are stored, so they also outlive a restart during an outage. Thread-safe.
+ */
+public final class ClusterDns implements HostResolver {
+    private static final Logger LOG = LoggerFactory.getLogger(ClusterDns.class);
+    private static final Duration TICK = Duration.ofMillis(250);
+    /** A configuration change waits no longer for new names. */
+    private static final long PREFETCH_MILLIS = 1500;
+    /** How long a name is followed that only a staged or an earlier revision has. */
+    private static final long UNUSED_NANOS = Duration.ofMinutes(1).toNanos();
+
+    private static final int MAX_ADDRESSES = 500;
+    private static final int SHARDS = 32;
+    private static final int THREADS = 16;
+
+    private final Cluster cluster;
+    private final NodeSettings.Dns settings;
+    private final DnsClient client;
+    private final Snapshots snapshots;
+    private final SharedEntries entries;
+    private final ThreadPoolExecutor lookups;
+    private final Map<String, Followed> followed = new ConcurrentHashMap<>();
+    private final Map<String, Published> published = new ConcurrentHashMap<>();
+    private final AtomicBoolean changed = new AtomicBoolean();
+    private final AtomicLong failures = new AtomicLong();
+    private volatile Set<String> live = Set.of();
+
+    private static final class Followed {
+        final AtomicBoolean running = new AtomicBoolean();
+        final CompletableFuture<Void> first = new CompletableFuture<>();
+        volatile long dueNanos = System.nanoTime();
+        volatile long wantedNanos = System.nanoTime();
+        volatile @Nullable LastLookup last;
+
+        /** Since when every look-up has found that the name has no address, while no other node has published any. */
+        volatile OptionalLong emptySinceNanos = OptionalLong.empty();
+    }
+
+    /** @param publisher the uid of a member, or {@link #NOBODY} */
+    record Published(long publisher, List<Address> addresses) {
+        static final long NOBODY = 0;
+        static final Published NONE = new Published(NOBODY, List.of());
+
+        /** The entry after a look-up of node {@code self}, which found nothing if it failed. Known addresses keep their places. */
+        Published after(long self, boolean publisherIsLive, List<Address> found) {
+            if (found.isEmpty()) {
+                return publisher == self ? new Published(NOBODY, addresses) : this;
+            }
+            if (publisher != self && publisherIsLive) {
+                return this;
+            }
+            return new Published(
+                    self,
+                    Stream.concat(addresses.stream().filter(Set.copyOf(found)::contains), found.stream())
+                            .distinct()
+                            .limit(MAX_ADDRESSES)
+                            .toList());
+        }
+
+        String text() {
+            return publisher
+                    + addresses.stream()
+                            .map(one -> " " + one.ip() + "," + one.port() + "," + one.weight() + "," + one.priority())
+                            .collect(Collectors.joining());
+        }
+
+        static Published parse(String text) {
+            String[] words = text.split(" ");
+            return new Published(
+                    Long.parseLong(words[0]),
+                    Arrays.stream(words)
+                            .skip(1)
+                            .map(word -> word.split(","))
+                            .map(one -> new Address(
+                                    one[0],
+                                    Integer.parseInt(one[1]),
+                                    Integer.parseInt(one[2]),
+                                    Integer.parseInt(one[3])))
+                            .toList());
+        }
+    }
+
+    private ClusterDns(ActorSystem<?> system, NodeSettings.Dns settings, Snapshots snapshots) {
+        this.cluster = Cluster.get(system);
+        this.settings = settings;
+        this.snapshots = snapshots;
+        client = new DnsClient(
+                settings.servers(),
+                Optional.ofNullable(System.getProperty("jdk.net.hosts.file")).map(Path::of));
+        lookups = new ThreadPoolExecutor(THREADS, THREADS, 2, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), task -> {
+            Thread thread = new Thread(task, "weir-dns");
+            thread.setDaemon(true);
+            return thread;
+        });
+        lookups.allowCoreThreadTimeOut(true);
+        entries = SharedEntries.start(system, "dns", SHARDS, texts -> texts.forEach(this::onEntry));
+    }
+
+    /** Call before the node joins. */
+    public static ClusterDns start(ActorSystem<?> system, NodeSettings.Dns settings, Snapshots snapshots) {
+        ClusterDns dns = new ClusterDns(system, settings, snapshots);
+        snapshots.onActivate(snapshot -> dns.live = snapshot.document().dnsNames());
+        Periodic.start(
+                system, "dns", TICK, TICK, dns::tick, system.dispatchers().lookup(DispatcherSelector.blocking()));
+        return dns;
+    }
+
+    @Override
+    public List<Address> addresses(String name) {
+        return published.getOrDefault(name, Published.NONE).addresses;
+    }
+
+    @Override
+    public void prefetch(Collection<String> names) {
+        CompletableFuture.allOf(names.stream().map(name -> follow(name).first).toArray(CompletableFuture[]::new))
+                .completeOnTimeout(null, PREFETCH_MILLIS, TimeUnit.MILLISECONDS)
+                .join();
+    }
+
+    @Override
+    public Optional<LastLookup> lastLookup(String name) {
+        return Optional.ofNullable(followed.get(name)).map(state -> state.last);
+    }
+
+    /** Look-ups of this node that have failed. */
+    public long failures() {
+        return failures.get();
+    }
+
+    private void tick() {
+        live.forEach(this::follow);
+        long now = System.nanoTime();
+        List<String> unused = followed.entrySet().stream()
+                .filter(name -> now - name.getValue().wantedNanos > UNUSED_NANOS && !live.contains(name.getKey()))
+                .map(Map.Entry::getKey)
+                .toList();
+        unused.forEach(followed::remove);
+        entries.forget(unused);
+        if (changed.getAndSet(false)) {
+            snapshots.refreshEndpoints();
+        }
+    }
+
+    private Followed follow(String name) {
+        Followed state = followed.computeIfAbsent(name, any -> new Followed());
+        long now = System.nanoTime();
+        state.wantedNanos = now;
+        if (now - state.dueNanos >= 0 && state.running.compareAndSet(false, true)) {
+            lookups.execute(() -> {
+                try {
+                    lookUp(name, state);
+                } finally {
+                    state.running.set(false);
+                    state.first.complete(null);
+                }
+            });
+        }
+        return state;
+    }
+
+    private void lookUp(String name, Followed state) {
+        List<Address> found = List.of();
+        long ttlNanos = 0;
+        String error = "";
+        boolean empty = false;
+        try {
+            DnsClient.Result result = client.lookUp(name);
+            found = result.addresses();
+            ttlNanos = TimeUnit.SECONDS.toNanos(result.ttlSeconds());
+        } catch (IOException | RuntimeException e) {
+            failures.incrementAndGet();
+            empty = e instanceof UnknownHostException;
+            error = Objects.requireNonNullElse(e.getMessage(), e.toString());
+        }
+        LastLookup before = state.last;
+        boolean failedBefore = before != null && !before.error().isEmpty();
+        if (!error.isEmpty() && !failedBefore) {
+            LOG.warn(
+                    "the endpoint name {} cannot be resolved ({}); {}",
+                    name,
+                    error,
+                    addresses(name).isEmpty()
+                            ? "it is used as soon as it can"
+                            : "its last addresses stay in use"
+                                    + (empty ? " for " + settings.dropAfter().toSeconds() + " s" : ""));
+        } else if (error.isEmpty() && failedBefore) {
+            LOG.info("the endpoint name {} can be resolved again", name);
+        }
+        state.last = new LastLookup(Instant.now(), error);
+        state.dueNanos = System.nanoTime()
+                + Math.max(
+                        settings.minTtl().toNanos(), Math.min(settings.maxTtl().toNanos(), ttlNanos));
+        publish(name, state, found, empty);
+    }
+
+    private void publish(String name, Followed state, List<Address> found, boolean empty) {
+        Published before = published.getOrDefault(name, Published.NONE);
+        var members = cluster.state();
+        boolean isLive = members.members()
+                .exists(member -> member.uniqueAddress().longUid() == before.publisher
+                        && !members.unreachable().contains(member));
+        Published next = before.after(cluster.selfMember().uniqueAddress().longUid(), isLive, found);
+        boolean gone = empty && (!isLive || next.publisher == Published.NOBODY);
+        long now = System.nanoTime();
+        long since = state.emptySinceNanos.orElse(now);
+        state.emptySinceNanos = gone ? OptionalLong.of(since) : OptionalLong.empty();
+        // Another service may get the addresses of a name that no longer has them.
+        if (gone && now - since >= settings.dropAfter().toNanos()) {
+            next = Published.NONE;
+        }
+        if (!next.equals(before)) {
+            use(name, next);
+            entries.put(name, next.text());
+        }
+    }
+
+    private void onEntry(String name, String text) {
+        if (!text.isEmpty()) {
+            use(name, Published.parse(text));
+        } else { // another node has forgotten it: publish it again if it is still in use here
+            published.computeIfPresent(
+                    name,
+                    (same, known) ->
+                            followed.containsKey(name) ? new Published(Published.NOBODY, known.addresses) : null);
+        }
+    }
+
+    private void use(String name, Published next) {
+        Published before = published.put(name, next);
+        if (before == null || !before.addresses.equals(next.addresses)) {
+            changed.set(true);
+            if (live.contains(name)) {
+                LOG.info(
+                        "the endpoint name {} now has the addresses {}",
+                        name,
+                        next.addresses.stream().map(Address::text).toList());
+            }
+        }
+    }
+}

@@ -1,0 +1,167 @@
+package io.weir.node.discovery;
+
+import io.weir.config.model.Endpoint;
+import io.weir.config.model.HostPort;
+import io.weir.node.cluster.Periodic;
+import io.weir.node.cluster.SharedEntries;
+import io.weir.node.state.Snapshots;
+import io.weir.node.support.ReplicationResult;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.stream.Collectors;
+import org.apache.pekko.actor.Address;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Shares registrations between nodes. Each node lets them expire by its own clock. */
+public final class ClusterRegistrations implements RegistrationService {
+    private static final Logger LOG = LoggerFactory.getLogger(ClusterRegistrations.class);
+    private static final int SHARDS = 16;
+    private static final Duration TICK = Duration.ofMillis(250);
+
+    /** Expired entries are deleted late, so that a wrong clock affects only its own node. */
+    private static final Duration KEPT = Duration.ofHours(1);
+
+    private final Map<String, Registration> known = new ConcurrentSkipListMap<>();
+    private final Snapshots snapshots;
+    private final InstantSource clock;
+
+    private final SharedEntries entries;
+    private volatile Map<String, List<Endpoint>> live = Map.of();
+
+    /** Call before the node joins. */
+    public ClusterRegistrations(ActorSystem<?> system, Snapshots snapshots, InstantSource clock) {
+        this.snapshots = snapshots;
+        this.clock = clock;
+
+        synchronized (this) { // the listener must not run before the field is set
+            entries = SharedEntries.start(system, "registrations", SHARDS, this::changed);
+        }
+        Periodic.start(system, "registrations", TICK, TICK, this::tick, system.executionContext());
+    }
+
+    private void changed(Map<String, String> texts) {
+        texts.forEach((id, text) -> known.compute(id, (same, before) -> text.isEmpty() ? null : decode(id, text)));
+        apply();
+    }
+
+    private static Registration decode(String id, String text) {
+        String[] place = id.split(" ", 3);
+        String[] terms = text.split(" ", 3);
+        return new Registration(
+                place[0],
+                new Endpoint(
+                        Endpoint.Kind.HOST,
+                        new HostPort(place[1], Integer.parseInt(place[2])),
+                        Integer.parseInt(terms[1]),
+                        0,
+                        terms[2]),
+                Instant.parse(terms[0]));
+    }
+
+    private static String id(Registration registration) {
+        HostPort address = registration.endpoint().address();
+        return registration.upstream() + " " + address.host() + " " + address.port();
+    }
+
+    private void tick() {
+        if (known.isEmpty()) {
+            return;
+        }
+        apply();
+        if (!caughtUp()) {
+            return;
+        }
+        Instant old = clock.instant().minus(KEPT);
+        entries.forget(known.values().stream()
+                .filter(one -> one.expires().isBefore(old))
+                .map(ClusterRegistrations::id)
+                .toList());
+    }
+
+    private synchronized void apply() {
+        Map<String, List<Endpoint>> before = live;
+        live = all().stream()
+                .collect(Collectors.groupingBy(
+                        Registration::upstream, Collectors.mapping(Registration::endpoint, Collectors.toList())));
+        if (!live.equals(before)) {
+            for (Registration one : known.values()) {
+                if (before.getOrDefault(one.upstream(), List.of()).contains(one.endpoint())
+                        && !of(one.upstream()).contains(one.endpoint())) {
+                    LOG.info(
+                            "upstream {}: the registration of {} has expired",
+                            one.upstream(),
+                            one.endpoint().id());
+                }
+            }
+            snapshots.refreshEndpoints();
+        }
+    }
+
+    public boolean caughtUp() {
+        return entries.caughtUp();
+    }
+
+    public void wasAway() {
+        entries.wasAway();
+    }
+
+    public CompletionStage<Void> whenCaughtUp() {
+        return entries.whenCaughtUp();
+    }
+
+    public List<Endpoint> of(String upstream) {
+        return live.getOrDefault(upstream, List.of());
+    }
+
+    @Override
+    public List<Registration> all() {
+        Instant now = clock.instant();
+        // Nothing expires on a node that may have missed renewals.
+        boolean alone = !live.isEmpty() && !caughtUp();
+        return known.values().stream()
+                .filter(one -> one.expires().isAfter(now)
+                        || alone && of(one.upstream()).contains(one.endpoint()))
+                .toList();
+    }
+
+    @Override
+    public CompletionStage<ReplicationResult> put(Registration registration) {
+        return entries.put(
+                id(registration),
+                registration.expires() + " " + registration.endpoint().weight() + " "
+                        + registration.endpoint().zone());
+    }
+
+    @Override
+    public CompletionStage<ReplicationResult> remove(Registration registration) {
+        return entries.remove(id(registration));
+    }
+
+    /** The resolver with these registrations as a further source of endpoints. */
+    public HostResolver beside(HostResolver names) {
+        return new HostResolver() {
+            @Override
+            public List<Address> addresses(String name) {
+                return names.addresses(name);
+            }
+
+            @Override
+            public void prefetch(Collection<String> wanted) {
+                names.prefetch(wanted);
+            }
+
+            @Override
+            public List<Endpoint> registered(String upstream) {
+                return of(upstream);
+            }
+        };
+    }
+}

@@ -1,0 +1,145 @@
+package io.weir.node.discovery;
+
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.xbill.DNS.Cache;
+import org.xbill.DNS.Credibility;
+import org.xbill.DNS.Lookup;
+import org.xbill.DNS.Message;
+import org.xbill.DNS.Name;
+import org.xbill.DNS.NameTooLongException;
+import org.xbill.DNS.Section;
+import org.xbill.DNS.SimpleResolver;
+
+/**
+ * Sends queries as the resolvers of C libraries do. The DNS library alone would end the search at a name that has only other
+ * records, and take SERVFAIL or REFUSED of one server as final. Blocks; thread-safe.
+ */
+final class DnsServers {
+    private static final Duration TIMEOUT = Duration.ofSeconds(1);
+    private static final int MIN_ATTEMPTS = 3;
+
+    private final List<InetSocketAddress> addresses;
+    private final List<Name> search;
+    private final int ndots;
+
+    /** The server that had the last result, so that a dead one does not delay every query. */
+    private volatile int preferred;
+
+    DnsServers(List<InetSocketAddress> addresses, List<Name> search, int ndots) {
+        this.addresses = addresses;
+        this.search = search;
+        this.ndots = ndots;
+    }
+
+    /** A server has replied, but without a result. */
+    private static final class ServerFailure extends IOException {
+        private static final long serialVersionUID = 1L;
+
+        ServerFailure(String message) {
+            super(message);
+        }
+    }
+
+    /** Empty only if the servers have replied that there is no such record. */
+    List<org.xbill.DNS.Record> query(String name, int type, Cache cache) throws IOException {
+        ServerFailure failure = null;
+        for (Name candidate : candidates(Name.fromString(name))) {
+            try {
+                List<org.xbill.DNS.Record> records = ask(candidate, type, cache);
+                if (!records.isEmpty()) {
+                    return records;
+                }
+            } catch (ServerFailure e) {
+                failure = e;
+            }
+        }
+        if (failure != null) {
+            throw failure;
+        }
+        return List.of();
+    }
+
+    /** In the order of resolv.conf(5). */
+    private List<Name> candidates(Name name) throws NameTooLongException {
+        if (name.isAbsolute()) {
+            return List.of(name);
+        }
+        List<Name> all = new ArrayList<>();
+        for (Name domain : search) {
+            if (name.length() + domain.length() <= 255) {
+                all.add(Name.concatenate(name, domain));
+            }
+        }
+        all.add(name.labels() > ndots ? 0 : all.size(), Name.concatenate(name, Name.root));
+        return all;
+    }
+
+    private List<org.xbill.DNS.Record> ask(Name name, int type, Cache cache) throws IOException {
+        int first = preferred;
+        String error = "there is no server";
+        boolean replied = false;
+        // Further rounds are for lost datagrams.
+        for (int i = 0; i < addresses.size() || (!replied && !addresses.isEmpty() && i < MIN_ATTEMPTS); i++) {
+            int index = (first + i) % addresses.size();
+            Server server = new Server(addresses.get(index));
+            Lookup lookup = new Lookup(name, type);
+            lookup.setResolver(server);
+            lookup.setCache(cache);
+            lookup.setHostsFileParser(null);
+            lookup.setCredibility(Credibility.ADDITIONAL);
+            var records = lookup.run();
+            if (lookup.getResult() != Lookup.TRY_AGAIN && lookup.getResult() != Lookup.UNRECOVERABLE) {
+                preferred = index;
+                return records == null ? List.of() : List.of(records);
+            }
+            replied |= server.replied;
+            error = lookup.getErrorString();
+        }
+        throw replied ? new ServerFailure("DNS failed: " + error) : new IOException("DNS failed: " + error);
+    }
+
+    /** One server, for one look-up. */
+    private static final class Server extends SimpleResolver {
+        private static final int SIZE_WITHOUT_EDNS = 512;
+
+        boolean replied;
+
+        Server(InetSocketAddress address) {
+            super(address);
+            setTimeout(TIMEOUT);
+        }
+
+        @Override
+        public Message send(Message query) throws IOException {
+            Message reply = super.send(query);
+            replied = true;
+            if (!mayBeCut(reply)) {
+                return reply;
+            }
+            setTCP(true);
+            try {
+                Message whole = super.send(query);
+                return whole.getRcode() == reply.getRcode() ? whole : reply;
+            } catch (IOException noTcp) {
+                return reply;
+            } finally {
+                setTCP(false);
+            }
+        }
+
+        /** Consul leaves out records without setting the truncation flag. It measures the reply before names are compressed. */
+        private static boolean mayBeCut(Message reply) {
+            int bytes = 0;
+            for (int section : new int[] {Section.ANSWER, Section.ADDITIONAL}) {
+                for (var record : reply.getSection(section)) {
+                    bytes += record.toWire(section).length;
+                }
+            }
+            return 2 * bytes > (reply.getOPT() == null ? SIZE_WITHOUT_EDNS : DEFAULT_EDNS_PAYLOADSIZE);
+        }
+    }
+}

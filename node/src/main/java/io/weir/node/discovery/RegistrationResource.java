@@ -1,0 +1,177 @@
+package io.weir.node.discovery;
+
+import io.weir.config.model.Endpoint;
+import io.weir.config.model.HostPort;
+import io.weir.config.parse.Units;
+import io.weir.config.parse.ValueParsers;
+import io.weir.node.admin.AdminException;
+import io.weir.node.admin.AdminExtension;
+import io.weir.node.admin.AdminRequest;
+import io.weir.node.admin.AdminResponses;
+import io.weir.node.admin.AdminRole;
+import io.weir.node.admin.AdminRoutes;
+import io.weir.node.admin.AdminServices;
+import io.weir.node.admin.ConfigProblems;
+import io.weir.node.admin.ConfigService;
+import io.weir.node.configuration.PartAccess;
+import io.weir.node.configuration.PartIndex;
+import io.weir.node.discovery.RegistrationService.Registration;
+import io.weir.node.support.ReplicationResult;
+import io.weir.protocol.admin.RegistrationsReport;
+import io.weir.protocol.http.value.IpAddress;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.time.temporal.ChronoUnit;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.DispatcherSelector;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+
+/** Endpoints with a time to live. They need the role admin, because they decide where requests go. */
+public final class RegistrationResource implements AdminExtension {
+    private static final String PATH = "/v1/upstreams/{upstream}/registrations/{address}";
+    private static final int MAX = 2_000;
+
+    private final RegistrationService registrations;
+    private final InstantSource clock;
+    private final PartIndex index = new PartIndex();
+
+    public RegistrationResource(RegistrationService registrations, InstantSource clock) {
+        this.registrations = registrations;
+        this.clock = clock;
+    }
+
+    @Override
+    public void register(AdminRoutes routes, AdminServices ports, ActorSystem<?> system) {
+        Executor blocking = system.dispatchers().lookup(DispatcherSelector.blocking());
+        routes.add("GET", "/v1/registrations", AdminRole.VIEWER, "the registered endpoints", this::list)
+                .add(
+                        "PUT",
+                        PATH,
+                        AdminRole.ADMIN,
+                        "adds an endpoint for a time, or renews it",
+                        ofOwnUpstream(ports.config(), blocking, call -> put(call, ports.config())))
+                .alsoForParts()
+                .add(
+                        "DELETE",
+                        PATH,
+                        AdminRole.ADMIN,
+                        "removes a registered endpoint",
+                        ofOwnUpstream(ports.config(), blocking, this::delete))
+                .alsoForParts();
+    }
+
+    /** A token of one part reaches only the upstreams of that part. */
+    private AdminRoutes.Handler ofOwnUpstream(ConfigService config, Executor blocking, AdminRoutes.Handler handler) {
+        return call -> call.caller().isLimited()
+                ? CompletableFuture.runAsync(() -> requireOwner(call, config), blocking)
+                        .thenCompose(checked -> handler.handle(call))
+                : handler.handle(call);
+    }
+
+    private void requireOwner(AdminRequest call, ConfigService config) {
+        String upstream = call.segment("upstream");
+        if (index.of(
+                        ConfigProblems.requireLive(config).configuration().parts(),
+                        call.caller().part())
+                .find("upstreams", upstream)
+                .isEmpty()) {
+            throw PartAccess.denied(call.caller(), "change the endpoints of " + upstream);
+        }
+    }
+
+    private CompletionStage<HttpResponse> list(AdminRequest call) {
+        call.allowQuery();
+        return AdminResponses.ok(new RegistrationsReport(registrations.all().stream()
+                .map(one -> new RegistrationsReport.Registration(
+                        one.upstream(),
+                        one.endpoint().id(),
+                        one.endpoint().weight(),
+                        one.endpoint().zone(),
+                        one.expires().toString()))
+                .toList()));
+    }
+
+    private CompletionStage<HttpResponse> put(AdminRequest call, ConfigService config) {
+        call.allowQuery("ttl", "weight", "zone");
+        String upstream = call.segment("upstream");
+        if (config.live().document().upstreams().stream()
+                .noneMatch(one -> one.name().equals(upstream))) {
+            throw AdminException.notFound(
+                    "upstream", "There is no upstream \"" + upstream + "\".", "an upstream of GET /v1/upstreams");
+        }
+        String expected = "a duration from 1s to 7d, such as ?ttl=30s";
+        Duration ttl = Units.duration(call.requiredQuery("ttl", expected))
+                .filter(time -> time.toSeconds() >= 1 && time.compareTo(Duration.ofDays(7)) <= 0)
+                .orElseThrow(
+                        () -> AdminException.badRequest("ttl", "The value is not a valid time to live.", expected));
+        String zone = call.query("zone").orElse("");
+        if (!zone.matches("[\\w.-]{0,63}")) {
+            throw AdminException.badRequest(
+                    "zone", "The value is not a name.", "up to 63 letters, digits, dots, dashes and underscores");
+        }
+        Endpoint endpoint = new Endpoint(Endpoint.Kind.HOST, address(call), call.number("weight", 0, 1000, 1), 0, zone);
+        Optional<Registration> before = find(call);
+        if (before.isEmpty() && call.caller().isLimited()) {
+            PartAccess.checkRegistration(call.caller(), config.live().document(), upstream);
+        }
+        if (before.isEmpty() && registrations.all().size() >= MAX) {
+            throw AdminException.of(
+                    409,
+                    "too-many-registrations",
+                    "Too many registrations",
+                    "There are " + MAX + ". Remove some, or use DNS names.");
+        }
+        if (before.filter(old -> old.endpoint().equals(endpoint)).isPresent()) {
+            call.attempt().changesNothing(); // renewals would push everything else out of the audit log
+        }
+        Registration registration = new Registration(
+                upstream,
+                endpoint,
+                clock.instant().truncatedTo(ChronoUnit.MILLIS).plus(ttl));
+        return registrations
+                .put(registration)
+                .thenApply(
+                        spread -> response(registration, registration.expires().toString(), spread));
+    }
+
+    private CompletionStage<HttpResponse> delete(AdminRequest call) {
+        call.allowQuery();
+        Registration found = find(call)
+                .orElseThrow(() -> AdminException.notFound(
+                        "address", "There is no such registration.", "one of GET /v1/registrations"));
+        return registrations.remove(found).thenApply(spread -> response(found, "", spread));
+    }
+
+    private Optional<Registration> find(AdminRequest call) {
+        HostPort address = address(call);
+        return registrations.all().stream()
+                .filter(one -> one.upstream().equals(call.segment("upstream"))
+                        && one.endpoint().address().equals(address))
+                .findFirst();
+    }
+
+    private static HostPort address(AdminRequest call) {
+        return ValueParsers.hostPort(call.segment("address"), 1)
+                .filter(address -> IpAddress.parse(address.host()) != null)
+                .orElseThrow(() -> AdminException.badRequest(
+                        "address", "The value is not an IP address with a port.", "an address such as 10.0.0.7:8080"));
+    }
+
+    private static HttpResponse response(Registration registration, String expires, ReplicationResult spread) {
+        if (!spread.stored()) {
+            throw AdminException.notStored();
+        }
+        return AdminResponses.json(
+                spread.everywhere() ? 200 : 202,
+                new RegistrationsReport.Changed(
+                        registration.upstream(),
+                        registration.endpoint().id(),
+                        expires,
+                        spread.applied(),
+                        spread.missing()));
+    }
+}

@@ -1,0 +1,150 @@
+package io.weir.node.errors;
+
+import io.weir.node.errors.ErrorGroup.Tally;
+import io.weir.node.support.RecordFiles;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.stream.Stream;
+
+/** This node's copy of all groups, in memory and in 16 files by the first digit of the id. Used by one thread. */
+final class ErrorStore {
+    static final int MAX_FAILURES = 400;
+    static final int MAX_REJECTIONS = 200;
+    private static final Duration KEEP = Duration.ofDays(30);
+    private static final int PAGE = 25;
+
+    /** A position in the changes of one run of a node. */
+    record Cursor(String run, long sequence) {
+        static final Cursor START = new Cursor("", 0);
+    }
+
+    record Changes(List<ErrorGroup> groups, Cursor next, boolean more) {}
+
+    record Saved(String node, String origin, List<ErrorGroup> groups) {}
+
+    private record Entry(String id, long sequence, ErrorGroup group) {}
+
+    private final Path folder;
+    private final String node;
+    private final String run = UUID.randomUUID().toString();
+    private final Map<ErrorGroup.Key, Entry> entries = new HashMap<>();
+    private final Set<Character> unsaved = new HashSet<>();
+
+    /** Names this node's tallies. A node that has lost its files starts new ones. */
+    private String origin = run;
+
+    private long sequence;
+
+    ErrorStore(Path folder, String node) {
+        this.folder = folder;
+        this.node = node;
+    }
+
+    void load() {
+        for (int digit = 0; digit < 16; digit++) {
+            RecordFiles.read(file(Character.forDigit(digit, 16)), Saved.class).ifPresent(saved -> {
+                origin = saved.node().equals(node) ? saved.origin() : origin;
+                saved.groups().forEach(this::merge);
+            });
+        }
+        unsaved.clear();
+    }
+
+    void save() throws IOException {
+        for (char digit : List.copyOf(unsaved)) {
+            RecordFiles.write(
+                    file(digit),
+                    new Saved(
+                            node,
+                            origin,
+                            entries.values().stream()
+                                    .filter(entry -> entry.id().charAt(0) == digit)
+                                    .map(Entry::group)
+                                    .toList()));
+            unsaved.remove(digit);
+        }
+    }
+
+    private Path file(char digit) {
+        return folder.resolve("groups-" + digit);
+    }
+
+    void add(ErrorCollector.Batch batch) {
+        Entry known = entries.get(batch.key());
+        Tally own = known == null ? Tally.NONE : known.group().tallies().getOrDefault(origin, Tally.NONE);
+        merge(new ErrorGroup(
+                batch.key(),
+                batch.first(),
+                batch.last(),
+                null,
+                Map.of(origin, own.plus(batch.last().time(), batch.counts())),
+                batch.samples(),
+                List.of()));
+    }
+
+    void merge(ErrorGroup group) {
+        Entry known = entries.get(group.key());
+        if (known != null && known.group().equals(group)) {
+            return;
+        }
+        ErrorGroup merged = (known == null ? group : known.group()).merge(group);
+        String id = known == null ? group.key().id() : known.id();
+        // The second case sends the whole group to a node that has dropped it and begun again.
+        if (known == null || !merged.first().equals(group.first()) || !merged.equals(known.group())) {
+            entries.put(group.key(), new Entry(id, ++sequence, merged));
+            unsaved.add(id.charAt(0));
+        }
+    }
+
+    /** Drops the groups that have been quiet for longest. All nodes choose the same. */
+    void trim(long now) {
+        int failures = 0;
+        int rejections = 0;
+        for (Entry entry : entries.values().stream()
+                .sorted(Comparator.comparingLong((Entry each) -> -each.group().touched())
+                        .thenComparing(Entry::id))
+                .toList()) {
+            boolean surplus =
+                    entry.group().key().byClient() ? ++rejections > MAX_REJECTIONS : ++failures > MAX_FAILURES;
+            if (surplus || now - entry.group().touched() > KEEP.toMillis()) {
+                entries.remove(entry.group().key());
+                unsaved.add(entry.id().charAt(0));
+            }
+        }
+    }
+
+    Changes since(Cursor cursor) {
+        long after = cursor.run().equals(run) ? cursor.sequence() : 0;
+        List<Entry> page = entries.values().stream()
+                .filter(entry -> entry.sequence() > after)
+                .sorted(Comparator.comparingLong(Entry::sequence))
+                .limit(PAGE)
+                .toList();
+        boolean more = page.size() == PAGE;
+        return new Changes(
+                page.stream().map(Entry::group).toList(),
+                new Cursor(run, more ? page.get(PAGE - 1).sequence() : sequence),
+                more);
+    }
+
+    /** In the order of their ids. */
+    Stream<ErrorGroup> groups() {
+        return entries.values().stream().sorted(Comparator.comparing(Entry::id)).map(Entry::group);
+    }
+
+    Optional<ErrorGroup> find(String id) {
+        return entries.values().stream()
+                .filter(entry -> entry.id().equals(id))
+                .map(Entry::group)
+                .findFirst();
+    }
+}

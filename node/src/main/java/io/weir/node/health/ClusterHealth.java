@@ -1,0 +1,189 @@
+package io.weir.node.health;
+
+import io.weir.node.cluster.ReplicatedValue;
+import io.weir.node.cluster.SystemActors;
+import io.weir.node.discovery.HostResolver;
+import io.weir.node.health.decide.DrainMode;
+import io.weir.node.health.decide.HealthView;
+import io.weir.node.state.EndpointObservations;
+import io.weir.node.state.EndpointStatus;
+import io.weir.node.state.Probes;
+import io.weir.node.state.Snapshots;
+import io.weir.node.support.ReplicationResult;
+import io.weir.protocol.cluster.HealthMessage;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.Props;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.actor.typed.receptionist.Receptionist;
+import org.apache.pekko.actor.typed.receptionist.ServiceKey;
+import org.apache.pekko.cluster.ClusterEvent;
+import org.apache.pekko.cluster.ddata.LWWMap;
+import org.apache.pekko.cluster.ddata.LWWMapKey;
+import org.apache.pekko.cluster.typed.Cluster;
+import org.apache.pekko.cluster.typed.Subscribe;
+
+/** Cluster-wide endpoint health: starts this node's monitor and exposes its results. */
+public final class ClusterHealth implements HealthService {
+    static final ServiceKey<HealthMessage> MONITORS = ServiceKey.create(HealthMessage.class, "weir-health");
+
+    /** Those of {@link #MONITORS} that understand {@link HealthMessage.NodeHealthPart}. */
+    static final ServiceKey<HealthMessage> PART_MONITORS = ServiceKey.create(HealthMessage.class, "weir-health-parts");
+
+    /** Nodes apply a stored drain within their {@code notify-subscribers-interval}. Scripts stop the backend right after the response. */
+    private static final Executor AFTER_NOTIFICATION = CompletableFuture.delayedExecutor(250, TimeUnit.MILLISECONDS);
+
+    private final HealthResults board;
+    private final Drains drains;
+    private final HostResolver resolver;
+
+    private ClusterHealth(HealthResults board, Drains drains, HostResolver resolver) {
+        this.resolver = resolver;
+        this.board = board;
+        this.drains = drains;
+    }
+
+    /**
+     * Starts monitoring; call once the node has joined.
+     *
+     * @param returning called before an endpoint that had lost its clients receives traffic again
+     */
+    public static ClusterHealth start(
+            ActorSystem<?> system,
+            String nodeName,
+            Snapshots snapshots,
+            Probes probes,
+            EndpointObservations observations,
+            Consumer<EndpointStatus> returning,
+            HostResolver resolver) {
+        HealthResults board = new HealthResults();
+        HealthPorts ports = new HealthPorts(nodeName, probes, observations, returning);
+        ActorRef<HealthCommand> monitor = system.systemActorOf(monitor(ports, board), "weir-health", Props.empty());
+        snapshots.onEndpoints(snapshot -> monitor.tell(new HealthCommand.SnapshotActivated(snapshot)));
+        observations.onConsecutiveFailures(endpoint -> monitor.tell(new HealthCommand.Failing(endpoint)));
+        Drains drains = Drains.start(system, drained -> monitor.tell(new HealthCommand.DrainsChanged(drained)));
+        return new ClusterHealth(board, drains, resolver);
+    }
+
+    private static Behavior<HealthCommand> monitor(HealthPorts ports, HealthResults board) {
+        return Behaviors.setup(context -> Behaviors.withTimers(timers -> {
+            // An actor of its own: the receptionist cannot watch one actor both as a service and as a subscriber.
+            ActorRef<HealthMessage> wire =
+                    context.spawn(SystemActors.forwarding(context.getSelf(), HealthCommand.Wire::new), "wire");
+            Receptionist receptionist = Receptionist.get(context.getSystem());
+            ActorRef<Receptionist.Listing> peers =
+                    context.messageAdapter(Receptionist.Listing.class, HealthCommand.Peers::new);
+            for (ServiceKey<HealthMessage> key : List.of(PART_MONITORS, MONITORS)) {
+                receptionist.ref().tell(Receptionist.register(key, wire));
+                receptionist.ref().tell(Receptionist.subscribe(key, peers));
+            }
+            Cluster.get(context.getSystem())
+                    .subscriptions()
+                    .tell(Subscribe.create(
+                            context.messageAdapter(
+                                    ClusterEvent.ClusterDomainEvent.class, HealthCommand.MembersChanged::new),
+                            ClusterEvent.ClusterDomainEvent.class));
+            timers.startTimerAtFixedRate(HealthCommand.Tick.TICK, HealthMonitor.TICK);
+            return new HealthMonitor(context, ports, board, wire);
+        }));
+    }
+
+    @Override
+    public List<EndpointHealth> endpoints() {
+        return board.endpoints();
+    }
+
+    @Override
+    public HostResolver names() {
+        return resolver;
+    }
+
+    @Override
+    public List<Outage> outages() {
+        return board.outages();
+    }
+
+    @Override
+    public String viewHash() {
+        return board.viewHash();
+    }
+
+    @Override
+    public Map<String, String> viewHashes() {
+        return board.viewHashes();
+    }
+
+    @Override
+    public CompletionStage<Optional<ReplicationResult>> drain(String upstream, String endpoint, DrainMode drain) {
+        Set<String> names = board.namesOf(upstream, endpoint);
+        if (names.isEmpty()) {
+            return CompletableFuture.completedFuture(Optional.empty());
+        }
+        return drains.set(
+                        (drain == DrainMode.NO ? names : Set.of(endpoint))
+                                .stream()
+                                        .map(name -> HealthView.key(upstream, name))
+                                        .toList(),
+                        drain)
+                .thenApplyAsync(Optional::of, AFTER_NOTIFICATION);
+    }
+
+    /** Endpoints drained by operators. Durable distributed data, written to all members before the operator gets a response. */
+    private static final class Drains {
+        private final ReplicatedValue<LWWMap<String, Boolean>> value;
+
+        private Drains(ActorSystem<?> system) {
+            value = new ReplicatedValue<>(system, LWWMapKey.create("durable-drains"), LWWMap.create());
+        }
+
+        /** @param listener called on every change, on any thread */
+        static Drains start(ActorSystem<?> system, Consumer<Set<String>> listener) {
+            Drains drains = new Drains(system);
+            drains.value.subscribe(all -> listener.accept(all.getEntries().entrySet().stream()
+                    .filter(Map.Entry::getValue)
+                    .map(Map.Entry::getKey)
+                    .collect(Collectors.toUnmodifiableSet())));
+            return drains;
+        }
+
+        /** Completes when each member has confirmed or failed to. Unreachable members catch up later. */
+        CompletionStage<ReplicationResult> set(List<String> keys, DrainMode drain) {
+            boolean drains = drain != DrainMode.NO;
+            boolean moves = drain == DrainMode.SESSIONS_MOVE;
+            return value.updateAndReport(
+                    all -> {
+                        LWWMap<String, Boolean> changed = all;
+                        for (String key : keys) {
+                            changed = changed.put(value.self(), key, drains)
+                                    .put(value.self(), DrainMode.moveKey(key), moves);
+                        }
+                        return changed;
+                    },
+                    all -> keys.stream()
+                            .allMatch(key -> is(all, key, drains) && is(all, DrainMode.moveKey(key), moves)));
+        }
+
+        private static boolean is(LWWMap<String, Boolean> all, String key, boolean value) {
+            return all.getEntries().getOrDefault(key, false) == value;
+        }
+    }
+
+    /**
+     * The monitor's dependencies.
+     *
+     * @param returning called before an endpoint that had lost its clients receives traffic again
+     */
+    record HealthPorts(
+            String nodeName, Probes probes, EndpointObservations observations, Consumer<EndpointStatus> returning) {}
+}

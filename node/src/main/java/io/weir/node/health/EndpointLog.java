@@ -1,0 +1,65 @@
+package io.weir.node.health;
+
+import io.weir.node.health.decide.HealthStatus;
+import io.weir.node.health.decide.HealthStatus.Reason;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+
+/** Logs when an endpoint goes down, with cause and observers, and when it recovers. Used by one thread. */
+final class EndpointLog {
+    private static final long SECOND = 1_000_000_000L;
+
+    private final UnaryOperator<String> names;
+    private final Consumer<String> info;
+    private final Consumer<String> warn;
+    private final Map<String, Long> downSince = new HashMap<>();
+
+    /** @param names of members */
+    EndpointLog(UnaryOperator<String> names, Consumer<String> info, Consumer<String> warn) {
+        this.names = names;
+        this.info = info;
+        this.warn = warn;
+    }
+
+    /** @param verdicts all of them, by {@code upstream/endpoint} */
+    void update(Map<String, HealthStatus> verdicts, long nowNanos) {
+        downSince.keySet().retainAll(verdicts.keySet());
+        verdicts.forEach((key, verdict) -> {
+            Long since = downSince.get(key);
+            if (!verdict.usable() && since == null) {
+                downSince.put(key, nowNanos);
+                warn.accept(subject(key) + down(verdict));
+            } else if (verdict.usable() && since != null) {
+                downSince.remove(key);
+                info.accept(subject(key) + " is up again after " + Math.max(1, (nowNanos - since) / SECOND) + " s");
+            }
+        });
+    }
+
+    private static String subject(String key) {
+        int slash = key.indexOf('/');
+        return "upstream " + key.substring(0, slash) + ": " + key.substring(slash + 1);
+    }
+
+    private String down(HealthStatus verdict) {
+        boolean probed = verdict.reasons().stream().anyMatch(reason -> reason.kind() == Reason.Kind.DOWN);
+        Reason.Kind kind = probed ? Reason.Kind.DOWN : Reason.Kind.EJECTED;
+        Map<String, TreeSet<String>> observers = new TreeMap<>();
+        for (Reason reason : verdict.reasons()) {
+            if (reason.kind() == kind) {
+                observers
+                        .computeIfAbsent(reason.detail(), detail -> new TreeSet<>())
+                        .add(names.apply(reason.member()));
+            }
+        }
+        return (probed ? " is down: " : " is temporarily ejected: ")
+                + observers.entrySet().stream()
+                        .map(seen -> seen.getKey() + " (seen by " + String.join(", ", seen.getValue()) + ")")
+                        .collect(Collectors.joining("; "));
+    }
+}

@@ -1,0 +1,46 @@
+package io.weir.node.health;
+
+import io.weir.node.state.EndpointObservations.EndpointObservation;
+import io.weir.node.state.EndpointStatus;
+import io.weir.node.state.Probes;
+import io.weir.node.state.Snapshot;
+import io.weir.protocol.cluster.HealthMessage;
+import java.net.SocketAddress;
+import java.util.List;
+import java.util.Set;
+import org.apache.pekko.actor.typed.receptionist.Receptionist;
+import org.apache.pekko.cluster.ClusterEvent;
+
+/** The protocol of the health monitor. */
+sealed interface HealthCommand {
+    /** From another node. */
+    record Wire(HealthMessage message) implements HealthCommand {}
+
+    /** The monitors of all nodes. */
+    record Peers(Receptionist.Listing listing) implements HealthCommand {}
+
+    /** Membership or reachability changed. */
+    record MembersChanged(ClusterEvent.ClusterDomainEvent event) implements HealthCommand {}
+
+    record SnapshotActivated(Snapshot snapshot) implements HealthCommand {}
+
+    /** Passive observations since the last tick. */
+    record Observed(List<EndpointObservation> observations) implements HealthCommand {}
+
+    /** The endpoint reached the consecutive-failure threshold for ejection. */
+    record Failing(EndpointStatus endpoint) implements HealthCommand {}
+
+    record ProbeEnded(String key, SocketAddress address, Probes.Result result) implements HealthCommand {}
+
+    record DrainsChanged(Set<String> drained) implements HealthCommand {}
+
+    /** Sent to self after a change, so that a burst of changes is evaluated once. */
+    enum Changed implements HealthCommand {
+        CHANGED
+    }
+
+    /** Fires several times a second to start due probes, end ejections and gossip load. */
+    enum Tick implements HealthCommand {
+        TICK
+    }
+}

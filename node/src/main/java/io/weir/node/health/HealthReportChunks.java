@@ -1,0 +1,96 @@
+package io.weir.node.health;
+
+import io.weir.node.cluster.MessageParts;
+import io.weir.protocol.cluster.HealthMessage.NodeHealth;
+import io.weir.protocol.cluster.HealthMessage.NodeHealthPart;
+import io.weir.protocol.cluster.HealthMessage.NodeLoad;
+import io.weir.protocol.cluster.HealthMessage.Probed;
+import io.weir.protocol.cluster.HealthMessage.Report;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * Splits a node's health report into message-sized parts and reassembles them. A lost part delays only one version,
+ * since all parts are resent every second. Owned by one monitor.
+ */
+final class HealthReportChunks {
+    private final Map<String, Pending> pending = new HashMap<>();
+
+    /** The parts received so far of a node's newest version. */
+    private record Pending(long version, Map<Integer, NodeHealthPart> parts) {}
+
+    /** Returns a single part if the whole report fits in one message. */
+    static List<NodeHealthPart> of(NodeHealth health) {
+        List<List<Map.Entry<String, Report>>> parts =
+                MessageParts.of(List.copyOf(health.endpoints().entrySet()), HealthReportChunks::textBytes);
+        return java.util.stream.IntStream.range(0, parts.size())
+                .mapToObj(index -> new NodeHealthPart(
+                        health.node(), health.version(), index, parts.size(), endpoints(parts.get(index))))
+                .toList();
+    }
+
+    /** Truncates the report for release 0.1.0, which does not support parts. Unusable endpoints come first. */
+    static NodeHealth truncate(NodeHealth health) {
+        List<Map.Entry<String, Report>> sorted = health.endpoints().entrySet().stream()
+                .sorted(Comparator.comparing(entry -> isUsable(entry.getValue())))
+                .toList();
+        return new NodeHealth(
+                health.node(), health.version(), endpoints(MessageParts.first(sorted, HealthReportChunks::textBytes)));
+    }
+
+    /** Truncates the load report to the busiest endpoints, which matter most. */
+    static NodeLoad truncate(NodeLoad load) {
+        List<Map.Entry<String, Integer>> sorted = load.inFlight().entrySet().stream()
+                .sorted(Map.Entry.<String, Integer>comparingByValue().reversed())
+                .toList();
+        List<Map.Entry<String, Integer>> first =
+                MessageParts.first(sorted, entry -> MessageParts.bytes(entry.getKey()));
+        return first.size() == sorted.size()
+                ? load
+                : new NodeLoad(load.node(), load.name(), load.viewHash(), endpoints(first));
+    }
+
+    private static boolean isUsable(Report report) {
+        return report.probed() != Probed.DOWN && !report.ejected();
+    }
+
+    private static int textBytes(Map.Entry<String, Report> entry) {
+        return MessageParts.bytes(entry.getKey())
+                + MessageParts.bytes(entry.getValue().reason());
+    }
+
+    private static <V> Map<String, V> endpoints(Collection<Map.Entry<String, V>> entries) {
+        Map<String, V> endpoints = new TreeMap<>();
+        entries.forEach(entry -> endpoints.put(entry.getKey(), entry.getValue()));
+        return endpoints;
+    }
+
+    /** Returns the complete report once its last part arrives. */
+    Optional<NodeHealth> add(NodeHealthPart part) {
+        Pending known = pending.get(part.node());
+        if (known != null && known.version > part.version()) {
+            return Optional.empty();
+        }
+        if (known == null || known.version < part.version()) {
+            known = new Pending(part.version(), new HashMap<>());
+            pending.put(part.node(), known);
+        }
+        known.parts.put(part.index(), part);
+        if (known.parts.size() < part.count()) {
+            return Optional.empty();
+        }
+        pending.remove(part.node());
+        Map<String, Report> all = new TreeMap<>();
+        known.parts.values().forEach(one -> all.putAll(one.endpoints()));
+        return Optional.of(new NodeHealth(part.node(), part.version(), all));
+    }
+
+    void retain(Collection<String> members) {
+        pending.keySet().retainAll(members);
+    }
+}

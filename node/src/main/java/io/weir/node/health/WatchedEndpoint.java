@@ -1,0 +1,165 @@
+package io.weir.node.health;
+
+import io.weir.config.model.Upstream.Health;
+import io.weir.node.health.decide.HealthStatus;
+import io.weir.node.health.decide.HealthView;
+import io.weir.node.health.decide.ProbeHistory;
+import io.weir.node.state.EndpointPlan;
+import io.weir.protocol.cluster.HealthMessage.Probed;
+import io.weir.protocol.cluster.HealthMessage.Report;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Set;
+
+/** An endpoint's state from this node's own probes and traffic. Confined to the health monitor. */
+final class WatchedEndpoint {
+    private final String key;
+    private EndpointPlan plan;
+    private Health settings;
+    private ProbeHistory history = ProbeHistory.UNKNOWN;
+    private HealthStatus status = HealthStatus.NEW;
+    private boolean probing;
+    private long nextProbeNanos;
+    private boolean ejected;
+    /** Probes have seen the outage that led to the ejection, so they can also see its end. */
+    private boolean probeFailed;
+
+    private long ejectedUntilNanos;
+    private int inFlight;
+    private Set<String> chosenOf = Set.of();
+    private int chosenProbers;
+    private boolean chosen;
+
+    WatchedEndpoint(EndpointPlan plan, Health settings, long firstProbeNanos) {
+        this.key = HealthView.key(plan.upstream(), plan.id());
+        this.plan = plan;
+        this.settings = settings;
+        this.nextProbeNanos = firstProbeNanos;
+    }
+
+    String key() {
+        return key;
+    }
+
+    EndpointPlan plan() {
+        return plan;
+    }
+
+    /** What the cluster has last concluded. */
+    HealthStatus status() {
+        return status;
+    }
+
+    void setStatus(HealthStatus value) {
+        status = value;
+    }
+
+    Optional<Health.Active> active() {
+        return settings.active();
+    }
+
+    /** Applies a new configuration revision, or a new address, which starts without a history. */
+    void replace(EndpointPlan newPlan, Health newSettings, long nowNanos) {
+        if (!plan.address().equals(newPlan.address())) {
+            status = HealthStatus.NEW;
+            probing = false;
+            nextProbeNanos = nowNanos;
+            history = ProbeHistory.UNKNOWN;
+            ejected = false;
+        }
+        plan = newPlan;
+        settings = newSettings;
+    }
+
+    /**
+     * Whether {@code self} is one of the endpoint's probers.
+     *
+     * @param live a new instance whenever membership changes; the result is cached by identity, because selection is
+     *     slow for ten thousand endpoints
+     */
+    @SuppressWarnings("ReferenceEquality")
+    boolean isProbedBy(String self, Set<String> live, int probers) {
+        if (live != chosenOf || probers != chosenProbers) {
+            chosenOf = live;
+            chosenProbers = probers;
+            chosen = HealthView.chooseProbers(key, live, probers).contains(self);
+        }
+        return chosen;
+    }
+
+    /** Returns whether a probe is due and, if so, marks it as started. */
+    boolean beginProbe(long nowNanos) {
+        if (probing || nowNanos - nextProbeNanos < 0) {
+            return false;
+        }
+        probing = true;
+        long interval = settings.active()
+                .map(Health.Active::interval)
+                .orElse(Duration.ofSeconds(1))
+                .toNanos();
+        nextProbeNanos = nowNanos + interval;
+        return true;
+    }
+
+    void probed(boolean healthy, String why) {
+        probing = false;
+        settings.active().ifPresent(active -> history = history.next(healthy, why, active.rise(), active.fall()));
+        if (!healthy) {
+            probeFailed = true;
+        } else if (probeFailed && history.state() == ProbeHistory.State.UP) {
+            probeFailed = false;
+            ejected = false;
+        }
+    }
+
+    /** The node that has ejected an endpoint probes it, whether or not it is one of its probers. */
+    boolean isEjected() {
+        return ejected;
+    }
+
+    /** Whether probes have determined a state yet. */
+    boolean isKnown() {
+        return history.state() != ProbeHistory.State.UNKNOWN;
+    }
+
+    /** Clears the history when another member takes over, so that it is not stale if probing returns here. */
+    void stopProbing() {
+        probeFailed = false;
+        history = ProbeHistory.UNKNOWN;
+    }
+
+    void eject(long nowNanos) {
+        Duration ejection = settings.passive().ejection();
+        if (settings.passive().consecutiveFailures() > 0) {
+            nextProbeNanos = ejected ? nextProbeNanos : nowNanos;
+            ejected = true;
+            ejectedUntilNanos = nowNanos + ejection.toNanos();
+        }
+    }
+
+    boolean ejectionIsOver(long nowNanos) {
+        return ejected && nowNanos - ejectedUntilNanos >= 0;
+    }
+
+    void endEjection() {
+        ejected = false;
+    }
+
+    int inFlight() {
+        return inFlight;
+    }
+
+    void setInFlight(int value) {
+        inFlight = value;
+    }
+
+    Report report() {
+        Probed probed =
+                switch (history.state()) {
+                    case UNKNOWN -> Probed.UNKNOWN;
+                    case UP -> Probed.UP;
+                    case DOWN -> Probed.DOWN;
+                };
+        return new Report(probed, probed == Probed.DOWN ? history.reason() : "", ejected);
+    }
+}

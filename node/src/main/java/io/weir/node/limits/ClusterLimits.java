@@ -1,0 +1,341 @@
+package io.weir.node.limits;
+
+import io.weir.config.model.Policy;
+import io.weir.node.cluster.PartitionExtractor;
+import io.weir.node.cluster.Periodic;
+import io.weir.node.cluster.SystemActors;
+import io.weir.node.limits.LimitAgentCommand.Own;
+import io.weir.node.limits.LimitNodeContext.OwnedPartitions;
+import io.weir.node.limits.LimitQuery.LimitCounters;
+import io.weir.node.limits.decide.BucketKey;
+import io.weir.node.limits.decide.LimitCell;
+import io.weir.node.limits.decide.LimitCellTable;
+import io.weir.node.limits.decide.LimitSpec;
+import io.weir.node.limits.decide.LimitTimes;
+import io.weir.node.limits.decide.MemberHeartbeats;
+import io.weir.node.limits.decide.NodeCounts;
+import io.weir.node.limits.decide.NodeLeases;
+import io.weir.node.state.Limiter;
+import io.weir.node.state.Limiter.LimitStatus;
+import io.weir.node.state.Limiter.Limiters;
+import io.weir.protocol.admin.LimitView;
+import io.weir.protocol.cluster.CallMessage;
+import io.weir.protocol.cluster.LimitDeskMessage;
+import io.weir.protocol.cluster.LimitEnvelope;
+import io.weir.protocol.cluster.LimitMessage;
+import io.weir.protocol.cluster.LimitTerms;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.LongAdder;
+import org.apache.pekko.Done;
+import org.apache.pekko.actor.CoordinatedShutdown;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.Props;
+import org.apache.pekko.actor.typed.javadsl.AskPattern;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.cluster.ddata.typed.javadsl.DistributedData;
+import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
+import org.apache.pekko.cluster.sharding.typed.javadsl.Entity;
+import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
+import org.apache.pekko.cluster.typed.Cluster;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Exact cluster-wide limits ({@code docs/limits.md}): leases on this node, buckets at sharded owners. The decision
+ * logic is in {@code decide.limit}. Thread-safe.
+ */
+public final class ClusterLimits implements Limiters, LimitQuery, LimitCounters {
+    private static final Duration OWNER_TIMEOUT = Duration.ofSeconds(1);
+    private static final Duration PLACEMENT_TIMEOUT = Duration.ofSeconds(30);
+    private static final LimitMessage.Bucket NO_BUCKET = new LimitMessage.Bucket(0, 0, "", List.of());
+    private static final EntityTypeKey<LimitPartitionCommand> TYPE =
+            EntityTypeKey.create(LimitPartitionCommand.class, "weir-limit");
+
+    private final ActorSystem<?> system;
+    private final NodeLeases book;
+    private final LimitNodeContext node;
+    private final LeaseWaitQueue room;
+    private final ClusterQuotas quotas;
+    private final Map<String, LongAdder> shadowDenials = new ConcurrentHashMap<>();
+    private final ActorRef<LimitEnvelope> region;
+    private final AtomicBoolean called = new AtomicBoolean();
+    private final AtomicBoolean pingWanted = new AtomicBoolean();
+    private final AtomicBoolean configured = new AtomicBoolean();
+    private final AtomicBoolean placing = new AtomicBoolean();
+    private volatile long placeUntilNanos;
+    private volatile boolean placed = true;
+    private volatile boolean legacyMembers;
+    private volatile @Nullable ActorRef<LimitAgentCommand> agent;
+
+    private ClusterLimits(ActorSystem<?> system, LimitTimes times, InstantSource clock) {
+        this.system = system;
+        this.quotas = new ClusterQuotas(system, clock);
+        String self = Cluster.get(system).selfMember().uniqueAddress().toString();
+        this.book = new NodeLeases(self, times, this::wakeAgent);
+        this.room = new LeaseWaitQueue(book);
+        this.node = new LimitNodeContext(
+                self,
+                times,
+                new MemberHeartbeats(self, times, System.nanoTime()),
+                new OwnedPartitions(),
+                new ConcurrentHashMap<>(),
+                ConcurrentHashMap.newKeySet(),
+                this::pingSoon);
+        // Majorities need a replicator on every node, not only on those that host a partition.
+        DistributedData.get(system);
+        this.region = ClusterSharding.get(system)
+                .init(Entity.of(TYPE, context -> LimitPartition.create(Integer.parseInt(context.getEntityId()), node))
+                        .withStopMessage(LimitPartitionCommand.Own.STOP)
+                        .withMessageExtractor(new PartitionExtractor<>(
+                                LimitEnvelope::partition,
+                                envelope -> new LimitPartitionCommand.Wire(envelope.message()))));
+    }
+
+    /** Usable at once. Until the node is a member, waiting requests are decided as if the owner were unavailable. */
+    public static ClusterLimits start(ActorSystem<?> system) {
+        return start(system, InstantSource.system());
+    }
+
+    /** @param clock determines the periods of quotas */
+    static ClusterLimits start(ActorSystem<?> system, InstantSource clock) {
+        ClusterLimits limits = new ClusterLimits(system, LimitTimes.DEFAULT, clock);
+        Duration interval = Duration.ofNanos(LimitTimes.DEFAULT.ping());
+        Periodic.start(
+                system, "legacy-members", interval, interval, limits::findLegacyMembers, system.executionContext());
+        ActorRef<LimitAgentCommand> desk = system.systemActorOf(limits.agent(), "weir-limit-desk", Props.empty());
+        limits.agent = desk;
+        CoordinatedShutdown.get(system.classicSystem())
+                .addTask(CoordinatedShutdown.PhaseBeforeClusterShutdown(), "weir-limit-rest", () -> {
+                    desk.tell(Own.REST);
+                    return CompletableFuture.completedFuture(Done.getInstance());
+                });
+        return limits;
+    }
+
+    private Behavior<LimitAgentCommand> agent() {
+        return Behaviors.setup(context -> Behaviors.withTimers(timers -> {
+            ActorRef<LimitAgentCommand> self = context.getSelf();
+            // A well-known path, so that other nodes need no lookup.
+            ActorRef<LimitDeskMessage> wire = system.systemActorOf(
+                    SystemActors.forwarding(self, LimitAgentCommand.Wire::new), LimitPinger.WIRE, Props.empty());
+            timers.startTimerAtFixedRate(Own.TICK, LimitAgent.TICK);
+            timers.startTimerAtFixedRate(Own.PING, Duration.ofNanos(node.times().ping()));
+            timers.startTimerAtFixedRate(Own.SWEEP, LimitAgent.SWEEP);
+            self.tell(Own.PING);
+            return new LimitAgent(
+                    context, book, room, new LimitPinger(system, book, node, pingWanted), called, region, wire, node);
+        }));
+    }
+
+    private void wakeAgent() {
+        ActorRef<LimitAgentCommand> known = agent;
+        if (known != null && !called.getAndSet(true)) {
+            known.tell(Own.ATTEND);
+        }
+    }
+
+    private void pingSoon() {
+        ActorRef<LimitAgentCommand> known = agent;
+        if (known != null && !pingWanted.getAndSet(true)) {
+            known.tell(Own.PING_SOON);
+        }
+    }
+
+    /**
+     * Called when a configuration goes live. The first one with rate limits places all partitions, in small batches, so
+     * that first requests need not wait for placement. Any thread.
+     */
+    public void live(boolean hasLimits) {
+        ActorRef<LimitAgentCommand> known = agent;
+        boolean first = !configured.getAndSet(true);
+        if (hasLimits && known != null && !placing.getAndSet(true)) {
+            if (first) {
+                // Later the node is taking traffic, and a change must not make it unready.
+                placeUntilNanos = System.nanoTime() + PLACEMENT_TIMEOUT.toNanos();
+                placed = false;
+            }
+            known.tell(Own.PLACE);
+        }
+    }
+
+    /** Whether the limits have owners. Becomes true after {@link #PLACEMENT_TIMEOUT} at the latest, and stays true. */
+    public boolean isPlaced() {
+        if (!placed) {
+            placed = System.nanoTime() - placeUntilNanos >= 0
+                    || book.unheard(PartitionExtractor.PARTITIONS_PER_SHARD, 1).isEmpty();
+        }
+        return placed;
+    }
+
+    @Override
+    public Limiter of(Policy.RateLimit policy) {
+        findLegacyMembers();
+        return new ClusterLimiter(book, book.table(LimitSpec.of(policy)), room, this::wakeAgent);
+    }
+
+    @Override
+    public Limiter quota(Policy.RateLimit policy) {
+        return quotas.limiter(policy);
+    }
+
+    private void findLegacyMembers() {
+        boolean found = false;
+        for (var member : Cluster.get(system).state().getMembers()) {
+            found |= !member.hasRole(LimitTerms.PERIOD_BURST);
+        }
+        legacyMembers = found;
+    }
+
+    @Override
+    public boolean hasLegacyMembers() {
+        return legacyMembers;
+    }
+
+    @Override
+    public void shadowDenied(String policy) {
+        LongAdder known = shadowDenials.get(policy);
+        (known != null ? known : shadowDenials.computeIfAbsent(policy, name -> new LongAdder())).increment();
+    }
+
+    @Override
+    public Map<String, Long> shadowDenials() {
+        Map<String, Long> totals = new HashMap<>();
+        shadowDenials.forEach((policy, count) -> totals.put(policy, count.sum()));
+        return totals;
+    }
+
+    @Override
+    public CompletionStage<LimitView> limit(Policy.RateLimit policy, byte[] key, String keyText) {
+        Policy.RateLimit current = legacyMembers ? policy.withLegacyBurst() : policy;
+        CompletionStage<LimitMessage.Bucket> bucket = policy.allowance().hasRate()
+                ? bucket(LimitSpec.of(current), key, false).exceptionally(failure -> NO_BUCKET)
+                : CompletableFuture.completedFuture(NO_BUCKET);
+        return policy.allowance().quota().isEmpty()
+                ? bucket.thenApply(found -> view(current, keyText, found, null))
+                : bucket.thenCombine(quotas.view(policy, key), (found, quota) -> view(current, keyText, found, quota));
+    }
+
+    @Override
+    public CompletionStage<Boolean> reset(Policy.RateLimit policy, byte[] key) {
+        for (var member : Cluster.get(system).state().getMembers()) {
+            if (!member.hasRole(CallMessage.ROLE)) { // of the release that brought resets
+                return CompletableFuture.completedFuture(false);
+            }
+        }
+        CompletionStage<?> bucket = policy.allowance().hasRate()
+                ? bucket(LimitSpec.of(policy), key, true)
+                : CompletableFuture.completedFuture(NO_BUCKET);
+        return bucket.thenCompose(filled -> policy.allowance().quota().isEmpty()
+                ? CompletableFuture.completedFuture(true)
+                : quotas.reset(policy, key).thenApply(stored -> true));
+    }
+
+    private CompletionStage<LimitMessage.Bucket> bucket(LimitSpec limit, byte[] key, boolean reset) {
+        return AskPattern.ask(
+                region,
+                (ActorRef<LimitMessage.Bucket> replyTo) -> new LimitEnvelope(
+                        BucketKey.of(limit, key).partition(),
+                        new LimitMessage.Inspect(LimitWire.terms(limit), key, reset, replyTo)),
+                OWNER_TIMEOUT,
+                system.scheduler());
+    }
+
+    private static LimitView view(
+            Policy.RateLimit limit, String keyText, LimitMessage.Bucket bucket, LimitView.@Nullable Quota quota) {
+        int cost = limit.cost().tokens();
+        return new LimitView(
+                limit.name(),
+                keyText,
+                limit.ratePerSecond(),
+                limit.burst(),
+                bucket.tokens() * cost,
+                bucket.leased() * cost,
+                LimitWire.hostPort(bucket.owner()),
+                bucket.leases().stream()
+                        .map(lease -> new LimitView.Lease(
+                                LimitWire.hostPort(lease.node()), lease.tokens() * cost, lease.endsInMillis()))
+                        .toList(),
+                quota);
+    }
+
+    @Override
+    public NodeCounts counts() {
+        return book.counts();
+    }
+
+    @Override
+    public long sharesAwake() {
+        return book.lost(node.times().wake(), System.nanoTime()).size();
+    }
+
+    @Override
+    public long partitionsOwned() {
+        return node.owned().size();
+    }
+
+    /** One limit on this node. Admission is a lookup and a compare-and-set; only {@link #await} involves the limit agent. */
+    static final class ClusterLimiter implements Limiter {
+        private final NodeLeases book;
+        private final LimitCellTable table;
+        private final LeaseWaitQueue room;
+        private final Runnable wakeAgent;
+
+        ClusterLimiter(NodeLeases book, LimitCellTable table, LeaseWaitQueue room, Runnable callDesk) {
+            this.book = book;
+            this.table = table;
+            this.room = room;
+            this.wakeAgent = callDesk;
+        }
+
+        @Override
+        public Admission admit(byte[] key, int start, int end, long nowNanos, LimitStatus reply) {
+            LimitCell cell = table.find(key, start, end);
+            if (cell == null) {
+                return Admission.WAIT;
+            }
+            // Read the clock afresh: a paused process must find its leases expired.
+            long admission = cell.admit(System.nanoTime());
+            if (admission >= 0) {
+                reply.set(admission, fillNanos(table.limit(), admission));
+                return Admission.ADMITTED;
+            }
+            if (admission == LimitCell.WAIT) {
+                return Admission.WAIT;
+            }
+            reply.set(0, LimitCell.resetNanos(admission));
+            return Admission.DENIED;
+        }
+
+        @Override
+        public void await(byte[] key, int start, int end, Executor loop, Waiter waiter) {
+            room.enter(table, Arrays.copyOfRange(key, start, end), loop, waiter, System.nanoTime());
+            wakeAgent.run();
+        }
+
+        @Override
+        public long extraWaitNanos() {
+            return table.limit().isSlow() ? LimitCell.MAX_SLOW_WAIT_NANOS : 0;
+        }
+
+        @Override
+        public void charge(byte[] key, long tokens) {
+            book.charge(table, key, tokens, System.nanoTime());
+        }
+
+        /** Time to refill a bucket that has at least {@code left} tokens. */
+        static long fillNanos(LimitSpec limit, long left) {
+            return (long) ((limit.burst() - left) * 1e9 / limit.ratePerSecond());
+        }
+    }
+}

@@ -1,0 +1,436 @@
+package io.weir.node.limits;
+
+import io.weir.config.model.Policy;
+import io.weir.node.cluster.Periodic;
+import io.weir.node.cluster.ReplicatedValue;
+import io.weir.node.limits.decide.QuotaCell;
+import io.weir.node.limits.decide.QuotaLedger;
+import io.weir.node.limits.decide.QuotaSheet;
+import io.weir.node.state.Limiter;
+import io.weir.node.state.Limiter.Admission;
+import io.weir.node.state.Limiter.LimitStatus;
+import io.weir.protocol.admin.LimitView;
+import io.weir.protocol.hash.Rendezvous;
+import io.weir.protocol.hash.Sha256;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+import org.apache.pekko.Done;
+import org.apache.pekko.actor.CoordinatedShutdown;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.Props;
+import org.apache.pekko.actor.typed.SupervisorStrategy;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.cluster.MemberStatus;
+import org.apache.pekko.cluster.ddata.LWWMap;
+import org.apache.pekko.cluster.ddata.LWWMapKey;
+import org.apache.pekko.cluster.typed.Cluster;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs the rounds of the {@link QuotaLedger}s on durable distributed data. The ledgers are confined to one actor, which
+ * runs tasks. Nothing is sent or stored until a quota is used. Thread-safe.
+ */
+final class ClusterQuotas {
+    private static final Logger LOG = LoggerFactory.getLogger(ClusterQuotas.class);
+
+    /** Part of the stored format. */
+    private static final int PARTITIONS = 256;
+
+    private static final Duration TICK = Duration.ofMillis(50);
+    private static final Duration SWEEP = Duration.ofSeconds(10);
+    private static final long STOP_SECONDS = 3;
+    private static final ThreadLocal<KeyBytes> LOOKUP = ThreadLocal.withInitial(KeyBytes::new);
+
+    private final ActorSystem<?> system;
+    private final InstantSource clock;
+    private final Cluster cluster;
+    private final String self;
+    private final ActorRef<Runnable> actor;
+    private final Map<Policy.RateLimit, QuotaLimiter> limiters = new ConcurrentHashMap<>();
+    private final Map<Integer, Partition> partitions = new HashMap<>();
+    private final AtomicBoolean started = new AtomicBoolean();
+    private final CompletableFuture<Done> stopped = new CompletableFuture<>();
+    private boolean stopping;
+    private long uncounted;
+    private int failedRounds;
+
+    ClusterQuotas(ActorSystem<?> system, InstantSource clock) {
+        this.system = system;
+        this.clock = clock;
+        this.cluster = Cluster.get(system);
+        this.self = cluster.selfMember().address().hostPort();
+        Behavior<Runnable> tasks = Behaviors.receiveMessage(task -> {
+            task.run();
+            return Behaviors.same();
+        });
+        this.actor = system.systemActorOf(
+                Behaviors.supervise(tasks).onFailure(SupervisorStrategy.resume()), "weir-quotas", Props.empty());
+    }
+
+    Limiter limiter(Policy.RateLimit policy) {
+        if (!started.getAndSet(true)) {
+            Periodic.start(system, "quota-claims", TICK, TICK, () -> actor.tell(this::tick), system.executionContext());
+            Periodic.start(
+                    system, "quota-sweep", SWEEP, SWEEP, () -> actor.tell(this::sweep), system.executionContext());
+            CoordinatedShutdown.get(system.classicSystem())
+                    .addTask(CoordinatedShutdown.PhaseBeforeClusterShutdown(), "weir-quota-return", this::stop);
+        }
+        return limiters.computeIfAbsent(policy, QuotaLimiter::new);
+    }
+
+    CompletionStage<LimitView.Quota> view(Policy.RateLimit policy, byte[] key) {
+        Policy.Quota quota = policy.allowance().quota().orElseThrow();
+        Instant end = quota.periodEnd(clock.instant());
+        long id = id(policy.name(), quota, end, key);
+        return store(Math.floorMod(id, PARTITIONS))
+                .read()
+                .thenApply(stored -> new LimitView.Quota(
+                        quota.requests(),
+                        sheets(stored).values().stream()
+                                .mapToLong(sheet -> sheet.claimed(id))
+                                .sum(),
+                        end.toString()));
+    }
+
+    /** Only a node writes its own counts, so a reset is a further sheet with their negative sum. */
+    CompletionStage<?> reset(Policy.RateLimit policy, byte[] key) {
+        Policy.Quota quota = policy.allowance().quota().orElseThrow();
+        Instant end = quota.periodEnd(clock.instant());
+        long id = id(policy.name(), quota, end, key);
+        ReplicatedValue<LWWMap<String, String>> store = store(Math.floorMod(id, PARTITIONS));
+        String name = "reset " + id;
+        return store.readMajority().thenCompose(stored -> {
+            Map<String, QuotaSheet> sheets = sheets(stored);
+            sheets.remove(name);
+            Set<Long> running = reachable();
+            long credit = -sheets.values().stream()
+                    .mapToLong(sheet -> sheet.spent(id, running))
+                    .sum();
+            String sheet =
+                    new QuotaSheet(0, Map.of(id, new QuotaSheet.Row(credit, credit, end.toEpochMilli()))).encode();
+            return store.updateMajority(
+                    map -> map.put(store.self(), name, sheet).resetDelta());
+        });
+    }
+
+    /** Leaves out the amount, so that a changed quota keeps its counts. Keys, which may be credentials, are not stored. */
+    private static long id(String policy, Policy.Quota quota, Instant end, byte[] key) {
+        MessageDigest digest = Sha256.digest();
+        digest.update((policy + '\n' + quota.per() + '\n' + end + '\n').getBytes(StandardCharsets.UTF_8));
+        return ByteBuffer.wrap(digest.digest(key)).getLong();
+    }
+
+    private ReplicatedValue<LWWMap<String, String>> store(int partition) {
+        return new ReplicatedValue<>(system, LWWMapKey.create("durable-weir-quota-" + partition), LWWMap.create());
+    }
+
+    private static Map<String, QuotaSheet> sheets(Optional<LWWMap<String, String>> stored) {
+        Map<String, QuotaSheet> sheets = new HashMap<>();
+        stored.ifPresent(map -> map.getEntries().forEach((node, text) -> sheets.put(node, QuotaSheet.decode(text))));
+        return sheets;
+    }
+
+    private Set<Long> reachable() {
+        Set<Long> runs = new HashSet<>();
+        var state = cluster.state();
+        state.getMembers().forEach(member -> runs.add(member.uniqueAddress().longUid()));
+        state.getUnreachable()
+                .forEach(member -> runs.remove(member.uniqueAddress().longUid()));
+        return runs;
+    }
+
+    private CompletionStage<Done> stop() {
+        actor.tell(() -> {
+            stopping = true;
+            tick();
+        });
+        return stopped.completeOnTimeout(Done.getInstance(), STOP_SECONDS, TimeUnit.SECONDS);
+    }
+
+    private void tick() {
+        for (Partition partition : partitions.values()) {
+            if (stopping) {
+                partition.ledger.stop();
+            }
+            partition.ledger.tick(System.nanoTime());
+            partition.startRoundIfDue();
+        }
+        if (stopping && partitions.values().stream().noneMatch(partition -> partition.busy)) {
+            stopped.complete(Done.getInstance());
+        }
+    }
+
+    private void sweep() {
+        limiters.values().forEach(limiter -> limiter.entries.values().removeIf(entry -> entry.cell()
+                .isClosed()));
+        for (Partition partition : partitions.values()) {
+            // Rows only expire in a round, and a full partition may have no other reason for one.
+            if (partition.full) {
+                partition.full = false;
+                partition.startRound();
+            }
+        }
+        if (failedRounds > 1) {
+            LOG.warn("quotas could not be stored on a majority of the nodes; until they can, their requests get 503"
+                    + " or follow on-owner-unavailable: allow");
+        }
+        failedRounds = 0;
+        if (uncounted > 0) {
+            LOG.warn(
+                    "{} requests could not be counted because quotas have too many keys; see docs/limits.md",
+                    uncounted);
+            uncounted = 0;
+        }
+    }
+
+    private final class Partition {
+        final QuotaLedger ledger =
+                new QuotaLedger(self, cluster.selfMember().uniqueAddress().longUid());
+        final ReplicatedValue<LWWMap<String, String>> store;
+        final AtomicBoolean woken = new AtomicBoolean();
+        boolean busy;
+        boolean full;
+
+        /** Sheets that had only expired rows at the last read, by node. */
+        Map<String, QuotaSheet> expired = Map.of();
+
+        Partition(int number) {
+            store = store(number);
+        }
+
+        /** Any thread. */
+        void wake() {
+            if (!woken.get() && !woken.getAndSet(true)) {
+                actor.tell(() -> {
+                    woken.set(false);
+                    startRoundIfDue();
+                });
+            }
+        }
+
+        void startRoundIfDue() {
+            if (!busy && ledger.isDue(System.nanoTime())) {
+                startRound();
+            }
+        }
+
+        void startRound() {
+            if (busy) {
+                return;
+            }
+            // Outside of a cluster, the replicator would take this node for a majority.
+            MemberStatus status = cluster.selfMember().status();
+            if (!status.equals(MemberStatus.up()) && !status.equals(MemberStatus.leaving())) {
+                return;
+            }
+            busy = true;
+            Optional<QuotaSheet> sheet = ledger.plan(System.nanoTime(), clock.millis());
+            CompletionStage<?> written = sheet.isPresent()
+                    ? write(sheet.get().encode())
+                    : CompletableFuture.completedFuture(Done.getInstance());
+            written.thenCompose(done -> store.readMajority())
+                    .thenApply(ClusterQuotas::sheets)
+                    .whenComplete((sheets, failure) -> actor.tell(() -> endRound(sheets)));
+        }
+
+        private CompletionStage<?> write(String sheet) {
+            Map<String, QuotaSheet> obsolete = expired;
+            UnaryOperator<LWWMap<String, String>> change = stored -> {
+                LWWMap<String, String> map = stored;
+                for (Map.Entry<String, String> entry : stored.getEntries().entrySet()) {
+                    QuotaSheet seen = obsolete.get(entry.getKey());
+                    if (seen != null && seen.equals(QuotaSheet.decode(entry.getValue()))) {
+                        map = map.remove(store.self(), entry.getKey());
+                    }
+                }
+                // Deltas of many partitions would be sent in one message, which could exceed a frame.
+                return map.put(store.self(), self, sheet).resetDelta();
+            };
+            // Any node may be the first to start again.
+            return stopping ? store.update(change) : store.updateMajority(change);
+        }
+
+        /** @param sheets null if the round failed */
+        private void endRound(@Nullable Map<String, QuotaSheet> sheets) {
+            busy = false;
+            if (sheets == null) {
+                failedRounds++;
+                ledger.fail();
+                return;
+            }
+            long now = clock.millis();
+            Set<Long> reachable = reachable();
+            Map<String, QuotaSheet> obsolete = new HashMap<>(sheets);
+            obsolete.remove(self);
+            obsolete.values().removeIf(sheet -> !sheet.isExpired(now));
+            expired = obsolete;
+            sheets.keySet().removeAll(obsolete.keySet());
+            if (ledger.confirm(sheets, reachable)) {
+                startRoundIfDue();
+            }
+        }
+    }
+
+    private record Entry(QuotaCell cell, Partition partition) {}
+
+    /** One quota on this node. Admission is a lookup and a compare-and-set. */
+    private final class QuotaLimiter implements Limiter {
+        final Map<KeyBytes, Entry> entries = new ConcurrentHashMap<>();
+        private final String name;
+        private final Policy.Quota quota;
+        private final QuotaCell.Terms terms;
+
+        QuotaLimiter(Policy.RateLimit policy) {
+            name = policy.name();
+            quota = policy.allowance().quota().orElseThrow();
+            terms = new QuotaCell.Terms(
+                    quota.requests(), policy.cost().tokens(), policy.whenOwnerLost() == Policy.WhenOwnerLost.ADMIT);
+        }
+
+        @Override
+        public Admission admit(byte[] key, int start, int end, long nowNanos, LimitStatus status) {
+            Entry entry = entries.get(LOOKUP.get().set(key, start, end));
+            long now = clock.millis();
+            if (entry == null || !isCurrent(entry.cell(), now)) {
+                return Admission.WAIT;
+            }
+            QuotaCell cell = entry.cell();
+            boolean admitted = cell.take();
+            if (admitted && cell.isLow()) {
+                entry.partition().wake();
+            }
+            describe(cell, now, status);
+            return admitted ? Admission.ADMITTED : cell.isExhausted() ? Admission.DENIED : Admission.WAIT;
+        }
+
+        private boolean isCurrent(QuotaCell cell, long nowMillis) {
+            return nowMillis < cell.endMillis()
+                    && !cell.isClosed()
+                    && cell.terms().equals(terms);
+        }
+
+        private void describe(QuotaCell cell, long nowMillis, LimitStatus status) {
+            status.set(cell.remaining(), TimeUnit.MILLISECONDS.toNanos(cell.endMillis() - nowMillis));
+        }
+
+        @Override
+        public void await(byte[] key, int start, int end, Executor loop, Waiter waiter) {
+            byte[] copy = Arrays.copyOfRange(key, start, end);
+            actor.tell(() -> enqueue(copy, loop, waiter));
+        }
+
+        private void enqueue(byte[] key, Executor loop, Waiter waiter) {
+            Entry entry = entry(key);
+            LimitStatus status = new LimitStatus();
+            if (entry == null) {
+                reply(loop, waiter, terms.failsOpen() ? Admission.ADMITTED : Admission.UNDECIDED, status);
+                return;
+            }
+            Consumer<QuotaCell.Decision> callback = decision -> {
+                describe(entry.cell(), clock.millis(), status);
+                Admission admission =
+                        switch (decision) {
+                            case ADMITTED -> Admission.ADMITTED;
+                            case DENIED -> Admission.DENIED;
+                            case UNDECIDED -> Admission.UNDECIDED;
+                        };
+                reply(loop, waiter, admission, status);
+            };
+            entry.partition().ledger.await(entry.cell(), callback, System.nanoTime());
+            entry.partition().wake();
+        }
+
+        @Override
+        public void charge(byte[] key, long tokens) {
+            Entry known = entries.get(LOOKUP.get().set(key, 0, key.length));
+            if (known != null
+                    && isCurrent(known.cell(), clock.millis())
+                    && known.cell().take(tokens)) {
+                return;
+            }
+            actor.tell(() -> {
+                Entry entry = entry(key);
+                if (entry != null) {
+                    entry.partition().ledger.charge(entry.cell(), tokens);
+                    entry.partition().startRoundIfDue();
+                }
+            });
+        }
+
+        /** Null if the key's partition is full. */
+        private @Nullable Entry entry(byte[] key) {
+            Instant end = quota.periodEnd(clock.instant());
+            long id = id(name, quota, end, key);
+            Partition partition = partitions.computeIfAbsent(Math.floorMod(id, PARTITIONS), Partition::new);
+            QuotaCell cell = partition.ledger.cell(id, terms, end.toEpochMilli(), System.nanoTime());
+            if (cell == null) {
+                partition.full = true;
+                uncounted++;
+                return null;
+            }
+            Entry entry = new Entry(cell, partition);
+            entries.put(new KeyBytes().set(key, 0, key.length), entry);
+            return entry;
+        }
+    }
+
+    private static void reply(Executor loop, Limiter.Waiter waiter, Admission admission, LimitStatus status) {
+        try {
+            loop.execute(() -> waiter.decided(admission, status));
+        } catch (RejectedExecutionException e) {
+            LOG.debug("The event loop of a waiting request has ended", e);
+        }
+    }
+
+    /** A range of bytes as a map key. Only the instances for lookups are set more than once. */
+    private static final class KeyBytes implements Comparable<KeyBytes> {
+        private byte[] bytes = {};
+        private int start;
+        private int end;
+
+        KeyBytes set(byte[] array, int from, int to) {
+            bytes = array;
+            start = from;
+            end = to;
+            return this;
+        }
+
+        @Override
+        public int compareTo(KeyBytes other) {
+            return Arrays.compare(bytes, start, end, other.bytes, other.start, other.end);
+        }
+
+        @Override
+        public boolean equals(Object other) {
+            return other instanceof KeyBytes that && compareTo(that) == 0;
+        }
+
+        @Override
+        public int hashCode() {
+            return Long.hashCode(Rendezvous.hash(bytes, start, end));
+        }
+    }
+}

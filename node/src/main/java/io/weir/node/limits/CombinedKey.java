@@ -1,0 +1,39 @@
+package io.weir.node.limits;
+
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.List;
+
+/** Builds the key of a limit from several values. Each is preceded by its length, so that no two combinations are equal. Reusable. */
+public final class CombinedKey {
+    private ByteBuffer bytes = ByteBuffer.allocate(256);
+
+    /** The key of these parts; a single part stands for itself. */
+    public static byte[] of(List<byte[]> parts) {
+        CombinedKey key = new CombinedKey();
+        parts.forEach(part -> key.add(part, 0, part.length));
+        return parts.size() == 1 ? parts.get(0) : Arrays.copyOf(key.array(), key.length());
+    }
+
+    public void clear() {
+        bytes.clear();
+    }
+
+    public void add(byte[] value, int start, int end) {
+        int needed = Integer.BYTES + end - start;
+        if (bytes.remaining() < needed) {
+            bytes = ByteBuffer.allocate(2 * (bytes.position() + needed)).put(bytes.flip());
+        }
+        bytes.putInt(end - start).put(value, start, end - start);
+    }
+
+    /** Has the key in its first {@link #length} bytes, until the next change. */
+    @SuppressWarnings("ByteBufferBackingArray") // allocated here, without an offset
+    public byte[] array() {
+        return bytes.array();
+    }
+
+    public int length() {
+        return bytes.position();
+    }
+}

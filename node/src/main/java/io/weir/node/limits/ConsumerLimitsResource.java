@@ -1,0 +1,120 @@
+package io.weir.node.limits;
+
+import io.weir.config.model.EnumNames;
+import io.weir.config.model.GatewayConfig;
+import io.weir.config.model.Policy;
+import io.weir.node.admin.AdminExtension;
+import io.weir.node.admin.AdminResponses;
+import io.weir.node.admin.AdminRole;
+import io.weir.node.admin.AdminRoutes;
+import io.weir.node.admin.AdminServices;
+import io.weir.node.usage.UsageService;
+import io.weir.node.usage.UsageService.Dimension;
+import io.weir.protocol.admin.LimitView;
+import io.weir.protocol.admin.UsageReport;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
+import org.apache.pekko.actor.typed.ActorSystem;
+
+/** {@code /v1/limits/consumers}: who is near a limit. Buckets cannot be listed, so those of the busiest consumers are looked up. */
+public final class ConsumerLimitsResource implements AdminExtension {
+    private static final UsageService.Selection BUSIEST = new UsageService.Selection(
+            List.of(Dimension.CONSUMER, Dimension.ROUTE), Map.of(), UsageService.Sort.REQUESTS, 200);
+
+    private record Bucket(String consumer, Policy.RateLimit policy, List<String> key) {}
+
+    private final LimitQuery limits;
+    private final UsageService usage;
+
+    public ConsumerLimitsResource(LimitQuery limits, UsageService usage) {
+        this.limits = limits;
+        this.usage = usage;
+    }
+
+    @Override
+    public void register(AdminRoutes routes, AdminServices ports, ActorSystem<?> system) {
+        routes.add(
+                "GET",
+                "/v1/limits/consumers",
+                AdminRole.VIEWER,
+                "how much of their limits the busiest consumers have used",
+                call -> {
+                    call.allowQuery();
+                    return busiest(usage, Duration.ofMinutes(5))
+                            .thenCombine(busiest(usage, Duration.ofDays(31)), Stream::concat)
+                            .thenCompose(rows ->
+                                    lookUp(buckets(rows, ports.config().live().document()), limits))
+                            .thenCompose(AdminResponses::ok);
+                });
+    }
+
+    private static CompletionStage<Stream<UsageReport.Row>> busiest(UsageService usage, Duration period) {
+        Instant now = Instant.now();
+        return usage.stored(new UsageService.Query(now.minus(period), now, BUSIEST, Optional.empty(), false))
+                .thenApply(report -> report.rows().stream());
+    }
+
+    private static Set<Bucket> buckets(Stream<UsageReport.Row> rows, GatewayConfig document) {
+        Map<String, List<String>> policies = document.policiesByRoute();
+        Map<String, String> plans = new HashMap<>();
+        document.consumers().forEach(consumer -> consumer.plan().ifPresent(plan -> plans.put(consumer.name(), plan)));
+        Set<Bucket> buckets = new LinkedHashSet<>();
+        rows.map(UsageReport.Row::key).forEach(values -> {
+            String consumer = values.getOrDefault("consumer", "");
+            String plan = plans.getOrDefault(consumer, "");
+            for (Policy policy : document.policies()) {
+                if (policy instanceof Policy.RateLimit limit
+                        && policies.getOrDefault(values.get("route"), List.of()).contains(limit.name())) {
+                    List<String> kinds = limit.keys().stream()
+                            .map(key -> EnumNames.of(key.kind()))
+                            .toList();
+                    if (!consumer.isEmpty()
+                            && kinds.contains("consumer")
+                            && values.keySet().containsAll(kinds)) {
+                        buckets.add(new Bucket(
+                                consumer,
+                                limit.forPlan(plan),
+                                kinds.stream().map(values::get).toList()));
+                    }
+                }
+            }
+        });
+        return buckets;
+    }
+
+    /** One after the other, so that requests for leases do not queue behind them. */
+    private static CompletionStage<LimitView.OfConsumers> lookUp(Set<Bucket> buckets, LimitQuery limits) {
+        List<LimitView.Use> uses = new ArrayList<>();
+        CompletionStage<?> done = CompletableFuture.completedFuture(uses);
+        for (Bucket bucket : buckets) {
+            byte[] key = CombinedKey.of(bucket.key.stream()
+                    .map(text -> text.getBytes(StandardCharsets.UTF_8))
+                    .toList());
+            done = done.thenCompose(before -> limits.limit(bucket.policy, key, String.join(",", bucket.key)))
+                    .thenApply(view -> uses.add(new LimitView.Use(bucket.consumer, used(view), view)));
+        }
+        return done.thenApply(all -> new LimitView.OfConsumers(uses.stream()
+                .sorted(Comparator.comparingDouble(LimitView.Use::used).reversed())
+                .toList()));
+    }
+
+    private static double used(LimitView view) {
+        double bucket = view.owner().isEmpty() ? 0 : 1 - (view.tokens() + view.leased()) / view.burst();
+        double quota = view.quota() == null
+                ? 0
+                : view.quota().used() / (double) Math.max(1, view.quota().requests());
+        return Math.min(1, Math.max(bucket, quota));
+    }
+}

@@ -1,0 +1,123 @@
+package io.weir.node.limits;
+
+import io.weir.config.model.Policy.WhenOwnerLost;
+import io.weir.node.limits.ClusterLimits.ClusterLimiter;
+import io.weir.node.limits.decide.LimitCell;
+import io.weir.node.limits.decide.LimitCellTable;
+import io.weir.node.limits.decide.NodeLeases;
+import io.weir.node.state.Limiter.Admission;
+import io.weir.node.state.Limiter.LimitStatus;
+import io.weir.node.state.Limiter.Waiter;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+
+/**
+ * Requests waiting for a first lease, in arrival order. Each is decided exactly once: when its cell has a token, when
+ * there is known to be none, or on timeout. {@link #enter} is thread-safe; everything else is confined to the limit
+ * agent.
+ */
+final class LeaseWaitQueue {
+    private static final long LOOK_AGAIN_NANOS = 1_000_000_000;
+
+    private final NodeLeases book;
+    private final ConcurrentLinkedQueue<Newcomer> newcomers = new ConcurrentLinkedQueue<>();
+    private final Map<LimitCell, ArrayDeque<Waiting>> waiting = new HashMap<>();
+    private final IdentityHashMap<Executor, List<Runnable>> decided = new IdentityHashMap<>();
+
+    private record Newcomer(LimitCellTable table, byte[] key, Waiting waiting) {}
+
+    private record Waiting(Executor loop, Waiter waiter, long sinceNanos) {}
+
+    LeaseWaitQueue(NodeLeases book) {
+        this.book = book;
+    }
+
+    /** Takes ownership of {@code key}. */
+    void enter(LimitCellTable table, byte[] key, Executor loop, Waiter waiter, long nowNanos) {
+        newcomers.add(new Newcomer(table, key, new Waiting(loop, waiter, nowNanos)));
+    }
+
+    void admitNewcomers(long nowNanos) {
+        for (Newcomer one = newcomers.poll(); one != null; one = newcomers.poll()) {
+            LimitCell cell = book.cell(one.table(), one.key(), nowNanos);
+            if (cell == null) {
+                tell(one.waiting(), Admission.DENIED, 0, LOOK_AGAIN_NANOS);
+                continue;
+            }
+            ArrayDeque<Waiting> queue = waiting.computeIfAbsent(cell, unknown -> new ArrayDeque<>());
+            queue.add(one.waiting());
+            book.await(cell, 1);
+            decide(cell, nowNanos);
+        }
+    }
+
+    /** Decides as many requests as the cell can. The rest keep waiting while another lease is requested. */
+    void decide(LimitCell cell, long nowNanos) {
+        ArrayDeque<Waiting> queue = waiting.get(cell);
+        if (queue == null) {
+            return;
+        }
+        while (!queue.isEmpty()) {
+            long admission = cell.admit(nowNanos);
+            if (admission == LimitCell.WAIT && nowNanos - queue.element().sinceNanos() < cell.maxWaitNanos(nowNanos)) {
+                book.await(cell, 0);
+                return;
+            }
+            book.decided(cell, 1);
+            decide(cell, queue.remove(), admission);
+        }
+        waiting.remove(cell);
+    }
+
+    private void decide(LimitCell cell, Waiting one, long admission) {
+        boolean admitAnyway = admission == LimitCell.WAIT && cell.key().limit().whenOwnerLost() == WhenOwnerLost.ADMIT;
+        if (admission >= 0 || admitAnyway) {
+            long left = admitAnyway ? cell.key().limit().burst() - 1 : admission;
+            tell(
+                    one,
+                    Admission.ADMITTED,
+                    left,
+                    ClusterLimiter.fillNanos(cell.key().limit(), left));
+        } else {
+            tell(
+                    one,
+                    Admission.DENIED,
+                    0,
+                    admission == LimitCell.WAIT ? LOOK_AGAIN_NANOS : LimitCell.resetNanos(admission));
+        }
+    }
+
+    /** Re-evaluates waiting requests for lost owners and timeouts. */
+    void recheck(long nowNanos) {
+        for (LimitCell cell : List.copyOf(waiting.keySet())) {
+            decide(cell, nowNanos);
+        }
+    }
+
+    private void tell(Waiting one, Admission admission, long remaining, long resetNanos) {
+        LimitStatus reply = new LimitStatus();
+        reply.set(remaining, resetNanos);
+        decided.computeIfAbsent(one.loop(), loop -> new ArrayList<>())
+                .add(() -> one.waiter().decided(admission, reply));
+    }
+
+    /** Delivers the decisions as one task per event loop. */
+    void deliver() {
+        decided.forEach((loop, replies) -> {
+            try {
+                loop.execute(() -> replies.forEach(Runnable::run));
+            } catch (RejectedExecutionException e) {
+                // The loop has ended, and its exchanges with it.
+                replies.clear();
+            }
+        });
+        decided.clear();
+    }
+}

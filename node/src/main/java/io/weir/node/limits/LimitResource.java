@@ -1,0 +1,144 @@
+package io.weir.node.limits;
+
+import io.weir.config.model.Consumer;
+import io.weir.config.model.GatewayConfig;
+import io.weir.config.model.Policy;
+import io.weir.config.model.RequestKey;
+import io.weir.node.admin.AdminException;
+import io.weir.node.admin.AdminExtension;
+import io.weir.node.admin.AdminRequest;
+import io.weir.node.admin.AdminResponses;
+import io.weir.node.admin.AdminRole;
+import io.weir.node.admin.AdminRoutes;
+import io.weir.node.admin.AdminServices;
+import io.weir.node.admin.ConfigService;
+import io.weir.protocol.http.value.IpAddress;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+
+/** {@code /v1/limits}: the bucket and quota of one key. */
+public final class LimitResource implements AdminExtension {
+    private final ConfigService config;
+    private final LimitQuery limits;
+
+    public LimitResource(ConfigService config, LimitQuery limits) {
+        this.config = config;
+        this.limits = limits;
+    }
+
+    @Override
+    public void register(AdminRoutes routes, AdminServices ports, ActorSystem<?> system) {
+        routes.add("GET", "/v1/limits", AdminRole.VIEWER, "one bucket of a limit", this::limit)
+                .add("DELETE", "/v1/limits", AdminRole.OPERATOR, "fills the bucket and quota of one key", this::limit);
+    }
+
+    CompletionStage<HttpResponse> limit(AdminRequest call) {
+        call.allowQuery("policy", "key");
+        String name = call.requiredQuery("policy", "the name of a rate-limit policy");
+        String key = call.requiredQuery("key", "a consumer, an address, … depending on the policy's key");
+        GatewayConfig document = config.live().document();
+        Policy.RateLimit named = document.policies().stream()
+                .filter(Policy.RateLimit.class::isInstance)
+                .map(Policy.RateLimit.class::cast)
+                .flatMap(limit -> Stream.concat(
+                        Stream.of(limit), limit.plans().keySet().stream().map(limit::ofPlan)))
+                .filter(limit -> limit.name().equals(name))
+                .findFirst()
+                .orElseThrow(() -> AdminException.notFound(
+                        "policy",
+                        "There is no rate-limit policy \"" + name + "\".",
+                        "the name of a rate-limit policy, or NAME/PLAN"));
+        Policy.RateLimit policy = ofPlan(named, key, document.consumers());
+        byte[] bytes = limitKey(policy.keys(), key, document.consumers());
+        boolean resets = call.request().method().value().equals("DELETE");
+        if (resets && policy.keys().stream().noneMatch(RequestKey::mayBeSecret)) {
+            call.attempt().changed(List.of("limit " + policy.name() + " of " + key + ": reset"));
+        }
+        CompletionStage<Boolean> done = resets ? limits.reset(policy, bytes) : CompletableFuture.completedFuture(true);
+        return done.thenCompose(possible -> {
+                    if (!possible) {
+                        throw AdminException.of(
+                                503, "not-replicated", "The limit cannot be reset yet", "Update all nodes first.");
+                    }
+                    return limits.limit(policy, bytes, key);
+                })
+                .thenCompose(AdminResponses::ok);
+    }
+
+    /** A consumer with a plan is counted under the plan's terms. */
+    private static Policy.RateLimit ofPlan(Policy.RateLimit policy, String key, List<Consumer> consumers) {
+        int at = policy.keys().stream().map(RequestKey::kind).toList().indexOf(RequestKey.Kind.CONSUMER);
+        String[] values = split(key, policy.keys());
+        return consumers.stream()
+                .filter(consumer ->
+                        at >= 0 && at < values.length && consumer.name().equals(values[at]))
+                .findFirst()
+                .flatMap(Consumer::plan)
+                .map(policy::forPlan)
+                .orElse(policy);
+    }
+
+    /** Converts a key entered by an operator to the bytes that requests are counted under. */
+    private static byte[] limitKey(List<RequestKey> keys, String text, List<Consumer> consumers) {
+
+        String[] values = split(text, keys);
+        if (values.length < keys.size()) {
+            throw AdminException.badRequest(
+                    "key",
+                    "The policy's key has " + keys.size() + " parts.",
+                    "values for " + keys + ", separated by commas");
+        }
+        return CombinedKey.of(IntStream.range(0, values.length)
+                .mapToObj(i -> keyPart(keys.get(i), values[i], consumers))
+                .toList());
+    }
+
+    /** Further commas belong to the last part that can have any. */
+    private static String[] split(String text, List<RequestKey> keys) {
+        List<String> values = new ArrayList<>(List.of(text.split(",", -1)));
+        int free = keys.size() - 1;
+        while (free > 0
+                && Set.of(RequestKey.Kind.ROUTE, RequestKey.Kind.ADDRESS)
+                        .contains(keys.get(free).kind())) {
+            free--;
+        }
+        while (values.size() > keys.size()) {
+            values.set(free, values.get(free) + "," + values.remove(free + 1));
+        }
+        return values.toArray(String[]::new);
+    }
+
+    private static byte[] keyPart(RequestKey key, String text, List<Consumer> consumers) {
+        byte[] plain = text.getBytes(StandardCharsets.UTF_8);
+        return switch (key.kind()) {
+            case HEADER, COOKIE, QUERY, PATH, CLAIM, ROUTE -> plain;
+            case ADDRESS ->
+                address(text)
+                        .orElseThrow(() -> AdminException.badRequest(
+                                "key", "\"" + text + "\" is not an address.", "an IPv4 or IPv6 address"));
+            // Anonymous clients are counted by address.
+            case CONSUMER ->
+                consumers.stream().anyMatch(consumer -> consumer.name().equals(text))
+                        ? plain
+                        : address(text)
+                                .orElseThrow(() -> AdminException.notFound(
+                                        "key",
+                                        "There is no consumer \"" + text + "\".",
+                                        "a consumer's name, or the address of an anonymous client"));
+        };
+    }
+
+    /** Four or sixteen bytes. */
+    private static Optional<byte[]> address(String text) {
+        return Optional.ofNullable(IpAddress.parse(text));
+    }
+}

@@ -1,0 +1,363 @@
+package io.weir.node.limits;
+
+import io.weir.config.model.Policy;
+import io.weir.config.model.RequestKey;
+import io.weir.node.state.CoreContext;
+import io.weir.node.state.KeyReader;
+import io.weir.node.state.Limiter;
+import io.weir.node.state.Limiter.Admission;
+import io.weir.node.state.Limiter.LimitStatus;
+import io.weir.node.state.Limiter.Limiters;
+import io.weir.policy.api.ConsumerPlan;
+import io.weir.policy.api.Filter;
+import io.weir.policy.api.FilterContext;
+import io.weir.protocol.http.Digits;
+import io.weir.protocol.http.HeaderName;
+import io.weir.protocol.http.HeaderTable;
+import io.weir.protocol.http.Octets;
+import io.weir.protocol.http.ParsedResponse;
+import io.weir.protocol.http.Problem;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.Executor;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Counts a request in its key's bucket and quota, and reports the remainder in each response
+ * (draft-ietf-httpapi-ratelimit-headers). Requests without the key share one bucket. Allocates nothing while the node
+ * holds a lease.
+ */
+public final class RateLimitFilter implements Filter {
+    public static final Problem LIMITED = Problem.of(429, "rate-limited", "Too many requests");
+    public static final Problem EXCEEDED = Problem.of(429, "quota-exceeded", "The quota is used up");
+    private static final Problem UNDECIDED = Problem.of(503, "undecided", "A policy did not finish in time")
+            .withDetail("The request could not be counted in its quota.");
+    private static final Pattern COST = Pattern.compile("[0-9]{1,30}(?:\\.[0-9]{1,30})?");
+    private static final ThreadLocal<Scratch> SCRATCH = ThreadLocal.withInitial(Scratch::new);
+
+    private final KeyReader[] keys;
+    private final CompiledRateLimit terms;
+
+    /** Per-loop scratch space, valid within one call. */
+    private static final class Scratch {
+        final LimitStatus response = new LimitStatus();
+        final CombinedKey key = new CombinedKey();
+        final HeaderLineBuilder line = new HeaderLineBuilder();
+    }
+
+    /** @param routeKey the value for the {@code route} key */
+    public RateLimitFilter(List<RequestKey> keys, CompiledRateLimit terms, byte[] routeKey) {
+        this.keys = keys.stream().map(key -> KeyReader.of(key, routeKey)).toArray(KeyReader[]::new);
+        this.terms = terms;
+    }
+
+    @Override
+    public String phase() {
+        return "limit";
+    }
+
+    @Override
+    public Outcome onRequest(FilterContext exchange) {
+        Scratch scratch = SCRATCH.get();
+        scratch.key.clear();
+        for (KeyReader key : keys) {
+            byte[] array = key.array(exchange);
+            long range = key.range(exchange, array);
+            int start = range == KeyReader.NONE ? 0 : KeyReader.start(range);
+            int end = range == KeyReader.NONE ? 0 : KeyReader.end(range);
+            byte[] decoded = key.decoded(array, start, end);
+            if (decoded != null) {
+                array = decoded;
+                start = 0;
+                end = decoded.length;
+            }
+            if (keys.length == 1) {
+                return admit(exchange, array, start, end, scratch.response);
+            }
+            scratch.key.add(array, start, end);
+        }
+        return admit(exchange, scratch.key.array(), 0, scratch.key.length(), scratch.response);
+    }
+
+    /** The bytes that {@link #onRequest} counts the request under. */
+    public byte[] key(FilterContext exchange) {
+        List<byte[]> parts = new ArrayList<>();
+        for (KeyReader key : keys) {
+            byte[] array = key.array(exchange);
+            long range = key.range(exchange, array);
+            byte[] sent = range == KeyReader.NONE
+                    ? new byte[0]
+                    : Arrays.copyOfRange(array, KeyReader.start(range), KeyReader.end(range));
+            parts.add(Objects.requireNonNullElse(key.decoded(sent, 0, sent.length), sent));
+        }
+        return CombinedKey.of(parts);
+    }
+
+    private Outcome admit(FilterContext exchange, byte[] key, int start, int end, LimitStatus status) {
+        CompiledRateLimit own = terms.of(exchange.consumer());
+        for (int i = 0; i < own.meters.length; i++) {
+            Admission admission = own.meters[i].limiter.admit(key, start, end, exchange.nowNanos(), status);
+            if (admission == Admission.WAIT) {
+                new PendingRequest(exchange, own, Arrays.copyOfRange(key, start, end), i).await();
+                return own.shadow ? Outcome.CONTINUE : Outcome.WAIT;
+            }
+            Outcome outcome = conclude(exchange, own, own.meters[i], admission, status);
+            if (admission != Admission.ADMITTED) {
+                return outcome;
+            }
+        }
+        if (own.costHeader != null) {
+            new PendingRequest(exchange, own, Arrays.copyOfRange(key, start, end), own.meters.length).watchCost();
+        }
+        return Outcome.CONTINUE;
+    }
+
+    /** In shadow mode the exchange is not used, because it may have ended. */
+    private static Outcome conclude(
+            FilterContext exchange, CompiledRateLimit terms, Meter meter, Admission admission, LimitStatus status) {
+        if (terms.shadow) {
+            if (admission == Admission.DENIED) {
+                terms.limiters.shadowDenied(terms.name);
+            }
+            return Outcome.CONTINUE;
+        }
+        if (admission == Admission.UNDECIDED) {
+            exchange.log().deniedBy(terms.name);
+            return exchange.deny(UNDECIDED);
+        }
+        exchange.response().addLine(meter.policyLine, 0, meter.policyLine.length);
+        long resetSeconds = ceilSeconds(status.resetNanos());
+        HeaderLineBuilder line = SCRATCH.get().line;
+        line.begin(meter.lineStart)
+                .number(status.remaining() * meter.unit)
+                .text(";t=")
+                .number(resetSeconds);
+        exchange.response().addLine(line.bytes(), 0, line.length());
+        if (admission == Admission.ADMITTED) {
+            return Outcome.CONTINUE;
+        }
+        exchange.response().addHeader("Retry-After", Long.toString(Math.max(1, resetSeconds)));
+        exchange.log().deniedBy(terms.name);
+        return exchange.deny(meter.problem);
+    }
+
+    /** A request whose admission or cost is not known yet. Confined to its loop. */
+    private static final class PendingRequest implements Limiter.Waiter {
+        private final FilterContext exchange;
+        private final Executor loop;
+        private final CompiledRateLimit terms;
+        private final byte[] key;
+
+        /** The number of meters that have admitted it. */
+        private int passed;
+
+        private long furtherCost;
+
+        PendingRequest(FilterContext exchange, CompiledRateLimit terms, byte[] key, int passed) {
+            this.exchange = exchange;
+            this.loop = exchange.loop();
+            this.terms = terms;
+            this.key = key;
+            this.passed = passed;
+        }
+
+        void await() {
+            watchCost();
+            if (!terms.shadow) {
+                CoreContext.of(exchange).extendWait(terms.meters[passed].limiter.extraWaitNanos());
+            }
+            terms.meters[passed].limiter.await(key, 0, key.length, loop, this);
+        }
+
+        @Override
+        public void decided(Admission admission, LimitStatus status) {
+            Outcome outcome = conclude(exchange, terms, terms.meters[passed], admission, status);
+            if (admission == Admission.ADMITTED && ++passed < terms.meters.length) {
+                Limiter next = terms.meters[passed].limiter;
+                Admission local = next.admit(key, 0, key.length, System.nanoTime(), status);
+                if (local == Admission.WAIT) {
+                    next.await(key, 0, key.length, loop, this);
+                } else {
+                    decided(local, status);
+                }
+            } else if (terms.shadow) {
+                charge(); // the response may have been faster than the decision
+            } else {
+                exchange.resume(outcome);
+            }
+        }
+
+        void watchCost() {
+            HeaderName header = terms.costHeader;
+            if (header != null) {
+                CoreContext.of(exchange).onUpstreamHead(head -> {
+                    furtherCost = cost(head, header) - 1;
+                    charge();
+                });
+            }
+        }
+
+        private void charge() {
+            if (furtherCost > 0 && passed == terms.meters.length) {
+                for (Meter meter : terms.meters) {
+                    meter.limiter.charge(key, furtherCost);
+                }
+            }
+        }
+
+        private static long cost(ParsedResponse head, HeaderName name) {
+            HeaderTable headers = head.headers();
+            String value = null;
+            for (int i = 0; i < headers.count(); i++) {
+                if (name.matches(head.buffer(), headers.nameStart(i), headers.nameEnd(i))) {
+                    value = new String(
+                            head.buffer(),
+                            headers.valueStart(i),
+                            headers.valueEnd(i) - headers.valueStart(i),
+                            StandardCharsets.ISO_8859_1);
+                }
+            }
+            return value == null || !COST.matcher(value).matches()
+                    ? 1
+                    : (long) Math.min(Policy.Cost.MAX, Math.ceil(Double.parseDouble(value)));
+        }
+    }
+
+    /** A bucket or a quota, with its precomputed headers. */
+    private static final class Meter {
+        final Limiter limiter;
+        final Problem problem;
+
+        /** Tokens for each unit that the limiter reports. */
+        final long unit;
+
+        /** The header line that describes the limit, without the line ending. */
+        final byte[] policyLine;
+
+        /** The prefix of the header line that reports the remainder. */
+        final byte[] lineStart;
+
+        Meter(Limiter limiter, Problem problem, long unit, String name, String parameters) {
+            this.limiter = limiter;
+            this.problem = problem;
+            this.unit = unit;
+            policyLine = Octets.ascii("RateLimit-Policy: \"" + name + "\";" + parameters);
+            lineStart = Octets.ascii("RateLimit: \"" + name + "\";r=");
+        }
+    }
+
+    private static long ceilSeconds(long nanos) {
+        return nanos <= 0 ? 0 : (nanos - 1) / 1_000_000_000 + 1;
+    }
+
+    /** Builds a header line without allocating. One per event loop. */
+    private static final class HeaderLineBuilder {
+        private byte[] bytes = new byte[256];
+        private int length;
+
+        HeaderLineBuilder begin(byte[] start) {
+            length = 0;
+            room(start.length);
+            System.arraycopy(start, 0, bytes, 0, start.length);
+            length = start.length;
+            return this;
+        }
+
+        HeaderLineBuilder text(String ascii) {
+            room(ascii.length());
+            for (int i = 0; i < ascii.length(); i++) {
+                bytes[length++] = (byte) ascii.charAt(i);
+            }
+            return this;
+        }
+
+        /** @param value negative values are written as 0 */
+        HeaderLineBuilder number(long value) {
+            room(Digits.MAX);
+            length = Digits.write(bytes, length, Math.max(0, value));
+            return this;
+        }
+
+        private void room(int more) {
+            if (bytes.length - length < more) {
+                bytes = Arrays.copyOf(bytes, Math.max(bytes.length * 2, length + more));
+            }
+        }
+
+        byte[] bytes() {
+            return bytes;
+        }
+
+        int length() {
+            return length;
+        }
+    }
+
+    /** The limiters of a policy, with its per-plan overrides. Immutable. */
+    public static final class CompiledRateLimit {
+        private final String name;
+        private final Limiters limiters;
+        private final boolean shadow;
+        private final @Nullable HeaderName costHeader;
+
+        /** The bucket comes first, so that requests which it denies do not use the quota. */
+        private final Meter[] meters;
+
+        /** The burst is part of a bucket's identity: with different defaults, old and new nodes would each admit the whole rate. */
+        private final @Nullable CompiledRateLimit legacy;
+
+        private final String[] plans;
+        private final CompiledRateLimit[] ofPlans;
+
+        public CompiledRateLimit(Policy.RateLimit policy, Limiters limiters) {
+            this.limiters = limiters;
+            name = policy.name();
+            shadow = policy.shadow();
+            costHeader = policy.cost().responseHeader().map(HeaderName::of).orElse(null);
+            meters = meters(policy, limiters);
+            legacy = policy.burst() == policy.allowance().legacyBurst()
+                    ? null
+                    : new CompiledRateLimit(policy.withLegacyBurst(), limiters);
+            plans = policy.plans().keySet().toArray(String[]::new);
+            ofPlans = policy.plans().keySet().stream()
+                    .map(plan -> new CompiledRateLimit(policy.ofPlan(plan), limiters))
+                    .toArray(CompiledRateLimit[]::new);
+        }
+
+        private static Meter[] meters(Policy.RateLimit policy, Limiters limiters) {
+            List<Meter> meters = new ArrayList<>();
+            if (policy.allowance().hasRate()) {
+                // Without the margin, rounding errors turn some windows of 60 s into 61 s.
+                long window = Math.max(1, (long) Math.ceil(policy.burst() / policy.ratePerSecond() - 1e-9));
+                meters.add(new Meter(
+                        limiters.of(policy),
+                        LIMITED,
+                        policy.cost().tokens(),
+                        policy.name(),
+                        "q=" + policy.burst() + ";w=" + window));
+            }
+            String name = meters.isEmpty() ? policy.name() : policy.name() + ":quota";
+            policy.allowance()
+                    .quota()
+                    .ifPresent(quota ->
+                            meters.add(new Meter(limiters.quota(policy), EXCEEDED, 1, name, "q=" + quota.requests())));
+            return meters.toArray(Meter[]::new);
+        }
+
+        /** @param consumer null if unauthenticated */
+        CompiledRateLimit of(@Nullable ConsumerPlan consumer) {
+            if (consumer != null) {
+                for (int i = 0; i < plans.length; i++) {
+                    if (plans[i].equals(consumer.plan())) {
+                        return ofPlans[i].of(null);
+                    }
+                }
+            }
+            return legacy != null && limiters.hasLegacyMembers() ? legacy : this;
+        }
+    }
+}

@@ -1,0 +1,412 @@
+package io.weir.node.limits.decide;
+
+import io.weir.config.model.Policy;
+import io.weir.node.limits.decide.BucketKey.StandingShares;
+import io.weir.node.limits.decide.OwnerTracker.MembershipState;
+import io.weir.node.limits.decide.OwnerTracker.OwnerWatch;
+import io.weir.node.limits.decide.OwnerTracker.OwnerWatch.LastPing;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A node's local state for one bucket. Event loops admit from it without locks; the control side installs leases and
+ * denials.
+ *
+ * <p>A lease is installed by a volatile write of a new object. The old one is then emptied by get-and-set, so a token
+ * is either taken by a loop or returned, never both.
+ */
+public final class LimitCell {
+    /** No token is held and no denial is cached: wait for the owner. */
+    public static final long WAIT = -1;
+
+    /** Long enough for a partition to get a new owner on a slow machine. */
+    public static final long MAX_WAIT_NANOS = 3_000_000_000L;
+
+    /** Long enough for a crashed owner to be replaced. */
+    public static final long MAX_SLOW_WAIT_NANOS = 15_000_000_000L;
+
+    /** 73 years: a denial must not wrap around to an admission. */
+    private static final long MAX_RESET_NANOS = Long.MAX_VALUE / 4;
+
+    /** Marks a cell removed from its table; its share can no longer be spent. */
+    private static final long CLOSED = Long.MAX_VALUE;
+
+    private static final long LOOK_AGAIN_NANOS = 1_000_000_000;
+    private static final long WORTH_WAITING_NANOS = 1_000_000_000;
+    private static final VarHandle SHARE_EMPTY;
+    private static final VarHandle DENIED;
+
+    static {
+        try {
+            MethodHandles.Lookup lookup = MethodHandles.lookup();
+            SHARE_EMPTY = lookup.findVarHandle(LimitCell.class, "shareEmptyNanos", long.class);
+            DENIED = lookup.findVarHandle(LimitCell.class, "denied", long.class);
+        } catch (ReflectiveOperationException e) {
+            throw new ExceptionInInitializerError(e);
+        }
+    }
+
+    final BucketKey key;
+    final OwnerWatch owner;
+    private final NodeLeases book;
+
+    volatile @Nullable Lease lease;
+    /** The owner grants nothing before this time. */
+    volatile long denyUntilNanos;
+    /** When the owner will have a token; may be later than {@link #denyUntilNanos}. */
+    volatile long tokenAtNanos;
+    /** When the share was or will be empty; it refills at its rate from then on. */
+    @SuppressWarnings("unused") // accessed through a VarHandle
+    private volatile long shareEmptyNanos;
+    /** Total number of denials. */
+    private volatile long denied;
+
+    /** Only the control side touches this. */
+    final LeaseDemand demand;
+
+    LimitCell(BucketKey key, OwnerWatch owner, NodeLeases book, long nowNanos) {
+        this.key = key;
+        this.owner = owner;
+        this.book = book;
+        this.denyUntilNanos = nowNanos;
+        this.tokenAtNanos = nowNanos;
+        this.shareEmptyNanos = nowNanos - key.limit().fillNanos();
+        this.demand = new LeaseDemand(nowNanos);
+    }
+
+    public BucketKey key() {
+        return key;
+    }
+
+    /**
+     * Takes one token. Returns the estimated tokens left (0 or more) if admitted, {@link #WAIT}, or a lower value if
+     * denied; see {@link #resetNanos}.
+     */
+    public long admit(long nowNanos) {
+        Lease held = lease;
+        while (held != null && held.isLive(nowNanos)) {
+            long left = held.take();
+            if (left >= 0) {
+                if (left == 0 || (left <= held.askBelow || nowNanos - held.askAfterNanos >= 0) && held.claimRenewal()) {
+                    book.call(this);
+                }
+                return left + unleasedTokens(held, nowNanos);
+            }
+            Lease now = lease;
+            if (now == held) {
+                break;
+            }
+            held = now;
+        }
+        return withoutLease(nowNanos);
+    }
+
+    /**
+     * Estimates the bucket's tokens outside the lease: those at grant time plus refill, capped by the capacity that the
+     * lease leaves. Too high only if other nodes have taken some since.
+     */
+    private long unleasedTokens(Lease held, long nowNanos) {
+        LimitSpec limit = key.limit();
+        double gained = (nowNanos - held.askSentNanos) * limit.ratePerSecond() / 1e9;
+        return Math.max(0, (long) Math.min((double) (limit.burst() - held.tokens), held.rest + gained));
+    }
+
+    private long withoutLease(long nowNanos) {
+        LastPing heard = owner.heard;
+        if (OwnerWatch.isLost(heard, book.times(), nowNanos)
+                || heard == null && book.membership().isIsolated(nowNanos)) {
+            return whileLost(heard, nowNanos);
+        }
+        if (nowNanos - denyUntilNanos < 0) {
+            return deny(tokenAtNanos - nowNanos);
+        }
+        return WAIT;
+    }
+
+    private long whileLost(@Nullable LastPing heard, long nowNanos) {
+        return switch (key.limit().whenOwnerLost()) {
+            case ADMIT -> key.limit().burst() - 1;
+            case DENY -> deny(LOOK_AGAIN_NANOS);
+            case SHARE -> {
+                if (hasShare(heard, nowNanos)) {
+                    yield takeOfShare(heard, nowNanos);
+                }
+                yield tokenAtNanos - nowNanos > 0 ? deny(tokenAtNanos - nowNanos) : WAIT;
+            }
+        };
+    }
+
+    /** Owners reserve no shares of slow limits, so only an isolated node has one, in excess of the limit. */
+    private boolean hasShare(@Nullable LastPing heard, long nowNanos) {
+        MembershipState standing = book.membership();
+        return !key.limit().isSlow()
+                || standing.isIsolated(nowNanos) && (heard == null || !standing.isShareCounted(heard, nowNanos));
+    }
+
+    /**
+     * How long the oldest waiting request may wait. One burst of a slow limit waits for the next owner. Requests beyond it
+     * are denied at once, since limits on failed logins block a client only after a denial. Control side only.
+     */
+    public long maxWaitNanos(long nowNanos) {
+        LimitSpec limit = key.limit();
+        if (!limit.isSlow() || limit.whenOwnerLost() != Policy.WhenOwnerLost.SHARE) {
+            return MAX_WAIT_NANOS;
+        }
+        if (demand.waiting <= limit.burst()) {
+            return MAX_SLOW_WAIT_NANOS;
+        }
+        return OwnerWatch.isLost(owner.heard, book.times(), nowNanos) ? 0 : MAX_WAIT_NANOS;
+    }
+
+    /**
+     * A token bucket stored as the time at which it was empty (compare GCRA, ITU-T I.371). It starts empty when the
+     * share activates, and holds at most what it gains in the whole bucket's fill time.
+     */
+    private long takeOfShare(@Nullable LastPing heard, long nowNanos) {
+        LimitSpec limit = key.limit();
+        MembershipState standing = book.membership();
+        long wakes = heard == null
+                ? standing.isolatedSince()
+                : heard.lastNanos() + book.times().wake();
+        int slots = standing.retired
+                ? 0
+                : StandingShares.slots(key, standing.self, heard == null ? standing.members : heard.members());
+        if (slots == 0) {
+            // This node is leaving, or the bucket is too small to give it a share. The owner may return soon.
+            return nowNanos - wakes < WORTH_WAITING_NANOS ? WAIT : deny(LOOK_AGAIN_NANOS);
+        }
+        double exact = slots * 1e9 / limit.ratePerSecond();
+        long interval = (long) Math.ceil(exact);
+        long fullSince = nowNanos - limit.fillNanos();
+        while (true) {
+            long seen = (long) SHARE_EMPTY.getVolatile(this);
+            if (seen == CLOSED) {
+                return WAIT;
+            }
+            long empty = later(seen, later(wakes, fullSince));
+            long next = empty + interval;
+            if (nowNanos - next < 0) {
+                // A newly active share is empty whatever the client did, and the owner may return soon.
+                boolean isFirst = seen - wakes <= 0 && next - nowNanos < WORTH_WAITING_NANOS;
+                return isFirst || nowNanos - wakes < WORTH_WAITING_NANOS ? WAIT : deny(next - nowNanos);
+            }
+            if (SHARE_EMPTY.compareAndSet(this, seen, next)) {
+                book.shareUsed(heard != null && standing.isShareCounted(heard, nowNanos));
+                return (nowNanos - next) / interval;
+            }
+        }
+    }
+
+    /** Deducts tokens from the share if the owner is missing, and returns whether it is. Control side only. */
+    boolean chargeShare(long tokens, long nowNanos) {
+        LastPing heard = owner.heard;
+        MembershipState standing = book.membership();
+        boolean lost = heard == null ? standing.isIsolated(nowNanos) : OwnerWatch.isLost(heard, book.times(), nowNanos);
+        if (!lost || !key.limit().shared() || !hasShare(heard, nowNanos)) {
+            return false;
+        }
+        long wakes = heard == null
+                ? standing.isolatedSince()
+                : heard.lastNanos() + book.times().wake();
+        int slots = StandingShares.slots(key, standing.self, heard == null ? standing.members : heard.members());
+        double nanos = 1e9 * tokens * slots / key.limit().ratePerSecond();
+        while (slots > 0) {
+            long seen = (long) SHARE_EMPTY.getVolatile(this);
+            long empty = later(seen, later(wakes, nowNanos - key.limit().fillNanos()));
+            long next = nowNanos + (long) Math.min((double) MAX_RESET_NANOS, empty - nowNanos + nanos);
+            if (SHARE_EMPTY.compareAndSet(this, seen, next)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Whether a charge is too small to change an admission soon, so that it can be sent with others. */
+    boolean canDefer(long tokens, long nowNanos) {
+        Lease held = lease;
+        return held != null && held.isLive(nowNanos) && held.left() > 0 && tokens < held.rest / 100;
+    }
+
+    private static long later(long one, long other) {
+        return one - other > 0 ? one : other;
+    }
+
+    private long deny(long resetNanos) {
+        DENIED.getAndAdd(this, 1L);
+        book.denied();
+        return -2 - Math.min(Math.max(0, resetNanos), MAX_RESET_NANOS);
+    }
+
+    /** The retry delay encoded in a denial. */
+    public static long resetNanos(long denial) {
+        return -2 - denial;
+    }
+
+    /** Closes the cell, so that stale references find no tokens. */
+    void close() {
+        SHARE_EMPTY.setVolatile(this, CLOSED);
+    }
+
+    long denied() {
+        return denied;
+    }
+
+    /**
+     * A node's right to admit a number of requests until a deadline on its own clock. Loops take tokens by compare-and-set,
+     * and the control side may drain it at any time. A token from {@link #take} stays valid whatever happens to the lease.
+     */
+    static final class Lease {
+        private static final VarHandle LEFT;
+        private static final VarHandle CALLED;
+
+        static {
+            try {
+                MethodHandles.Lookup lookup = MethodHandles.lookup();
+                LEFT = lookup.findVarHandle(Lease.class, "left", long.class);
+                CALLED = lookup.findVarHandle(Lease.class, "called", boolean.class);
+            } catch (ReflectiveOperationException e) {
+                throw new ExceptionInInitializerError(e);
+            }
+        }
+
+        static final long NONE = -1;
+
+        final long id;
+        final long tokens;
+        final long askSentNanos;
+        final long expiresNanos;
+
+        /** The bucket's unleased tokens at grant time. */
+        final long rest;
+
+        /** The renewal time: half the lifetime. */
+        final long askAfterNanos;
+
+        /** The renewal threshold: a quarter of the tokens. */
+        final long askBelow;
+
+        private volatile long left;
+        private volatile boolean called;
+
+        Lease(long id, long tokens, long askSentNanos, long lifeNanos, long rest) {
+            this.id = id;
+            this.tokens = tokens;
+            this.askSentNanos = askSentNanos;
+            this.rest = rest;
+            this.expiresNanos = askSentNanos + lifeNanos;
+            this.askAfterNanos = askSentNanos + lifeNanos / 2;
+            this.askBelow = tokens / 4;
+            this.left = tokens;
+        }
+
+        boolean isLive(long nowNanos) {
+            return nowNanos - expiresNanos < 0;
+        }
+
+        /** Takes a token and returns the remainder, or {@link #NONE}. */
+        long take() {
+            for (long seen = left; seen > 0; seen = left) {
+                if (LEFT.compareAndSet(this, seen, seen - 1)) {
+                    return seen - 1;
+                }
+            }
+            return NONE;
+        }
+
+        /** Ends the lease; returns what was left. */
+        long drain() {
+            return (long) LEFT.getAndSet(this, 0L);
+        }
+
+        /** The most that may still be taken. */
+        long left() {
+            return left;
+        }
+
+        /** True for only one caller, which must trigger renewal. */
+        boolean claimRenewal() {
+            return !called && CALLED.compareAndSet(this, false, true);
+        }
+    }
+
+    /**
+     * A node's recent demand and lease request state for one bucket. Control side only.
+     *
+     * <p>Demand is an arrival count that decays with time constant {@link #HORIZON_NANOS}: what a steady stream needs for
+     * that long.
+     */
+    static final class LeaseDemand {
+        static final long HORIZON_NANOS = 100_000_000;
+
+        /** Client requests waiting for a grant. */
+        long waiting;
+
+        /** A lease request is outstanding, last sent at {@link #askedNanos}. */
+        boolean asking;
+
+        long askedNanos;
+        /** When it was first sent. Resends keep this time, so that the owner grants only once. */
+        long firstAskedNanos;
+        /** Whether any lease request has been sent. */
+        boolean everAsked;
+        /** The earliest time at which the owner allows another request. */
+        long askAfterNanos;
+        /** The send time of the newest request that got a reply. */
+        long repliedNanos;
+        /** The id of the newest installed lease. */
+        long lastLease;
+        /** The lease last reported to the owner as ended. */
+        long returnedLease;
+        /** The tokens returned from that lease. */
+        long returnedTokens;
+
+        /** The current lease's remainder at the last check. */
+        private long seenLeft;
+
+        private double decayed;
+        private long decayedNanos;
+        private long arrivals;
+        private long deniedSeen;
+
+        LeaseDemand(long nowNanos) {
+            decayedNanos = nowNanos;
+            askedNanos = nowNanos;
+            firstAskedNanos = nowNanos;
+            askAfterNanos = nowNanos;
+            repliedNanos = nowNanos - 1;
+        }
+
+        /** Records that the current lease is down to {@code left} tokens. */
+        void spent(long left) {
+            arrivals += Math.max(0, seenLeft - left);
+            seenLeft = left;
+        }
+
+        /** The current lease is over, and {@code rest} of it was not used. */
+        void ended(long rest) {
+            spent(rest);
+            seenLeft = 0;
+        }
+
+        void installed(Lease lease) {
+            lastLease = lease.id;
+            seenLeft = lease.tokens;
+        }
+
+        /** @param deniedEver a monotonic total */
+        void denied(long deniedEver) {
+            arrivals += deniedEver - deniedSeen;
+            deniedSeen = deniedEver;
+        }
+
+        /** The estimated arrivals within {@link #HORIZON_NANOS}. */
+        long expected(long nowNanos) {
+            double passed = Math.max(0, nowNanos - decayedNanos);
+            decayed = decayed * Math.exp(-passed / HORIZON_NANOS) + arrivals;
+            decayedNanos = nowNanos;
+            arrivals = 0;
+            return (long) Math.ceil(decayed);
+        }
+    }
+}

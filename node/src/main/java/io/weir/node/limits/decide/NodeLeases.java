@@ -1,0 +1,430 @@
+package io.weir.node.limits.decide;
+
+import io.weir.node.limits.decide.LeaseMessage.Ask;
+import io.weir.node.limits.decide.LeaseMessage.Grant;
+import io.weir.node.limits.decide.LeaseMessage.Held;
+import io.weir.node.limits.decide.LeaseMessage.Ping;
+import io.weir.node.limits.decide.LeaseMessage.Pong;
+import io.weir.node.limits.decide.LeaseMessage.Return;
+import io.weir.node.limits.decide.LimitCell.Lease;
+import io.weir.node.limits.decide.LimitCell.LeaseDemand;
+import io.weir.node.limits.decide.OwnerTracker.MembershipState;
+import io.weir.node.limits.decide.OwnerTracker.OwnerWatch;
+import io.weir.node.limits.decide.OwnerTracker.OwnerWatch.LastPing;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A node's side of all limits: its leases and when to request more. {@link OwnerTracker} tracks whether shares are active.
+ * Only the control side may call it, except {@link #table}, {@link LimitCellTable#find} and {@link LimitCell#admit}, which any
+ * loop may call.
+ */
+public final class NodeLeases {
+    /** At this size, idle keys must be evicted before new ones are added. */
+    private static final int MAX_CELLS = 200_000;
+
+    /** A key is evicted after this long without a request. */
+    private static final long IDLE_NANOS = 3_000_000_000L;
+
+    /**
+     * The minimum size of a prefetched lease; below it the owner decides each request. So rarely used keys, and buckets
+     * that are small for the cluster, are decided centrally.
+     */
+    private static final long MIN_AHEAD = 4;
+
+    /** The longest a denial is cached, since tokens may be returned to the owner. */
+    private static final long MAX_DENIAL_NANOS = 1_000_000_000;
+
+    private final MembershipState membership;
+    private final LimitTimes times;
+    private final Runnable wakeUp;
+    private final OwnerTracker owners;
+    private final ConcurrentHashMap<LimitSpec, LimitCellTable> tables = new ConcurrentHashMap<>();
+    private final ConcurrentLinkedQueue<LimitCell> calls = new ConcurrentLinkedQueue<>();
+    private final Set<LimitCell> asking = new LinkedHashSet<>();
+    private final Queue<Installed> installed = new ArrayDeque<>();
+    private final NodeCounts counts = new NodeCounts();
+    private List<LeaseMessage> outbox = new ArrayList<>();
+    private int cells;
+    private final ConcurrentLinkedQueue<Cost> costs = new ConcurrentLinkedQueue<>();
+    private final PendingCharges charges;
+
+    private record Cost(BucketKey key, long tokens) {}
+
+    private record Installed(LimitCell cell, Lease lease) {}
+
+    /** @param poke called by any thread when {@link #process} has something to do */
+    public NodeLeases(String self, LimitTimes times, Runnable poke) {
+        this.membership = new MembershipState(self, times);
+        this.times = times;
+        this.owners = new OwnerTracker(membership, times);
+        this.wakeUp = poke;
+        this.charges = new PendingCharges(self, times);
+    }
+
+    /** The cells of a limit. Any thread. */
+    public LimitCellTable table(LimitSpec limit) {
+        return tables.computeIfAbsent(limit, unknown -> new LimitCellTable(unknown, this));
+    }
+
+    /** Gets or creates a key's cell; null if at capacity. Takes ownership of {@code bytes}. */
+    public @Nullable LimitCell cell(LimitCellTable table, byte[] bytes, long nowNanos) {
+        LimitCell known = table.find(bytes, 0, bytes.length);
+        if (known != null || cells >= MAX_CELLS) {
+            return known;
+        }
+        cells++;
+        return table.add(bytes, nowNanos);
+    }
+
+    /** Takes further tokens for a request that was admitted. Any thread; {@code key} must not change. */
+    public void charge(LimitCellTable table, byte[] key, long tokens, long nowNanos) {
+        LimitCell cell = table.find(key, 0, key.length);
+        costs.add(new Cost(cell == null ? BucketKey.of(table.limit(), key) : cell.key, tokens));
+        if (cell == null || !cell.canDefer(tokens, nowNanos)) {
+            wakeUp.run();
+        }
+    }
+
+    private void sendCharges(long nowNanos) {
+        for (Cost cost = costs.poll(); cost != null; cost = costs.poll()) {
+            LimitCell cell = cell(table(cost.key().limit()), cost.key().bytes(), nowNanos);
+            if (cell == null || !cell.chargeShare(cost.tokens(), nowNanos)) {
+                charges.add(cost.key(), cost.tokens(), nowNanos);
+            }
+        }
+        charges.send(outbox, nowNanos);
+    }
+
+    /** Adds waiting requests to the cell. */
+    public void await(LimitCell cell, long count) {
+        cell.demand.waiting += count;
+        calls.add(cell);
+    }
+
+    /** Removes waiting requests that have been decided. */
+    public void decided(LimitCell cell, long count) {
+        cell.demand.waiting -= count;
+    }
+
+    /** Processes signals from loops, waiting requests and replaced leases. Returns the messages for owners. */
+    public List<LeaseMessage> process(long nowNanos) {
+        // Charges go first, so that the owner decides the next request with them.
+        sendCharges(nowNanos);
+        for (LimitCell cell = calls.poll(); cell != null; cell = calls.poll()) {
+            process(cell, nowNanos);
+        }
+        List<LeaseMessage> out = outbox;
+        outbox = new ArrayList<>();
+        return out;
+    }
+
+    private void process(LimitCell cell, long nowNanos) {
+        LeaseDemand demand = cell.demand;
+        Lease lease = cell.lease;
+        boolean live = lease != null && lease.isLive(nowNanos);
+        long left = lease != null && live ? lease.left() : 0;
+        if (lease != null) {
+            demand.spent(lease.left());
+        }
+        demand.denied(cell.denied());
+        if (demand.asking && nowNanos - demand.askedNanos < times.askAgain()) {
+            return;
+        }
+        long wanted = isWorthAsking(cell, nowNanos) ? wanted(cell, left, nowNanos) : 0;
+        if (wanted > 0) {
+            ask(cell, wanted, lease != null && live ? lease.id : 0, left, nowNanos);
+        } else {
+            asking.remove(cell);
+            demand.asking = false;
+            if (lease != null && live && left == 0) {
+                sendReturn(cell, lease, 0);
+            }
+        }
+    }
+
+    private boolean isWorthAsking(LimitCell cell, long nowNanos) {
+        return nowNanos - cell.denyUntilNanos >= 0
+                && nowNanos - cell.demand.askAfterNanos >= 0
+                && !OwnerWatch.isLost(cell.owner.heard, times, nowNanos);
+    }
+
+    /** The lease size to request: the waiting count for a cold key, otherwise the expected demand. */
+    private long wanted(LimitCell cell, long left, long nowNanos) {
+        LeaseDemand demand = cell.demand;
+        boolean lately = demand.everAsked && nowNanos - demand.askedNanos < times.lease();
+        long expected = demand.expected(nowNanos);
+        long ahead = lately ? ahead(cell.key.limit(), expected) : 0;
+        return Math.min(cell.key.limit().burst(), Math.max(demand.waiting, ahead) - left);
+    }
+
+    /** All nodes together prefetch at most a quarter of the bucket, because leased capacity does not refill. */
+    private long ahead(LimitSpec limit, long expected) {
+        long max = limit.burst() / (4L * Math.max(1, membership.members.size()));
+        long ahead = Math.min(expected, max);
+        return ahead < MIN_AHEAD ? 0 : ahead;
+    }
+
+    private void ask(LimitCell cell, long wanted, long leaseId, long left, long nowNanos) {
+        LeaseDemand demand = cell.demand;
+        if (left == 0 && leaseId != 0) {
+            demand.returnedLease = leaseId;
+            demand.returnedTokens = 0;
+        }
+        if (!demand.asking || nowNanos - demand.firstAskedNanos >= times.askAnew()) {
+            demand.firstAskedNanos = nowNanos;
+        }
+        demand.asking = true;
+        demand.everAsked = true;
+        demand.askedNanos = nowNanos;
+        asking.add(cell);
+        counts.asks.increment();
+        outbox.add(new Ask(
+                cell.key, membership.self, wanted, Math.max(1, demand.waiting), leaseId, left, demand.firstAskedNanos));
+    }
+
+    private void sendReturn(LimitCell cell, Lease lease, long rest) {
+        if (cell.demand.returnedLease != lease.id) {
+            cell.demand.returnedLease = lease.id;
+            cell.demand.returnedTokens = rest;
+            outbox.add(new Return(cell.key, membership.self, lease.id, rest));
+        }
+    }
+
+    /** Handles a grant. Returns the cell if it exists and the grant was new. */
+    public @Nullable LimitCell granted(Grant grant, long nowNanos) {
+        if (grant.isReceipt()) {
+            charges.confirm(grant);
+            return null;
+        }
+        LimitCellTable table = tables.get(grant.key().limit());
+        byte[] bytes = grant.key().bytes();
+        LimitCell cell = table == null ? null : table.find(bytes, 0, bytes.length);
+        LastPing heard = cell == null ? null : cell.owner.heard;
+        boolean outdated = heard != null && grant.incarnation() < heard.incarnation();
+        if (cell != null && !outdated && grant.isRecall()) {
+            recalled(cell, grant.leaseId());
+            return null;
+        }
+        if (cell != null && !outdated) {
+            boolean news = remember(cell, grant, nowNanos);
+            if (install(cell, grant, nowNanos) || news) {
+                return cell;
+            }
+        }
+        counts.ignored.increment();
+        return null;
+    }
+
+    /** Handles a recall. A lease whose grant has not arrived yet is returned in full. */
+    private void recalled(LimitCell cell, long leaseId) {
+        LeaseDemand demand = cell.demand;
+        Lease lease = cell.lease;
+        long rest;
+        if (leaseId > demand.lastLease) {
+            demand.lastLease = leaseId;
+            rest = Long.MAX_VALUE;
+        } else if (lease != null && lease.id == leaseId) {
+            long drained = lease.drain();
+            demand.ended(drained);
+            rest = drained + (demand.returnedLease == leaseId ? demand.returnedTokens : 0);
+        } else if (demand.returnedLease == leaseId) {
+            rest = demand.returnedTokens;
+        } else {
+            return;
+        }
+        demand.returnedLease = leaseId;
+        demand.returnedTokens = rest;
+        outbox.add(new Return(cell.key, membership.self, leaseId, rest));
+    }
+
+    private boolean remember(LimitCell cell, Grant grant, long nowNanos) {
+        LeaseDemand demand = cell.demand;
+        if (grant.askSent() - demand.repliedNanos <= 0) {
+            return false;
+        }
+        demand.repliedNanos = grant.askSent();
+        if (grant.askSent() == demand.firstAskedNanos) {
+            demand.asking = false;
+            asking.remove(cell);
+        }
+        if (grant.pauseNanos() < 0) {
+            demand.askAfterNanos = nowNanos - grant.pauseNanos();
+        } else if (grant.pauseNanos() > 0) {
+            counts.refusals.increment();
+            cell.tokenAtNanos = nowNanos + grant.pauseNanos();
+            cell.denyUntilNanos = nowNanos + Math.min(grant.pauseNanos(), MAX_DENIAL_NANOS);
+        }
+        return true;
+    }
+
+    /** Increasing ids reveal duplicated and reordered grants. */
+    private boolean install(LimitCell cell, Grant grant, long nowNanos) {
+        if (grant.tokens() == 0 || grant.leaseId() <= cell.demand.lastLease) {
+            return false;
+        }
+        Lease fresh = new Lease(grant.leaseId(), grant.tokens(), grant.askSent(), grant.lifeNanos(), grant.rest());
+        Lease old = cell.lease;
+        cell.lease = fresh;
+        if (old != null) {
+            end(cell, old, nowNanos);
+        }
+        cell.demand.installed(fresh);
+        installed.add(new Installed(cell, fresh));
+        counts.grants.increment();
+        counts.tokens.add(fresh.tokens);
+        return true;
+    }
+
+    /** Ends the lease and returns its remainder. */
+    private long end(LimitCell cell, Lease lease, long nowNanos) {
+        long rest = lease.drain();
+        if (lease.id == cell.demand.lastLease) {
+            cell.demand.ended(rest);
+        }
+        if (lease.isLive(nowNanos)) {
+            sendReturn(cell, lease, rest);
+        }
+        return rest;
+    }
+
+    /** Resends requests and returns expiring leases. Call every few dozen milliseconds, then call {@link #process}. */
+    public void tick(long nowNanos) {
+        while (!installed.isEmpty() && !keeps(installed.peek(), nowNanos)) {
+            installed.remove();
+        }
+        for (LimitCell cell : asking) {
+            if (nowNanos - cell.demand.askedNanos >= times.askAgain()) {
+                calls.add(cell);
+            }
+        }
+    }
+
+    /** Returns the remainder when a fifth of the lifetime is left, so that it arrives before expiry. */
+    private boolean keeps(Installed one, long nowNanos) {
+        if (nowNanos - (one.lease().expiresNanos - times.lease() / 5) < 0) {
+            return one.cell().lease == one.lease();
+        }
+        if (one.cell().lease == one.lease() && end(one.cell(), one.lease(), nowNanos) > 0) {
+            one.cell().denyUntilNanos = nowNanos; // the returned tokens override an earlier denial
+        }
+        return false;
+    }
+
+    /** Evicts idle cells. Call about once a second. */
+    public void forgetIdle(long nowNanos) {
+        for (LimitCellTable table : tables.values()) {
+            cells -= table.sweep(cell -> isIdle(cell, nowNanos));
+        }
+    }
+
+    /** Cells are not evicted while the owner is missing, because they track share usage. */
+    private boolean isIdle(LimitCell cell, long nowNanos) {
+        LeaseDemand demand = cell.demand;
+        Lease lease = cell.lease;
+        return demand.waiting == 0
+                && !demand.asking
+                && nowNanos - demand.askedNanos > IDLE_NANOS
+                && nowNanos - cell.denyUntilNanos >= 0
+                && (lease == null || !lease.isLive(nowNanos))
+                && !OwnerWatch.isLost(cell.owner.heard, times, nowNanos);
+    }
+
+    /** Handles a ping, dropping the share before creating the pong. Empty if the owner is outdated. */
+    public Optional<Pong> ping(Ping ping, long nowNanos) {
+        if (!owners.onPing(ping, nowNanos)) {
+            return Optional.empty();
+        }
+        List<Held> held = ping.report() && !ping.fenced() ? held(ping.partition(), nowNanos) : List.of();
+        return Optional.of(owners.pong(ping, held, nowNanos));
+    }
+
+    private List<Held> held(int partition, long nowNanos) {
+        List<Held> found = new ArrayList<>();
+        for (Installed one : installed) {
+            Lease lease = one.lease();
+            if (one.cell().key.partition() == partition && lease.isLive(nowNanos) && lease.left() > 0) {
+                found.add(new Held(one.cell().key, lease.id, lease.left(), lease.expiresNanos - nowNanos));
+            }
+        }
+        return found;
+    }
+
+    /** Sets the members that this node sees, including joining ones. */
+    public void members(Collection<String> members) {
+        owners.members(Set.copyOf(members));
+    }
+
+    /** Records that a majority confirmed membership in reply to a ping sent at {@code sentNanos}. */
+    public void confirmed(long sentNanos) {
+        if (!membership.confirmed || sentNanos - membership.confirmedNanos > 0) {
+            membership.confirmedNanos = sentNanos;
+            membership.confirmed = true;
+        }
+    }
+
+    /** Marks this node as leaving. It never uses a share again and reports that in each pong. */
+    public void retire() {
+        membership.retired = true;
+    }
+
+    public boolean isRetired() {
+        return membership.retired;
+    }
+
+    /** Partitions whose owner has pinged before and is now missing. Any thread. */
+    public List<Integer> lost(long missingNanos, long nowNanos) {
+        return owners.lost(missingNanos, nowNanos);
+    }
+
+    /**
+     * One partition from each group that has never sent a ping, at most {@code max}. Any thread.
+     *
+     * @param group the number of consecutive partitions placed together
+     */
+    public List<Integer> unheard(int group, int max) {
+        return owners.unheard(group, max);
+    }
+
+    public NodeCounts counts() {
+        return counts;
+    }
+
+    OwnerWatch owner(int partition) {
+        return owners.of(partition);
+    }
+
+    MembershipState membership() {
+        return membership;
+    }
+
+    LimitTimes times() {
+        return times;
+    }
+
+    void call(LimitCell cell) {
+        calls.add(cell);
+        wakeUp.run();
+    }
+
+    /** @param counted within the limit, see {@link MembershipState#isShareCounted} */
+    void shareUsed(boolean counted) {
+        counts.byShare.increment();
+        if (!counted) {
+            counts.isolated.increment();
+        }
+    }
+
+    void denied() {
+        counts.denied.increment();
+    }
+}

@@ -1,0 +1,409 @@
+package io.weir.node.limits.decide;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/**
+ * One owner's view of the members, including departed ones whose shares may still be active. The owner's own node is
+ * included and pinged too.
+ */
+final class OwnerMembers {
+    private final String self;
+    private final LimitTimes times;
+    private final boolean first;
+    private final long begunNanos;
+    private final Map<String, MemberWatch> watches = new LinkedHashMap<>();
+    private final Set<String> silent = new TreeSet<>();
+    private Set<String> current;
+    private long changedNanos;
+
+    /** @param first no owner was there before, so no member can have a share yet */
+    OwnerMembers(String self, Collection<String> members, LimitTimes times, long nowNanos, boolean first) {
+        this.self = self;
+        this.times = times;
+        this.first = first;
+        this.begunNanos = nowNanos;
+        this.changedNanos = nowNanos;
+        this.current = Set.copyOf(members);
+        current.stream().sorted().forEach(member -> watches.put(member, watch(member, nowNanos)));
+    }
+
+    private MemberWatch watch(String member, long nowNanos) {
+        // An earlier owner may have pinged a member that is new to this node.
+        boolean maybeKnown = !first && nowNanos - begunNanos < LimitTimes.longer(times.shareEnd());
+        return maybeKnown
+                ? new MemberWatch(member, current, times, nowNanos)
+                : MemberWatch.unpinged(member, current, times, nowNanos);
+    }
+
+    /** @param members each with the earliest time it may have been pinged */
+    void set(Map<String, Long> members, long nowNanos) {
+        Set<String> next = Set.copyOf(members.keySet());
+        if (next.equals(current)) {
+            return;
+        }
+        current = next;
+        changedNanos = nowNanos;
+        watches.values().removeIf(watch -> watch.isGone() && next.contains(watch.name()));
+        watches.values().forEach(watch -> {
+            if (next.contains(watch.name())) {
+                watch.membersChanged(next);
+            } else {
+                watch.leave(nowNanos);
+            }
+        });
+        next.stream()
+                .sorted()
+                .filter(member -> !watches.containsKey(member))
+                .forEach(member -> watches.put(member, watch(member, members.getOrDefault(member, nowNanos))));
+    }
+
+    String self() {
+        return self;
+    }
+
+    Set<String> current() {
+        return current;
+    }
+
+    void contact(String member, long sentNanos, long heardNanos, long pongSent) {
+        MemberWatch watch = watches.get(member);
+        if (watch != null) {
+            watch.contact(sentNanos, heardNanos, pongSent);
+        }
+    }
+
+    long echo(String member) {
+        MemberWatch watch = watches.get(member);
+        return watch == null ? Long.MIN_VALUE : watch.echo();
+    }
+
+    void retired(String member) {
+        MemberWatch watch = watches.get(member);
+        if (watch != null) {
+            watch.retire();
+        }
+    }
+
+    void dropped(String member, long sentNanos, boolean awake, long awakeNanos) {
+        MemberWatch watch = watches.get(member);
+        if (watch != null && sentNanos - begunNanos >= 0 && watch.replied(sentNanos, awake, awakeNanos)) {
+            if (sentNanos - changedNanos >= 0 && !watch.isGone()) {
+                watch.setKnownMembers(current);
+            }
+            silent.remove(member);
+        }
+    }
+
+    /** Whether it fell silent before this time, with no known reply since. */
+    boolean wasSilent(String member, long nowNanos) {
+        MemberWatch watch = watches.get(member);
+        return watch != null && (silent.contains(member) || watch.isSilent(nowNanos));
+    }
+
+    boolean hasReplied(String member) {
+        MemberWatch watch = watches.get(member);
+        return watch != null && watch.hasReplied();
+    }
+
+    /** @param leasesKnown a leaving member need not reply: it has no share and its leases are known */
+    boolean allReplied(boolean leasesKnown) {
+        for (MemberWatch watch : watches.values()) {
+            boolean needless = watch.isGone() || leasesKnown && watch.isRetired();
+            if (!needless && !watch.hasReplied()) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** The age of the latest ping acknowledged by a majority, including this node. */
+    long majorityAge(long nowNanos) {
+        MajorityContact majority = new MajorityContact(current.size(), nowNanos);
+        for (String member : current) {
+            MemberWatch watch = watches.get(member);
+            if (member.equals(self)) {
+                majority.add(nowNanos);
+            } else if (watch != null && watch.isContacted()) {
+                majority.add(watch.contactSent());
+            }
+        }
+        return majority.age();
+    }
+
+    /**
+     * How long before the member's last pong a majority was last known to be in contact; at most T3. A share that ends
+     * T3 minus this lag after that pong ends before a majority can have removed its node.
+     */
+    long lag(String member, long nowNanos) {
+        MemberWatch watch = watches.get(member);
+        long age = majorityAge(nowNanos);
+        if (watch == null || age > times.shareEnd()) {
+            return times.shareEnd();
+        }
+        return Math.max(0, age - (nowNanos - watch.contactHeard()));
+    }
+
+    /** The longest lease lifetime, on a node's clock, that ends before any undeducted share can activate. */
+    long lifeBeforeAnyWakes(long nowNanos) {
+        long life = Long.MAX_VALUE;
+        for (MemberWatch watch : watches.values()) {
+            if (!silent.contains(watch.name()) && watch.mayWake(nowNanos)) {
+                life = Math.min(life, LimitTimes.shorter(watch.wakesAfter() - nowNanos));
+            }
+        }
+        return life;
+    }
+
+    /**
+     * The next change to {@link #silent} up to {@code nowNanos}, relative to it (so 0 or less); above 0 if there is none.
+     */
+    long nextChange(long nowNanos) {
+        long next = Long.MAX_VALUE;
+        for (MemberWatch watch : watches.values()) {
+            if (!silent.contains(watch.name()) && watch.isSilent(nowNanos)) {
+                next = Math.min(next, watch.silentFrom() - nowNanos);
+            } else if (silent.contains(watch.name()) && !watch.isSilent(nowNanos)) {
+                next = Math.min(next, watch.isGone() ? watch.shareOver() - nowNanos : 0);
+            }
+        }
+        return next;
+    }
+
+    /** The members that are silent from this moment on. */
+    List<SilenceTimeline.Silent> silent(long nowNanos) {
+        List<SilenceTimeline.Silent> found = new ArrayList<>();
+        for (MemberWatch watch : watches.values()) {
+            if (watch.isSilent(nowNanos)) {
+                silent.add(watch.name());
+                found.add(new SilenceTimeline.Silent(watch.name(), watch.knownMembers(), watch.gainsFrom(nowNanos)));
+            } else {
+                silent.remove(watch.name());
+            }
+        }
+        watches.values().removeIf(watch -> watch.isGone() && nowNanos - watch.shareOver() >= 0);
+        return found;
+    }
+
+    /** Members whose share may have been active before they replied to the new owner. */
+    List<SilenceTimeline.Silent> notSurelyDormant() {
+        return watches.values().stream()
+                .filter(watch -> watch.wasAwake() || !watch.hasReplied() && !watch.isRetired())
+                .map(watch ->
+                        new SilenceTimeline.Silent(watch.name(), watch.knownMembers(), watch.gainedFrom(begunNanos)))
+                .toList();
+    }
+
+    Set<String> silentNames(long nowNanos) {
+        return watches.values().stream()
+                .filter(watch -> watch.isSilent(nowNanos))
+                .map(MemberWatch::name)
+                .collect(Collectors.toUnmodifiableSet());
+    }
+
+    /** Finds the latest time since which more than half of the members have been in contact. */
+    static final class MajorityContact {
+        private final long[] ages;
+        private final int needed;
+        private final long nowNanos;
+        private int count;
+
+        MajorityContact(int members, long nowNanos) {
+            this.ages = new long[members];
+            this.needed = members / 2 + 1;
+            this.nowNanos = nowNanos;
+        }
+
+        /** Adds one member's last contact time. */
+        void add(long nanos) {
+            ages[count++] = nowNanos - nanos;
+        }
+
+        /** The time since majority contact; {@link Long#MAX_VALUE} if there was none. */
+        long age() {
+            if (count < needed) {
+                return Long.MAX_VALUE;
+            }
+            Arrays.sort(ages, 0, count);
+            return ages[needed - 1];
+        }
+    }
+
+    /**
+     * Tracks whether one member may be using its share. Times are on the owner's clock.
+     *
+     * <p>A member drops its share before replying to a ping, and activates it no sooner than T2 after the last ping
+     * received. So it has none until T2 after the last acknowledged ping was sent; the owner stops relying on that after
+     * T1.
+     */
+    private static final class MemberWatch {
+        private final String name;
+        private final LimitTimes times;
+        private final long begunNanos;
+        private Set<String> knownMembers;
+        /** Whether {@link #sureNanos} is valid. */
+        private boolean known;
+        /** The member has no share from this time until T2 later. */
+        private long sureNanos;
+
+        private boolean contacted;
+        private long contactSentNanos;
+        private long contactHeardNanos;
+        private long echo = Long.MIN_VALUE;
+        private boolean replied;
+        private boolean awake;
+        private long awakeNanos;
+        private boolean retired;
+        private boolean gone;
+        private long goneNanos;
+
+        /** A member in an unknown state: its share may be active from an earlier owner. */
+        MemberWatch(String name, Set<String> members, LimitTimes times, long nowNanos) {
+            this.name = name;
+            this.knownMembers = members;
+            this.times = times;
+            this.begunNanos = nowNanos;
+            this.contactHeardNanos = nowNanos;
+        }
+
+        /** A member never pinged by an owner of this partition. It can have no share before its first ping. */
+        static MemberWatch unpinged(String name, Set<String> members, LimitTimes times, long nowNanos) {
+            MemberWatch watch = new MemberWatch(name, members, times, nowNanos);
+            watch.known = true;
+            watch.sureNanos = nowNanos;
+            watch.replied = true;
+            return watch;
+        }
+
+        String name() {
+            return name;
+        }
+
+        Set<String> knownMembers() {
+            return knownMembers;
+        }
+
+        /** Applies a membership change that this member may not have seen yet. */
+        void membersChanged(Set<String> members) {
+            knownMembers = knownMembers.stream().filter(members::contains).collect(Collectors.toUnmodifiableSet());
+        }
+
+        void setKnownMembers(Set<String> members) {
+            knownMembers = members;
+        }
+
+        void contact(long sentNanos, long heardNanos, long pongSent) {
+            if (!contacted || sentNanos - contactSentNanos > 0) {
+                contacted = true;
+                contactSentNanos = sentNanos;
+                contactHeardNanos = heardNanos;
+                echo = pongSent;
+            }
+        }
+
+        /** Records a reply and returns whether it changed the state. */
+        boolean replied(long sentNanos, boolean wasAwake, long wasAwakeNanos) {
+            if (!replied) {
+                awake = wasAwake;
+                awakeNanos = wasAwakeNanos;
+            }
+            replied = true;
+            if (known && sentNanos - sureNanos <= 0) {
+                return false;
+            }
+            known = true;
+            sureNanos = sentNanos;
+            return true;
+        }
+
+        void retire() {
+            retired = true;
+        }
+
+        boolean isRetired() {
+            return retired;
+        }
+
+        void leave(long nowNanos) {
+            if (!gone) {
+                gone = true;
+                goneNanos = nowNanos;
+            }
+        }
+
+        boolean isGone() {
+            return gone;
+        }
+
+        /** Whether it has replied to this incarnation, or does not need to. */
+        boolean hasReplied() {
+            return replied;
+        }
+
+        /** Whether its share was active before it replied to the new owner. */
+        boolean wasAwake() {
+            return awake;
+        }
+
+        /** Its share was empty before this; see {@link SilenceTimeline.Silent}. */
+        long gainsFrom(long nowNanos) {
+            return known ? wakesAfter() - LimitTimes.longer(times.lease()) : nowNanos - SilenceTimeline.LONG_AGO;
+        }
+
+        /** Like {@link #gainsFrom}, for the time before it replied to an owner that began at {@code begunNanos}. */
+        long gainedFrom(long begunNanos) {
+            return begunNanos - (replied && awakeNanos > 0 ? LimitTimes.longer(awakeNanos) : SilenceTimeline.LONG_AGO);
+        }
+
+        /** When it may start using its share, unless it replies first. */
+        long silentFrom() {
+            return known ? sureNanos + times.silent() : begunNanos;
+        }
+
+        /** Whether its share may be active now. */
+        boolean isSilent(long nowNanos) {
+            return !retired && nowNanos - silentFrom() >= 0 && !(gone && nowNanos - shareOver() >= 0);
+        }
+
+        /** When a departed member's share has certainly ended. */
+        long shareOver() {
+            long byContact = contactHeardNanos + LimitTimes.longer(times.shareEnd());
+            // A confirming node's view may be one or two pings old.
+            long byConfirmation = goneNanos + LimitTimes.longer(times.confirmed() + 2 * times.ping());
+            return byContact - byConfirmation > 0 ? byContact : byConfirmation;
+        }
+
+        /** Whether it can ever have a share again. */
+        boolean mayWake(long nowNanos) {
+            return known && !retired && !(gone && nowNanos - shareOver() >= 0);
+        }
+
+        /** The earliest time its share can be active. Valid only if the member's state is known. */
+        long wakesAfter() {
+            return sureNanos + LimitTimes.shorter(times.wake());
+        }
+
+        boolean isContacted() {
+            return contacted;
+        }
+
+        long contactSent() {
+            return contactSentNanos;
+        }
+
+        long contactHeard() {
+            return contactHeardNanos;
+        }
+
+        long echo() {
+            return echo;
+        }
+    }
+}

@@ -1,0 +1,630 @@
+package io.weir.node.limits.decide;
+
+import io.weir.node.limits.decide.LeaseMessage.Ask;
+import io.weir.node.limits.decide.LeaseMessage.Grant;
+import io.weir.node.limits.decide.LeaseMessage.Held;
+import io.weir.node.limits.decide.LeaseMessage.Ping;
+import io.weir.node.limits.decide.LeaseMessage.Pong;
+import io.weir.node.limits.decide.LeaseMessage.Return;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The state of one incarnation of a partition's owner: its buckets and grants. Not thread-safe; the caller's clock must
+ * be monotonic.
+ *
+ * <p>A successor starts in recovery and grants nothing until all members have replied or all its predecessor's leases
+ * have expired. It also grants nothing while fenced, that is, when no majority has replied to a ping sent within F.
+ */
+public final class OwnerState {
+    /** At this size, new keys are rejected until others are evicted. */
+    private static final int MAX_BUCKETS = 50_000;
+
+    /** Bits for the lease number within an incarnation, so that ids increase across incarnations. */
+    private static final int INCARNATION_SHIFT = 40;
+
+    /** For this long after a new owner starts, requests that find a bucket empty wait for a token. */
+    private static final long WARM_UP_NANOS = 5_000_000_000L;
+
+    /** The same for a partition's first owner. Its buckets are full, but requests queued during placement arrive at once. */
+    private static final long FIRST_WARM_UP_NANOS = 500_000_000L;
+
+    private static final long FULL_NANOS = Long.MAX_VALUE / 4;
+    private static final long FULL_HOUSE_PAUSE = 1_000_000_000;
+
+    private final int partition;
+    private final long incarnation;
+    private final LimitTimes times;
+    private final OwnerMembers members;
+    private final Map<BucketKey, OwnerBucket> buckets = new HashMap<>();
+    private final List<Reply> pendingMessages = new ArrayList<>();
+    private final long begunNanos;
+    private final boolean resumed;
+    private SilenceTimeline timeline;
+    /** For slow buckets: it has only the members that use shares of them, and survives a crash. */
+    private SilenceTimeline slowTimeline;
+
+    private final CopyWriter copies;
+    /** Set until the slow buckets of a crashed predecessor are restored or given up. */
+    private @Nullable CopyReader restoring;
+
+    private Set<String> legacyMembers = Set.of();
+    /** The previous owner had stopped by this time, if it stopped gracefully. */
+    private long stoppedNanos;
+
+    private boolean recovering;
+    /** When it started granting. */
+    private long grantsSince;
+
+    private boolean frozen;
+    private long nextLease;
+
+    private OwnerState(
+            int partition,
+            long incarnation,
+            LimitTimes times,
+            OwnerMembers members,
+            SilenceTimeline timeline,
+            long nowNanos) {
+        this(partition, incarnation, times, members, timeline, nowNanos, false, false);
+    }
+
+    private OwnerState(
+            int partition,
+            long incarnation,
+            LimitTimes times,
+            OwnerMembers members,
+            SilenceTimeline timeline,
+            long nowNanos,
+            boolean recovering,
+            boolean resumed) {
+        this.partition = partition;
+        this.incarnation = incarnation;
+        this.times = times;
+        this.members = members;
+        this.timeline = timeline;
+        this.slowTimeline = new SilenceTimeline(timeline.begin());
+        this.copies = new CopyWriter(partition, incarnation);
+        this.restoring = recovering && !resumed ? new CopyReader(partition, incarnation, nowNanos) : null;
+        this.begunNanos = nowNanos;
+        this.grantsSince = nowNanos;
+        this.recovering = recovering;
+        this.resumed = resumed;
+        this.nextLease = incarnation << INCARNATION_SHIFT;
+    }
+
+    /** The partition has never had an owner: its buckets are full. */
+    public static OwnerState first(
+            int partition, long incarnation, String self, Collection<String> members, LimitTimes times, long nowNanos) {
+        OwnerMembers list = new OwnerMembers(self, members, times, nowNanos, true);
+        return new OwnerState(
+                partition, incarnation, times, list, new SilenceTimeline(nowNanos - FULL_NANOS), nowNanos);
+    }
+
+    /** After the previous owner crashed: buckets start empty once its leases are known or expired, except slow ones with a complete copy. */
+    public static OwnerState recover(
+            int partition, long incarnation, String self, Collection<String> members, LimitTimes times, long nowNanos) {
+        OwnerMembers list = new OwnerMembers(self, members, times, nowNanos, false);
+        return new OwnerState(
+                partition, incarnation, times, list, new SilenceTimeline(nowNanos), nowNanos, true, false);
+    }
+
+    /**
+     * After a graceful handover. {@code carry} must come from the immediately preceding incarnation.
+     *
+     * @param stoppedNanos the previous owner had stopped by then; refill starts there
+     */
+    public static OwnerState resume(
+            HandoverState carry,
+            long incarnation,
+            String self,
+            Collection<String> members,
+            LimitTimes times,
+            long stoppedNanos,
+            long nowNanos) {
+        OwnerMembers list = new OwnerMembers(self, members, times, nowNanos, false);
+        SilenceTimeline timeline = SilenceTimeline.of(carry.timeline(), stoppedNanos);
+        OwnerState book = new OwnerState(carry.partition(), incarnation, times, list, timeline, nowNanos, true, true);
+        book.stoppedNanos = stoppedNanos;
+        book.slowTimeline = SilenceTimeline.of(carry.slowTimeline(), stoppedNanos);
+        carry.buckets().forEach(bucket -> book.buckets.put(bucket.key(), new OwnerBucket(bucket, stoppedNanos)));
+        return book;
+    }
+
+    /** Sets a live view of the present and former members that keep no copies and use shares of slow limits. */
+    public void legacyMembers(Set<String> names) {
+        legacyMembers = names;
+    }
+
+    /** Sets the members that this node sees, excluding joining ones. */
+    public void members(Collection<String> current, long nowNanos) {
+        Map<String, Long> since = new HashMap<>();
+        current.forEach(member -> since.put(member, nowNanos));
+        if (changeMembers(since, nowNanos)) {
+            membersChanged(nowNanos);
+        }
+    }
+
+    /**
+     * Returns whether membership changed. If so, apply the new members' existing replies, then call {@link
+     * #membersChanged}.
+     *
+     * @param current each with the earliest time, not in the future, at which this node may have pinged it
+     */
+    boolean changeMembers(Map<String, Long> current, long nowNanos) {
+        if (members.current().equals(current.keySet())) {
+            return false;
+        }
+        advance(nowNanos);
+        members.set(current, nowNanos);
+        return true;
+    }
+
+    void membersChanged(long nowNanos) {
+        if (!recovering) {
+            silenceChanged(nowNanos, members.silent(nowNanos));
+        }
+    }
+
+    /** The ping for a member, including this node. Send at startup and every {@link LimitTimes#ping}. */
+    public Ping ping(String member, long nowNanos) {
+        long age = members.majorityAge(nowNanos);
+        boolean fenced = frozen || age > times.fence() && nowNanos - begunNanos > times.fence();
+        return new Ping(
+                partition,
+                incarnation,
+                fenced,
+                recovering,
+                nowNanos,
+                members.echo(member),
+                members.lag(member, nowNanos),
+                List.copyOf(members.current()));
+    }
+
+    public void onPong(Pong pong, long nowNanos) {
+        if (pong.partition() != partition || pong.incarnation() != incarnation) {
+            return;
+        }
+        contact(pong.node(), pong.pingSent(), nowNanos, pong.pongSent());
+        if (pong.retired()) {
+            retired(pong.node());
+        }
+        if (!pong.fenced()) {
+            adopt(pong, nowNanos);
+            dropped(pong.node(), pong.pingSent(), nowNanos, pong.awake(), pong.awakeNanos());
+        }
+    }
+
+    /**
+     * Records a member's reply to any ping from this node, for any partition.
+     *
+     * @param sentNanos when the ping was sent, on this node's clock
+     * @param pongSent the member's own time
+     */
+    public void contact(String member, long sentNanos, long heardNanos, long pongSent) {
+        members.contact(member, sentNanos, heardNanos, pongSent);
+    }
+
+    /** The member is leaving and will never use its share again. */
+    public void retired(String member) {
+        members.retired(member);
+    }
+
+    /**
+     * Records that a member dropped its share of this partition.
+     *
+     * @param sentNanos when the acknowledged ping was sent; not before this incarnation began
+     * @param heardNanos the arrival time of this or any earlier reply since its last silence
+     */
+    public void dropped(String member, long sentNanos, long heardNanos) {
+        dropped(member, sentNanos, heardNanos, false, 0);
+    }
+
+    /**
+     * @param awake whether its share was active within the last T3
+     * @param awakeNanos for how long; 0 if unknown
+     */
+    private void dropped(String member, long sentNanos, long heardNanos, boolean awake, long awakeNanos) {
+        if (!recovering && members.wasSilent(member, heardNanos)) {
+            change(heardNanos);
+            members.dropped(member, sentNanos, awake, awakeNanos);
+            silenceChanged(heardNanos, members.silent(heardNanos));
+        } else {
+            members.dropped(member, sentNanos, awake, awakeNanos);
+        }
+    }
+
+    private void adopt(Pong pong, long nowNanos) {
+        if (!recovering || resumed || members.hasReplied(pong.node())) {
+            return;
+        }
+        for (Held held : pong.held()) {
+            long end = nowNanos + LimitTimes.longer(held.lifeNanos());
+            buckets.computeIfAbsent(held.key(), key -> new OwnerBucket(key, timeline(key)))
+                    .adopt(new OwnerBucket.GrantedLease(
+                            held.leaseId(), pong.node(), held.left(), end, OwnerBucket.GrantedLease.UNKNOWN, true));
+        }
+    }
+
+    /**
+     * Empty while the owner may not grant or is recalling tokens. The reply then appears in {@link #pendingMessages}, or the
+     * node resends.
+     */
+    public Optional<Grant> ask(Ask ask, long nowNanos) {
+        advance(nowNanos);
+        if (!serves(nowNanos)
+                || ask.charge() == 0 && isGivenUp(ask)
+                || restoring != null && ask.key().limit().isSlow()) {
+            return Optional.empty();
+        }
+        if (ask.charge() == 0 && copies.isHolding()) {
+            cancelGrants(held -> held.isReplacedBy(ask));
+        }
+        OwnerBucket bucket = bucket(ask.key());
+        bucket.settle(timeline(ask.key()), nowNanos);
+        if (ask.charge() > 0) {
+            bucket.charge(ask, nowNanos);
+            copies.changed(ask.key());
+            if (bucket.tokens() < 0) {
+                bucket.awaitsReturns(0, nowNanos, loan -> recall(ask.key(), loan));
+            }
+            return Optional.of(Grant.receipt(ask, incarnation));
+        }
+        bucket.unpark(ask.node());
+        if (bucket.lower(ask.leaseId(), ask.left())) {
+            replyToParked(bucket, nowNanos);
+        }
+        return bucket.hasGranted(ask) ? Optional.empty() : decide(bucket, ask, nowNanos);
+    }
+
+    /** Detects abandoned requests, which sharding buffers during a partition move and delivers together. */
+    private boolean isGivenUp(Ask ask) {
+        long echo = members.echo(ask.node());
+        return echo != Long.MIN_VALUE && echo - ask.askSent() >= times.askAnew();
+    }
+
+    private Optional<Grant> decide(OwnerBucket bucket, Ask ask, long nowNanos) {
+        if (buckets.size() > MAX_BUCKETS) {
+            return Optional.of(grant(ask, 0, new OwnerBucket.Decision(0, FULL_HOUSE_PAUSE), 0, 0));
+        }
+        long life = Math.min(times.lease(), members.lifeBeforeAnyWakes(nowNanos));
+        if (life <= 0) {
+            return Optional.empty();
+        }
+        OwnerBucket.Decision decision = bucket.take(ask.node(), ask.wanted(), nowNanos);
+        if (decision.pauseNanos() > 0 && ask.left() > 0) {
+            // A prefetch must not cause denials.
+            decision = new OwnerBucket.Decision(decision.tokens(), 0);
+        } else if (decision.pauseNanos() > 0
+                && bucket.awaitsReturns(ask.leaseId(), nowNanos, loan -> recall(ask.key(), loan))) {
+            if (decision.tokens() == 0) {
+                bucket.park(ask, nowNanos);
+                return Optional.empty();
+            }
+            decision = new OwnerBucket.Decision(decision.tokens(), 0);
+        } else if (decision.pauseNanos() > 0
+                && bucket.tokens() >= 0
+                && mayBeEmptyByCaution(ask, decision.pauseNanos(), nowNanos)) {
+            decision = new OwnerBucket.Decision(decision.tokens(), -decision.pauseNanos());
+        }
+        if (decision.tokens() == 0) {
+            return Optional.of(grant(ask, 0, decision, 0, 0));
+        }
+        long id = ++nextLease;
+        bucket.adopt(new OwnerBucket.GrantedLease(
+                id,
+                ask.node(),
+                decision.tokens(),
+                nowNanos + LimitTimes.longer(life),
+                ask.askSent(),
+                decision.tokens() > ask.waiting()));
+        Grant grant = grant(ask, id, decision, life, (long) bucket.tokens());
+        boolean held = ask.key().limit().isSlow()
+                && copies.hold(new Reply(ask.node(), grant), nowNanos + Math.min(life, times.askAnew()));
+        return held ? Optional.empty() : Optional.of(grant);
+    }
+
+    /**
+     * A new owner may underestimate its tokens, and requests have queued up while it started. More than one second's
+     * worth at the limit is still excessive.
+     */
+    private boolean mayBeEmptyByCaution(Ask ask, long pauseNanos, long nowNanos) {
+        LimitSpec limit = ask.key().limit();
+        boolean isFirst = incarnation == 1;
+        boolean isWorthWaiting = limit.ratePerSecond() * LimitCell.MAX_WAIT_NANOS >= 1e9;
+        return nowNanos - grantsSince < (isFirst ? FIRST_WARM_UP_NANOS : WARM_UP_NANOS)
+                && (isWorthWaiting || !isFirst)
+                && (!limit.isSlow() || pauseNanos <= LimitCell.MAX_WAIT_NANOS)
+                && ask.waiting() > 0
+                && ask.waiting() <= limit.burst() + limit.ratePerSecond();
+    }
+
+    private void recall(BucketKey key, OwnerBucket.GrantedLease loan) {
+        // Use an already acknowledged or past time, so that nodes without recall support ignore it.
+        long past = loan.askSent() == OwnerBucket.GrantedLease.UNKNOWN ? members.echo(loan.node()) : loan.askSent();
+        pendingMessages.add(new Reply(loan.node(), Grant.recall(key, incarnation, loan.id(), past)));
+    }
+
+    private void replyToParked(OwnerBucket bucket, long nowNanos) {
+        for (Ask ask : bucket.unpark(nowNanos)) {
+            decide(bucket, ask, nowNanos).ifPresent(grant -> pendingMessages.add(new Reply(ask.node(), grant)));
+        }
+    }
+
+    /** Additional messages to send: recalls, and replies to requests that waited for returns or for a witness. */
+    public List<Reply> pendingMessages() {
+        if (pendingMessages.isEmpty()) {
+            return List.of();
+        }
+        List<Reply> out = List.copyOf(pendingMessages);
+        pendingMessages.clear();
+        return out;
+    }
+
+    /** Handles a witness's reply. */
+    public void onCopyReply(String member, CopyMessage reply, long nowNanos) {
+        if (reply.incarnation() != incarnation) {
+            return;
+        }
+        if (reply instanceof CopyMessage.Stored stored) {
+            copies.stored(member, stored.version());
+        } else if (reply instanceof CopyMessage.Fetched fetched && restoring != null) {
+            restoring.fetched(member, fetched.copy(), nowNanos);
+        }
+        advance(nowNanos);
+    }
+
+    /** The messages for witnesses. Call at the start and after every step, followed by {@link #pendingMessages}. */
+    public List<CopyMessage.Addressed> copyMessages(long nowNanos) {
+        advance(nowNanos);
+        if (frozen) {
+            return List.of();
+        }
+        if (restoring != null) {
+            return hasLegacyMembers() ? List.of() : restoring.requests(members.current(), nowNanos);
+        }
+        if (recovering) {
+            return List.of();
+        }
+        copies.update(
+                members.current(),
+                member -> !member.equals(members.self()) && !legacyMembers.contains(member),
+                !hasLegacyMembers() && !slowTimeline.hasSilentMembers());
+        if (copies.isHolding()) {
+            pendingMessages.addAll(copies.release());
+        }
+        return copies.copies(this::slowBuckets, nowNanos);
+    }
+
+    private boolean hasLegacyMembers() {
+        return !Collections.disjoint(members.current(), legacyMembers);
+    }
+
+    private HandoverState slowBuckets(@Nullable Set<BucketKey> keys, long nowNanos) {
+        List<OwnerBucket> found = (keys == null ? buckets.keySet() : keys)
+                .stream()
+                        .filter(key -> key.limit().isSlow())
+                        .map(key -> buckets.getOrDefault(key, new OwnerBucket(key, slowTimeline)))
+                        .toList();
+        found.forEach(bucket -> bucket.settle(slowTimeline, nowNanos));
+        return HandoverState.ofSlow(partition, incarnation, slowTimeline, found, nowNanos);
+    }
+
+    private void restore(CopyReader reader, long nowNanos) {
+        if (hasLegacyMembers() || slowTimeline.size() > 1) {
+            restoring = null;
+        } else if (reader.isDone(members.current(), nowNanos)) {
+            restoring = null;
+            reader.state().ifPresent(state -> {
+                slowTimeline = SilenceTimeline.of(state.slowTimeline(), reader.receivedNanos());
+                buckets.keySet().removeIf(key -> key.limit().isSlow());
+                state.buckets()
+                        .forEach(bucket -> buckets.put(bucket.key(), new OwnerBucket(bucket, reader.receivedNanos())));
+            });
+        }
+    }
+
+    /** Refunds grants that were never sent. Must precede settling, which counts expired leases as spent. */
+    private void cancelGrants(Predicate<CopyWriter.HeldGrant> selected) {
+        for (Reply reply : copies.remove(selected)) {
+            Grant grant = reply.grant();
+            bucket(grant.key()).giveBack(grant.leaseId(), grant.tokens());
+            copies.changed(grant.key());
+        }
+    }
+
+    private SilenceTimeline timeline(BucketKey key) {
+        return key.limit().isSlow() ? slowTimeline : timeline;
+    }
+
+    private void silenceChanged(long fromNanos, List<SilenceTimeline.Silent> silent) {
+        timeline.change(fromNanos, silent);
+        slowTimeline.change(
+                fromNanos,
+                silent.stream()
+                        .filter(one -> legacyMembers.contains(one.member()))
+                        .toList());
+    }
+
+    /** A grant and the node that it is for. */
+    public record Reply(String node, Grant grant) {}
+
+    private Grant grant(Ask ask, long id, OwnerBucket.Decision decision, long life, long rest) {
+        return new Grant(
+                ask.key(), incarnation, id, decision.tokens(), life, decision.pauseNanos(), ask.askSent(), rest);
+    }
+
+    private OwnerBucket bucket(BucketKey key) {
+        OwnerBucket known = buckets.get(key);
+        if (known == null) {
+            known = new OwnerBucket(key, timeline(key));
+            if (buckets.size() <= MAX_BUCKETS) {
+                buckets.put(key, known);
+            }
+        }
+        return known;
+    }
+
+    public void returned(Return back, long nowNanos) {
+        advance(nowNanos);
+        OwnerBucket bucket = buckets.get(back.key());
+        if (bucket != null && !recovering && !frozen) {
+            bucket.settle(timeline(back.key()), nowNanos);
+            bucket.giveBack(back.leaseId(), back.tokens());
+            if (back.tokens() > 0) {
+                copies.changed(back.key());
+            }
+            if (serves(nowNanos)) {
+                replyToParked(bucket, nowNanos);
+            }
+        }
+    }
+
+    /** Advances all state to this time. Call about every {@link LimitTimes#ping}. */
+    public void advance(long nowNanos) {
+        if (recovering) {
+            boolean over = nowNanos - begunNanos >= LimitTimes.longer(times.lease());
+            if (over || members.allReplied(resumed)) {
+                serve(nowNanos);
+            }
+        } else {
+            change(nowNanos);
+        }
+        if (restoring != null && !recovering) {
+            restore(restoring, nowNanos);
+        }
+        if (copies.isHolding()) {
+            cancelGrants(held -> nowNanos - held.untilNanos() >= 0);
+        }
+    }
+
+    private void serve(long nowNanos) {
+        recovering = false;
+        grantsSince = nowNanos;
+        if (resumed) {
+            silenceChanged(stoppedNanos, members.notSurelyDormant());
+        } else {
+            timeline = new SilenceTimeline(nowNanos);
+            slowTimeline = new SilenceTimeline(nowNanos);
+            buckets.values().forEach(bucket -> bucket.beginAt(nowNanos));
+        }
+        silenceChanged(nowNanos, members.silent(nowNanos));
+    }
+
+    /** Applies each member's silence from the time it began, however late it is noticed. */
+    private void change(long nowNanos) {
+        for (long next = members.nextChange(nowNanos); next <= 0; next = members.nextChange(nowNanos)) {
+            long at = nowNanos + next;
+            silenceChanged(at, members.silent(at));
+        }
+    }
+
+    /** Evicts buckets that are equivalent to new ones. Call about once a second. */
+    public void forgetIdle(long nowNanos) {
+        advance(nowNanos);
+        if (recovering) {
+            return;
+        }
+        buckets.forEach((key, bucket) -> bucket.settle(timeline(key), nowNanos));
+        if (timeline.isLong()) {
+            timeline.shorten();
+        }
+        if (slowTimeline.isLong()) {
+            slowTimeline.shorten();
+        }
+        buckets.entrySet().removeIf(entry -> entry.getValue().isEvictable(timeline(entry.getKey()), nowNanos));
+        copies.sized(buckets.keySet().stream()
+                .filter(key -> key.limit().isSlow())
+                .mapToLong(key -> HandoverState.bytes(key, 0))
+                .sum());
+    }
+
+    /** Stops granting permanently and returns the handover state. Empty during recovery, when it is unreliable. */
+    public Optional<HandoverState> carry(long nowNanos) {
+        cancelGrants(held -> true);
+        forgetIdle(nowNanos);
+        frozen = true;
+        if (recovering) {
+            return Optional.empty();
+        }
+        return Optional.of(new HandoverState(
+                partition,
+                incarnation,
+                timeline.aged(nowNanos),
+                slowTimeline.aged(nowNanos),
+                buckets.values().stream().map(bucket -> bucket.carry(nowNanos)).toList()));
+    }
+
+    /** Fills a bucket. Returns false if this owner may not decide now. */
+    public boolean reset(BucketKey key, long nowNanos) {
+        advance(nowNanos);
+        if (!serves(nowNanos) || restoring != null) {
+            return false;
+        }
+        OwnerBucket bucket = bucket(key);
+        bucket.settle(timeline(key), nowNanos);
+        bucket.reset();
+        copies.changed(key);
+        return true;
+    }
+
+    /** Stops granting because this incarnation is outdated. */
+    public void freeze() {
+        frozen = true;
+    }
+
+    /** Whether it currently replies to lease requests. */
+    public boolean serves(long nowNanos) {
+        return !frozen && !recovering && members.majorityAge(nowNanos) <= times.fence();
+    }
+
+    /** Whether the member has not replied yet, so that its share may be active from an earlier owner. */
+    public boolean isUnknown(String member) {
+        return !members.hasReplied(member);
+    }
+
+    public boolean isRecovering() {
+        return recovering;
+    }
+
+    public long incarnation() {
+        return incarnation;
+    }
+
+    public int size() {
+        return buckets.size();
+    }
+
+    /** Members whose shares are deducted now. */
+    public Set<String> silent(long nowNanos) {
+        return members.silentNames(nowNanos);
+    }
+
+    /** A bucket's state, for operators and invariant tests. */
+    public View view(BucketKey key, long nowNanos) {
+        advance(nowNanos);
+        OwnerBucket bucket = buckets.getOrDefault(key, new OwnerBucket(key, timeline(key)));
+        bucket.settle(timeline(key), nowNanos);
+        List<View.Lease> leases = bucket.loans().stream()
+                .map(loan -> new View.Lease(loan.node(), loan.tokens(), loan.endNanos() - nowNanos))
+                .toList();
+        return new View(bucket.tokens(), bucket.leased(), leases);
+    }
+
+    /** @param leased the most that live leases may still spend */
+    public record View(double tokens, long leased, List<Lease> leases) {
+        public View {
+            leases = List.copyOf(leases);
+        }
+
+        public record Lease(String node, long tokens, long endsInNanos) {}
+    }
+}

@@ -1,0 +1,230 @@
+package io.weir.node.limits.decide;
+
+import io.weir.node.limits.decide.LeaseMessage.Held;
+import io.weir.node.limits.decide.LeaseMessage.Ping;
+import io.weir.node.limits.decide.LeaseMessage.Pong;
+import io.weir.node.limits.decide.OwnerTracker.OwnerWatch.LastPing;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tracks pings from all partition owners, which activate and deactivate this node's shares. Control side only, except
+ * {@link #lost}.
+ */
+final class OwnerTracker {
+    private final MembershipState membership;
+    private final LimitTimes times;
+    private final OwnerWatch[] watches = new OwnerWatch[BucketKey.PARTITIONS];
+    private Set<String> lastUnion = Set.of();
+
+    OwnerTracker(MembershipState standing, LimitTimes times) {
+        this.membership = standing;
+        this.times = times;
+        for (int i = 0; i < watches.length; i++) {
+            watches[i] = new OwnerWatch();
+        }
+    }
+
+    OwnerWatch of(int partition) {
+        return watches[partition];
+    }
+
+    /** Records a ping and drops the share. Returns false if the owner is outdated and gets no reply. */
+    boolean onPing(Ping ping, long nowNanos) {
+        OwnerWatch owner = watches[ping.partition()];
+        LastPing before = owner.heard;
+        if (before != null && ping.incarnation() < before.incarnation()) {
+            return false;
+        }
+        if (!ping.fenced()) {
+            owner.onPing(heard(ping, nowNanos), times);
+        }
+        return true;
+    }
+
+    private LastPing heard(Ping ping, long nowNanos) {
+        long base = ping.echo() == Long.MIN_VALUE ? nowNanos - times.shareEnd() : ping.echo() - ping.lagNanos();
+        return new LastPing(ping.incarnation(), nowNanos, base, union(ping.members()));
+    }
+
+    /** Reuses one set for all partitions that report the same members. */
+    private Set<String> union(List<String> told) {
+        Set<String> seen = membership.members;
+        if (!lastUnion.containsAll(told) || !lastUnion.containsAll(seen) || isTooLarge(told, seen)) {
+            Set<String> union = new TreeSet<>(told);
+            union.addAll(seen);
+            lastUnion = union;
+        }
+        return lastUnion;
+    }
+
+    private boolean isTooLarge(List<String> told, Set<String> seen) {
+        for (String member : lastUnion) {
+            if (!seen.contains(member) && !told.contains(member)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** The reply to an accepted ping. */
+    Pong pong(Ping ping, List<Held> held, long nowNanos) {
+        return new Pong(
+                ping.partition(),
+                ping.incarnation(),
+                membership.self,
+                ping.fenced(),
+                !ping.fenced() && watches[ping.partition()].wasAwakeLately(times, nowNanos),
+                watches[ping.partition()].awakeNanos(),
+                membership.retired,
+                ping.pingSent(),
+                nowNanos,
+                held);
+    }
+
+    /** Also updates active shares, because a new owner deducts as if they had seen the new members. */
+    void members(Set<String> seen) {
+        if (seen.equals(membership.members)) {
+            return;
+        }
+        membership.members = seen;
+        for (OwnerWatch owner : watches) {
+            LastPing heard = owner.heard;
+            if (heard != null && !heard.members().containsAll(seen)) {
+                owner.heard = heard.seeing(seen);
+            }
+        }
+    }
+
+    /** See {@link NodeLeases#unheard}. */
+    List<Integer> unheard(int group, int max) {
+        List<Integer> found = new ArrayList<>();
+        for (int first = 0; first < watches.length && found.size() < max; first += group) {
+            boolean heard = false;
+            for (int i = first; i < first + group; i++) {
+                heard |= watches[i].heard != null;
+            }
+            if (!heard) {
+                found.add(first);
+            }
+        }
+        return found;
+    }
+
+    /** Partitions whose owner has pinged before and is now missing. */
+    List<Integer> lost(long missingNanos, long nowNanos) {
+        List<Integer> found = new ArrayList<>();
+        for (int i = 0; i < watches.length; i++) {
+            LastPing heard = watches[i].heard;
+            if (heard != null && nowNanos - heard.lastNanos() >= missingNanos) {
+                found.add(i);
+            }
+        }
+        return found;
+    }
+
+    /**
+     * A node's view of one partition's owner. Written by the control side, read by loops.
+     *
+     * <p>A share has no on/off flag: it is active between two times derived from the last ping. So a paused process finds
+     * it expired on resuming.
+     */
+    static final class OwnerWatch {
+        /** The last ping; null before the first. */
+        volatile @Nullable LastPing heard;
+
+        /** Whether a share was active and then dropped, last at {@link #droppedNanos}. */
+        private boolean dropped;
+
+        private long droppedNanos;
+
+        /** How long it had been active, including an earlier period within T3. */
+        private long awakeNanos;
+
+        /**
+         * @param lastNanos when the last ping was received
+         * @param baseNanos the start of T3: the node's last majority contact through the owner
+         * @param members all that may have a share, in the owner's or this node's view
+         */
+        record LastPing(long incarnation, long lastNanos, long baseNanos, Set<String> members) {
+            LastPing seeing(Set<String> more) {
+                Set<String> all = new TreeSet<>(members);
+                all.addAll(more);
+                return new LastPing(incarnation, lastNanos, baseNanos, all);
+            }
+        }
+
+        /** Control side. Records a ping and drops any active share. */
+        void onPing(LastPing next, LimitTimes times) {
+            LastPing before = heard;
+            if (before != null && isLost(before, times, next.lastNanos())) {
+                long earlier = wasAwakeLately(times, next.lastNanos()) ? awakeNanos : 0;
+                awakeNanos = earlier + next.lastNanos() - before.lastNanos() - times.wake() + 1;
+                dropped = true;
+                droppedNanos = next.lastNanos();
+            }
+            heard = next;
+        }
+
+        /**
+         * Control side. Whether a new owner must account for the share: it may have been dropped for the previous owner's
+         * ping, or for one whose pong was lost.
+         */
+        boolean wasAwakeLately(LimitTimes times, long nowNanos) {
+            return dropped && nowNanos - droppedNanos < times.shareEnd();
+        }
+
+        long awakeNanos() {
+            return awakeNanos;
+        }
+
+        /** No ping for T2. */
+        static boolean isLost(@Nullable LastPing heard, LimitTimes times, long nowNanos) {
+            return heard != null && nowNanos - heard.lastNanos() >= times.wake();
+        }
+    }
+
+    /** The membership state that governs this node's standing shares. Written by the control side, read by loops. */
+    static final class MembershipState {
+        final String self;
+        final LimitTimes times;
+
+        /** All members that this node sees, including joining ones. */
+        volatile Set<String> members = Set.of();
+
+        /** The send time of the latest ping for which a majority confirmed membership. */
+        volatile long confirmedNanos;
+
+        /** False until a majority has confirmed membership. */
+        volatile boolean confirmed;
+
+        /** The node is leaving and never activates a share again. */
+        volatile boolean retired;
+
+        MembershipState(String self, LimitTimes times) {
+            this.self = self;
+            this.times = times;
+        }
+
+        /**
+         * Whether other nodes still reserve this node's share of the partition. After that it exceeds the limit, since the
+         * node may have been removed.
+         */
+        boolean isShareCounted(OwnerWatch.LastPing heard, long nowNanos) {
+            return nowNanos - (heard.baseNanos() + times.shareEnd()) < 0
+                    || confirmed && nowNanos - (confirmedNanos + times.confirmed()) < 0;
+        }
+
+        /** Whether majority contact, once established, has been lost for T3. */
+        boolean isIsolated(long nowNanos) {
+            return confirmed && nowNanos - isolatedSince() >= 0;
+        }
+
+        long isolatedSince() {
+            return confirmedNanos + times.shareEnd();
+        }
+    }
+}

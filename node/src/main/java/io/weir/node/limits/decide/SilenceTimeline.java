@@ -1,0 +1,140 @@
+package io.weir.node.limits.decide;
+
+import io.weir.node.limits.decide.BucketKey.StandingShares;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+
+/**
+ * The history of silent members since the owner began serving. Lets buckets, even unused ones, be settled lazily. A
+ * bucket is empty at the start of its timeline.
+ */
+final class SilenceTimeline {
+    /** Beyond this the oldest segments are dropped, and buckets that need them start empty after them. */
+    private static final int MAX = 256;
+
+    /**
+     * A member that may be using its share.
+     *
+     * @param told the smallest membership view it may have
+     * @param gainsFromNanos its share is empty until then; {@link #LONG_AGO} before the start if unknown. It precedes
+     *     activation by one lease lifetime, so that current grants leave room for the share's gains
+     */
+    record Silent(String member, Collection<String> told, long gainsFromNanos) {}
+
+    /** The members that were silent from this time until the next segment. */
+    record Segment(long fromNanos, List<Silent> silent) {}
+
+    /** Long enough for any share to have filled. */
+    static final long LONG_AGO = Long.MAX_VALUE / 4;
+
+    private final List<Segment> segments = new ArrayList<>();
+
+    SilenceTimeline(long beginNanos) {
+        segments.add(new Segment(beginNanos, List.of()));
+    }
+
+    /** Rebases a former owner's timeline, so that its handover time becomes {@code nowNanos}. */
+    static SilenceTimeline of(List<HandoverState.Aged> aged, long nowNanos) {
+        SilenceTimeline timeline = new SilenceTimeline(nowNanos);
+        timeline.segments.clear();
+        aged.forEach(segment -> timeline.segments.add(new Segment(
+                nowNanos - segment.ageNanos(),
+                segment.silent().stream()
+                        .map(silent -> new Silent(silent.member(), silent.told(), nowNanos - silent.gainsForNanos()))
+                        .toList())));
+        return timeline;
+    }
+
+    List<HandoverState.Aged> aged(long nowNanos) {
+        return segments.stream()
+                .map(segment -> new HandoverState.Aged(
+                        nowNanos - segment.fromNanos(),
+                        segment.silent().stream()
+                                .map(silent -> new HandoverState.Silent(
+                                        silent.member(),
+                                        List.copyOf(silent.told()),
+                                        nowNanos - silent.gainsFromNanos()))
+                                .toList()))
+                .toList();
+    }
+
+    /** The silent members change; never earlier than the last change. */
+    void change(long fromNanos, List<Silent> silent) {
+        Segment last = segments.get(segments.size() - 1);
+        if (last.silent().equals(silent)) {
+            return;
+        }
+        long from = last.fromNanos() - fromNanos > 0 ? last.fromNanos() : fromNanos;
+        segments.add(new Segment(from, List.copyOf(silent)));
+    }
+
+    boolean hasSilentMembers() {
+        return !segments.get(segments.size() - 1).silent().isEmpty();
+    }
+
+    boolean isLong() {
+        return segments.size() > MAX;
+    }
+
+    /** Drops the older half; all buckets must be settled first. */
+    void shorten() {
+        segments.subList(0, segments.size() / 2).clear();
+    }
+
+    long begin() {
+        return segments.get(0).fromNanos();
+    }
+
+    int size() {
+        return segments.size();
+    }
+
+    /** The segment that holds this time. */
+    int indexOf(long nanos) {
+        int index = segments.size() - 1;
+        while (index > 0 && segments.get(index).fromNanos() - nanos > 0) {
+            index--;
+        }
+        return index;
+    }
+
+    /** The end of a segment, or {@code nowNanos} for the last. */
+    long end(int index, long nowNanos) {
+        if (index + 1 == segments.size()) {
+            return nowNanos;
+        }
+        long end = segments.get(index + 1).fromNanos();
+        return end - nowNanos > 0 ? nowNanos : end;
+    }
+
+    /** The most tokens that shares can hold at a time in a segment. A share starts empty and refills at its part of the rate. */
+    double held(int index, BucketKey key, long nanos) {
+        List<Silent> silent = segments.get(index).silent();
+        if (silent.isEmpty() || !key.limit().shared()) {
+            return 0;
+        }
+        double burst = key.limit().burst();
+        double sum = 0;
+        for (Silent one : silent) {
+            double gained =
+                    key.limit().ratePerSecond() * LimitTimes.longer(Math.max(0, nanos - one.gainsFromNanos())) / 1e9;
+            sum += StandingShares.of(key, one.member(), one.told()) * Math.min(burst, gained);
+        }
+        return Math.min(burst, sum);
+    }
+
+    /** The part of a bucket's rate that silent members may be spending during a segment, 0 to 1. */
+    double deducted(int index, BucketKey key) {
+        List<Silent> silent = segments.get(index).silent();
+        if (silent.isEmpty() || !key.limit().shared()) {
+            return 0;
+        }
+        double sum = 0;
+        for (Silent one : silent) {
+            sum += StandingShares.of(key, one.member(), one.told());
+        }
+        // Thirds do not add up to 1 exactly.
+        return sum > 1 - 1e-9 ? 1 : sum;
+    }
+}

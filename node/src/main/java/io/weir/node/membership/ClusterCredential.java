@@ -1,0 +1,166 @@
+package io.weir.node.membership;
+
+import io.weir.config.parse.NamedFiles;
+import io.weir.node.state.TlsContexts;
+import java.io.IOException;
+import java.io.StringReader;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.InvalidKeyException;
+import java.security.KeyPair;
+import java.security.PrivateKey;
+import java.security.Signature;
+import java.security.cert.CertificateParsingException;
+import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManager;
+import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
+import org.bouncycastle.cert.X509CertificateHolder;
+import org.bouncycastle.cert.jcajce.JcaX509CertificateConverter;
+import org.bouncycastle.openssl.PEMException;
+import org.bouncycastle.openssl.PEMKeyPair;
+import org.bouncycastle.openssl.PEMParser;
+import org.bouncycastle.openssl.jcajce.JcaPEMKeyConverter;
+
+/**
+ * A snapshot of the node's cluster certificate, key and trusted CAs. Immutable.
+ *
+ * @param context accepts only trusted peers that share a name with the leaf
+ * @param chain leaf first
+ * @param names the leaf's alternative names, in lower case
+ */
+record ClusterCredential(SSLContext context, List<X509Certificate> chain, Set<String> names) {
+    private static final byte[] SAMPLE = "weir".getBytes(StandardCharsets.US_ASCII);
+
+    /**
+     * The file contents. Compared before loading, so that unchanged files keep TLS sessions resumable.
+     *
+     * @param key unencrypted PKCS#8, PKCS#1 or SEC1; EC, RSA or Ed25519
+     * @param trust one or more CAs; both old and new during rotation
+     */
+    record Texts(String certificate, String key, String trust) {
+        static Texts read(Path certificate, Path key, Path trust) throws IOException {
+            return new Texts(text("certificate", certificate), text("key", key), text("trust", trust));
+        }
+
+        private static String text(String setting, Path file) throws IOException {
+            return NamedFiles.text("weir.cluster.tls." + setting, file);
+        }
+
+        /** Does not show the key. */
+        @Override
+        public String toString() {
+            return "PEM texts";
+        }
+    }
+
+    /** @throws IOException naming the unusable part, never quoting its content */
+    static ClusterCredential of(Texts texts) throws IOException {
+        List<X509Certificate> chain = certificates(texts.certificate(), "certificate");
+        List<X509Certificate> authorities = certificates(texts.trust(), "trust");
+        PrivateKey key = key(texts.key());
+        try {
+            KeyManager[] keys = TlsContexts.presenting(key, chain);
+            TrustManager[] trust = TlsContexts.trusting(authorities);
+            checkKeyMatches(key, chain.get(0));
+            Set<String> names = names(chain.get(0));
+            return new ClusterCredential(TlsContexts.of(keys, NamesakesTrust.of(trust, names)), chain, names);
+        } catch (GeneralSecurityException e) {
+            throw new IOException(
+                    "the node's certificate, key and trust cannot be used together: " + e.getMessage(), e);
+        }
+    }
+
+    /** Whether a verified peer belongs to this cluster, whose nodes share a name. */
+    boolean sharesNameWith(X509Certificate peer) {
+        return !Collections.disjoint(names, names(peer));
+    }
+
+    static Set<String> names(X509Certificate certificate) {
+        Set<String> names = new HashSet<>();
+        try {
+            if (certificate.getSubjectAlternativeNames() != null) {
+                for (List<?> name : certificate.getSubjectAlternativeNames()) {
+                    names.add(String.valueOf(name.get(1)).toLowerCase(Locale.ROOT));
+                }
+            }
+        } catch (CertificateParsingException e) {
+            return Set.of();
+        }
+        return names;
+    }
+
+    private static List<X509Certificate> certificates(String pem, String setting) throws IOException {
+        List<X509Certificate> certificates = new ArrayList<>();
+        for (Object part : parts(pem, setting)) {
+            if (part instanceof X509CertificateHolder holder) {
+                try {
+                    certificates.add(new JcaX509CertificateConverter().getCertificate(holder));
+                } catch (GeneralSecurityException e) {
+                    throw new IOException("weir.cluster.tls." + setting + " has a certificate that cannot be read", e);
+                }
+            }
+        }
+        if (certificates.isEmpty()) {
+            throw new IOException("weir.cluster.tls." + setting + " has no certificate (expected PEM)");
+        }
+        return certificates;
+    }
+
+    private static PrivateKey key(String pem) throws IOException {
+        for (Object part : parts(pem, "key")) {
+            try {
+                if (part instanceof PrivateKeyInfo info) {
+                    return new JcaPEMKeyConverter().getPrivateKey(info);
+                }
+                if (part instanceof PEMKeyPair pair) {
+                    KeyPair both = new JcaPEMKeyConverter().getKeyPair(pair);
+                    return both.getPrivate();
+                }
+            } catch (PEMException e) {
+                throw new IOException("weir.cluster.tls.key cannot be read (expected PKCS#8, PKCS#1 or SEC1)");
+            }
+        }
+        throw new IOException("weir.cluster.tls.key has no private key (expected PEM, not encrypted)");
+    }
+
+    private static List<Object> parts(String pem, String setting) throws IOException {
+        List<Object> parts = new ArrayList<>();
+        try (PEMParser parser = new PEMParser(new StringReader(NamedFiles.pem(pem)))) {
+            for (Object part = parser.readObject(); part != null; part = parser.readObject()) {
+                parts.add(part);
+            }
+            return parts;
+        } catch (IOException | RuntimeException e) {
+            // The parser's message may quote the content.
+            throw new IOException("weir.cluster.tls." + setting + " is not PEM");
+        }
+    }
+
+    /** Checks that a key matches a certificate by signing and verifying a sample. */
+    private static void checkKeyMatches(PrivateKey key, X509Certificate certificate) throws GeneralSecurityException {
+        String algorithm =
+                switch (key.getAlgorithm()) {
+                    case "EC", "ECDSA" -> "SHA256withECDSA";
+                    case "RSA" -> "SHA256withRSA";
+                    default -> key.getAlgorithm();
+                };
+        Signature signer = Signature.getInstance(algorithm);
+        signer.initSign(key);
+        signer.update(SAMPLE);
+        Signature verifier = Signature.getInstance(algorithm);
+        verifier.initVerify(certificate.getPublicKey());
+        verifier.update(SAMPLE);
+        if (!verifier.verify(signer.sign())) {
+            throw new InvalidKeyException("the key does not match the certificate");
+        }
+    }
+}

@@ -1,0 +1,303 @@
+package io.weir.node.membership;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import io.weir.config.formation.ControlPlaneConfig;
+import io.weir.config.formation.NodeSettings;
+import io.weir.config.formation.NodeSettings.Profile;
+import io.weir.config.model.HostPort;
+import io.weir.node.cluster.ClusterMembers;
+import io.weir.node.cluster.ClusterMembers.MembersLog;
+import io.weir.node.cluster.ClusterView;
+import io.weir.node.cluster.DurableDataAge;
+import io.weir.node.cluster.Periodic;
+import io.weir.node.cluster.ReplicatedValue;
+import io.weir.node.membership.DnsDiscovery.DnsNames;
+import io.weir.protocol.cluster.CallMessage;
+import io.weir.protocol.cluster.ConfigAgentMessage;
+import io.weir.protocol.cluster.EntryMessage;
+import io.weir.protocol.cluster.LimitTerms;
+import io.weir.protocol.cluster.SessionMessage;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.apache.pekko.Done;
+import org.apache.pekko.actor.Address;
+import org.apache.pekko.actor.CoordinatedShutdown;
+import org.apache.pekko.actor.ExtendedActorSystem;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.DispatcherSelector;
+import org.apache.pekko.actor.typed.Props;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.cluster.ddata.Flag;
+import org.apache.pekko.cluster.ddata.FlagKey;
+import org.apache.pekko.cluster.typed.Cluster;
+import org.apache.pekko.cluster.typed.Join;
+import org.apache.pekko.dispatch.ExecutionContexts;
+import org.apache.pekko.remote.RemoteTransportException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** This node's cluster membership and the lifecycle of its actor system. Thread-safe. */
+public final class Membership {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Membership.class);
+    private static final String DRAIN = CoordinatedShutdown.PhaseBeforeServiceUnbind();
+
+    /** Time beyond the drain grace period for closing listeners, handing over shards and leaving. */
+    private static final Duration LEAVE_TIMEOUT = Duration.ofSeconds(30);
+
+    private static final Duration LOOK = Duration.ofSeconds(1);
+    private static final Duration TICK = Duration.ofMillis(50);
+
+    private final ActorSystem<Void> system;
+    private final ClusterMembers members;
+    /** Present if seeds are configured. */
+    private final Optional<ActorRef<SeedBootstrap.Command>> forming;
+
+    private Membership(ActorSystem<Void> system, NodeSettings settings) {
+        this.system = system;
+        NodeSettings.Cluster wanted = settings.cluster();
+        this.forming = settings.profile() == Profile.KUBERNETES
+                        || wanted.seeds().isEmpty()
+                ? Optional.empty()
+                : Optional.of(SeedBootstrap.start(
+                        system, new HostPort(wanted.address().host(), selfPort()), wanted.seeds(), wanted.formAfter()));
+        this.members = new ClusterMembers(system);
+    }
+
+    /**
+     * Starts the actor system without joining. Start anything that a member needs between this and {@link #join}.
+     *
+     * @throws RuntimeException if the cluster port cannot be bound or the certificate is unusable; no threads are
+     *     leaked
+     */
+    public static Membership start(NodeSettings settings) {
+        return start(settings, new DurableDataAge(Instant.now(), Optional.empty()));
+    }
+
+    /** @param durable the age of the data on this node's disk */
+    public static Membership start(NodeSettings settings, DurableDataAge durable) {
+        Config plain = ControlPlaneConfig.pekkoConfig(settings);
+        Config pekko = settings.cluster()
+                .tls()
+                .map(tls -> ClusterTls.config(tls, plain.getDuration("pekko.remote.artery.ssl.weir.look-again")))
+                .orElse(ConfigFactory.empty())
+                .withFallback(plain);
+        Downing downing = new Downing(pekko, settings.isolated());
+        ActorSystem<Void> system = create(downing.config().withFallback(withOwn(settings, durable, pekko)));
+        downing.start((ExtendedActorSystem) system.classicSystem());
+        if (settings.cluster().tls().isEmpty() && settings.profile() != Profile.LOCAL) {
+            LOG.warn(
+                    "cluster traffic is not encrypted (weir.cluster.tls.allow-plaintext): anyone who can connect to {}"
+                            + " can join the cluster and read its secrets",
+                    settings.cluster().address());
+        }
+        Membership membership = new Membership(system, settings);
+        MembersLog log =
+                new MembersLog(settings.name(), membership.members, membership.members.lost, LOG::info, LOG::warn);
+        Periodic.start(system, "membership-log", LOOK, LOOK, log::update, system.executionContext());
+        return membership;
+    }
+
+    private static ActorSystem<Void> create(Config config) {
+        try {
+            return ActorSystem.create(Behaviors.empty(), ControlPlaneConfig.SYSTEM_NAME, config);
+        } catch (RemoteTransportException e) {
+            throw new IllegalStateException(e.getMessage() + " (see weir.cluster.address and weir.cluster.port)", e);
+        }
+    }
+
+    private static Config withOwn(NodeSettings settings, DurableDataAge durable, Config pekko) {
+        List<String> roles = new ArrayList<>(pekko.getStringList("pekko.cluster.roles"));
+        roles.add(ClusterMembers.NAME_ROLE + settings.name());
+        roles.add(CallMessage.ROLE);
+        roles.add(EntryMessage.COMPARES);
+        roles.add(ConfigAgentMessage.READS_YAML);
+        roles.add(ConfigAgentMessage.READS_PARTS);
+        roles.add(LimitTerms.PERIOD_BURST);
+        roles.add(LimitTerms.COPIES_BUCKETS);
+        roles.add(SessionMessage.DECRYPTS_COOKIES);
+        roles.add(durable.role());
+        Duration drainBound = settings.shutdownGrace().plusSeconds(1);
+        return ConfigFactory.parseMap(
+                        Map.of(
+                                "pekko.cluster.roles",
+                                roles,
+                                "pekko.coordinated-shutdown.phases." + DRAIN + ".timeout",
+                                drainBound),
+                        "weir membership")
+                .withFallback(pekko);
+    }
+
+    /** Discovers other nodes according to the profile and joins them, or forms a cluster. Does not wait. */
+    public void join(NodeSettings settings) {
+        Cluster cluster = Cluster.get(system);
+        NodeSettings.Cluster wanted = settings.cluster();
+        if (settings.profile() == Profile.KUBERNETES) {
+            String service = wanted.discoveryService().orElseThrow();
+            DnsDiscovery discovery = new DnsDiscovery(
+                    new HostPort(wanted.address().host(), selfPort()),
+                    new DnsNames(service, system.dispatchers().lookup(DispatcherSelector.blocking())),
+                    wanted.formAfter());
+            system.systemActorOf(discovery.behavior(), "weir-discovery", Props.empty());
+        } else if (wanted.seeds().isEmpty()) {
+            cluster.manager().tell(Join.create(cluster.selfMember().address()));
+        } else {
+            forming.ifPresent(actor -> actor.tell(SeedBootstrap.Command.Own.BEGIN));
+        }
+    }
+
+    static Address addressOf(HostPort member) {
+        String host = member.host().indexOf(':') >= 0 ? "[" + member.host() + "]" : member.host();
+        return new Address("pekko", ControlPlaneConfig.SYSTEM_NAME, host, member.port());
+    }
+
+    private int selfPort() {
+        return (Integer) Cluster.get(system).selfMember().address().port().get();
+    }
+
+    public ActorSystem<Void> system() {
+        return system;
+    }
+
+    public ClusterView view() {
+        return members;
+    }
+
+    /** Completes when this node is a full member; {@link #view} follows within milliseconds. */
+    public CompletionStage<Done> whenUp() {
+        CompletableFuture<Done> up = new CompletableFuture<>();
+        org.apache.pekko.cluster.Cluster.get(system.classicSystem()).registerOnMemberUp(() -> {
+            warnOfDuplicateNames();
+            up.complete(Done.getInstance());
+        });
+        return up;
+    }
+
+    /**
+     * Whether the node's durable data may contain entries that the cluster has deleted and pruned. Call once the node
+     * is a member, before anything reads that data.
+     */
+    public boolean hasOutdated(DurableDataAge durable) {
+        return durable.isOutdated(members.durableDataOfOthers(), Instant.now());
+    }
+
+    /** Only a warning: the duplicate may be this node's previous incarnation, about to be removed. */
+    private void warnOfDuplicateNames() {
+        for (ClusterView.Node member : members.sameNameMembers()) {
+            LOG.warn(
+                    "The member {} is called {} as well; names must be unique (weir.node.name)",
+                    member.address(),
+                    member.name());
+        }
+    }
+
+    /** Completes with whether a majority replies now, which confirms that this node is still a member. */
+    public CompletionStage<Boolean> reachesMajority() {
+        return new ReplicatedValue<>(system, FlagKey.create("weir-contact"), Flag.create())
+                .readMajority()
+                .handle((read, failure) -> failure == null);
+    }
+
+    /** Calls {@code watch} some twenty times a second, on a thread that other work does not hold up. */
+    public void watch(PauseDetector watch) {
+        Periodic.start(
+                system,
+                "pause-detector",
+                Duration.ZERO,
+                TICK,
+                () -> tick(watch),
+                ExecutionContexts.fromExecutor(Runnable::run));
+    }
+
+    /** Catches failures, which would cancel the timer and make the node appear paused forever. */
+    private static void tick(PauseDetector watch) {
+        try {
+            watch.tick(System.nanoTime(), System.currentTimeMillis());
+        } catch (RuntimeException e) {
+            LOG.error("measuring pauses of this node failed", e);
+        }
+    }
+
+    /** Whether the actor system is shutting down, for any reason. */
+    public boolean isEnding() {
+        return CoordinatedShutdown.get(system.classicSystem())
+                .getShutdownReason()
+                .isPresent();
+    }
+
+    /** Completes when the actor system has ended: after {@link #leave}, or because the others removed this node. */
+    public CompletionStage<Done> whenEnded() {
+        return system.getWhenTerminated();
+    }
+
+    /** The tree of remaining actors, for the log of a node that hangs during shutdown. */
+    public String actors() {
+        return ((ExtendedActorSystem) system.classicSystem()).printTree();
+    }
+
+    /**
+     * Registers a drain task that runs first on leaving, while the node is still a member. Shutdown continues without
+     * it after the configured grace period.
+     */
+    public void beforeLeaving(String name, Supplier<CompletionStage<Done>> task) {
+        CoordinatedShutdown.get(system.classicSystem()).addTask(DRAIN, name, task);
+    }
+
+    /** Registers a task that runs when the last request has ended, while the node is still a member. It has 5 s. */
+    public void afterDraining(String name, Supplier<CompletionStage<Done>> task) {
+        CoordinatedShutdown.get(system.classicSystem()).addTask(CoordinatedShutdown.PhaseServiceUnbind(), name, task);
+    }
+
+    /**
+     * Drains, hands over, leaves the cluster and ends the actor system. Idempotent. Completes exceptionally with a
+     * {@link java.util.concurrent.TimeoutException} when that takes longer than the grace and 30 s.
+     */
+    public CompletionStage<Done> leave() {
+        CoordinatedShutdown shutdown = CoordinatedShutdown.get(system.classicSystem());
+        long boundMillis = shutdown.timeout(DRAIN).toMillis() + LEAVE_TIMEOUT.toMillis();
+        return shutdown.runAll(Leaving.INSTANCE).toCompletableFuture().orTimeout(boundMillis, TimeUnit.MILLISECONDS);
+    }
+
+    /** The reason that coordinated shutdown logs. */
+    private static final class Leaving implements CoordinatedShutdown.Reason {
+        static final Leaving INSTANCE = new Leaving();
+
+        @Override
+        public String toString() {
+            return "the node was asked to stop";
+        }
+    }
+
+    // Detects a seed entry that is an alias of this node. Nodes only accept messages for their own configured address.
+
+    /** A warning if a seed entry is an alias of this node, which only accepts messages for its exact address. May query DNS. */
+    public static Optional<String> seedAliasWarning(NodeSettings.Cluster cluster) {
+        HostPort own = cluster.address();
+        return cluster.seeds().stream()
+                .filter(seed -> seed.port() == own.port() && !seed.host().equalsIgnoreCase(own.host()))
+                .filter(seed -> isSameHost(seed.host(), own.host()))
+                .findFirst()
+                .map(seed -> "weir.cluster.seeds calls this node " + seed + ", but its weir.cluster.address is "
+                        + own.host() + ": others cannot join through it; use the same in both settings");
+    }
+
+    private static boolean isSameHost(String seed, String own) {
+        try {
+            return InetAddress.getByName(seed).equals(InetAddress.getByName(own));
+        } catch (UnknownHostException e) {
+            return false;
+        }
+    }
+}

@@ -1,0 +1,102 @@
+package io.weir.node.membership;
+
+import java.net.Socket;
+import java.security.cert.CertPathBuilderException;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.util.Collections;
+import java.util.Set;
+import java.util.TreeSet;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.TrustManager;
+import javax.net.ssl.X509ExtendedTrustManager;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Trusts a peer if the delegate does and the peer shares a name with this node. Thread-safe. */
+final class NamesakesTrust extends X509ExtendedTrustManager {
+    private static final Logger LOG = LoggerFactory.getLogger(NamesakesTrust.class);
+
+    private final X509ExtendedTrustManager chains;
+    private final Set<String> names;
+
+    private NamesakesTrust(X509ExtendedTrustManager chains, Set<String> names) {
+        this.chains = chains;
+        this.names = names;
+    }
+
+    static TrustManager[] of(TrustManager[] managers, Set<String> names) {
+        for (TrustManager manager : managers) {
+            if (manager instanceof X509ExtendedTrustManager chains) {
+                return new TrustManager[] {new NamesakesTrust(chains, names)};
+            }
+        }
+        throw new IllegalStateException("no X.509 trust manager is available");
+    }
+
+    /** One of the checks of {@link #chains}. */
+    private interface Check {
+        void run() throws CertificateException;
+    }
+
+    private void check(X509Certificate[] chain, Check chains) throws CertificateException {
+        try {
+            chains.run();
+            requireName(chain);
+        } catch (CertificateException e) {
+            LOG.warn(
+                    "connection between nodes rejected: the peer's certificate {} (names: {}) {}",
+                    chain[0].getSubjectX500Principal(),
+                    String.join(", ", new TreeSet<>(ClusterCredential.names(chain[0]))),
+                    reason(e));
+            throw e;
+        }
+    }
+
+    private static String reason(CertificateException e) {
+        return e.getCause() instanceof CertPathBuilderException
+                ? "is not signed by an authority of weir.cluster.tls.trust"
+                : "cannot be used: " + e.getMessage();
+    }
+
+    private void requireName(X509Certificate[] chain) throws CertificateException {
+        if (Collections.disjoint(names, ClusterCredential.names(chain[0]))) {
+            throw new CertificateException("the peer's certificate shares no name with this node's");
+        }
+    }
+
+    @Override
+    public void checkClientTrusted(X509Certificate[] chain, String type, Socket socket) throws CertificateException {
+        check(chain, () -> chains.checkClientTrusted(chain, type, socket));
+    }
+
+    @Override
+    public void checkServerTrusted(X509Certificate[] chain, String type, Socket socket) throws CertificateException {
+        check(chain, () -> chains.checkServerTrusted(chain, type, socket));
+    }
+
+    @Override
+    public void checkClientTrusted(X509Certificate[] chain, String type, SSLEngine engine) throws CertificateException {
+        check(chain, () -> chains.checkClientTrusted(chain, type, engine));
+    }
+
+    @Override
+    public void checkServerTrusted(X509Certificate[] chain, String type, SSLEngine engine) throws CertificateException {
+        check(chain, () -> chains.checkServerTrusted(chain, type, engine));
+    }
+
+    @Override
+    public void checkClientTrusted(X509Certificate[] chain, String type) throws CertificateException {
+        check(chain, () -> chains.checkClientTrusted(chain, type));
+    }
+
+    @Override
+    public void checkServerTrusted(X509Certificate[] chain, String type) throws CertificateException {
+        check(chain, () -> chains.checkServerTrusted(chain, type));
+    }
+
+    @Override
+    public X509Certificate[] getAcceptedIssuers() {
+        return chains.getAcceptedIssuers();
+    }
+}

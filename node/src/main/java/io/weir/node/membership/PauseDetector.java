@@ -1,0 +1,138 @@
+package io.weir.node.membership;
+
+import io.weir.node.state.StalenessGuard;
+import java.time.Duration;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Detects that this node was paused (frozen, suspended or starved of CPU) and holds back decisions based on stale state
+ * until it has resynchronized. One thread at a time; never blocks.
+ */
+public final class PauseDetector {
+    private static final Logger LOG = LoggerFactory.getLogger(PauseDetector.class);
+
+    /**
+     * Longer than scheduling delays on a busy machine, and far shorter than the time to removal. Until removal, changes
+     * are only acknowledged with this node listed as missing.
+     */
+    private static final long AWAY_NANOS = Duration.ofSeconds(2).toNanos();
+
+    /** After a pause the others appear unreachable until their heartbeats, or news of this node's removal, arrive. */
+    private static final long ALONE_NANOS = Duration.ofSeconds(4).toNanos();
+
+    /** How long a request may be held. */
+    private static final long MAX_HOLD_NANOS = Duration.ofMillis(4500).toNanos();
+
+    private final StalenessGuard configuration;
+    private final StalenessGuard credentials;
+    private final StalenessGuard operators;
+    private final boolean rejectsWhenIsolated;
+    private final Resync cluster;
+    private boolean begun;
+    private long lastNanos;
+    private long lastMillis;
+    private long wokeNanos;
+    private long awayMillis;
+    private boolean configurationSynced = true;
+    private boolean entriesSynced = true;
+    /** Credentials were being rejected, and revocations from that period are not yet synchronized. */
+    private boolean wasCutOff;
+
+    /** Resynchronization with the other nodes. Never blocks. */
+    public interface Resync {
+        /** Starts rereading all cluster state after a pause. */
+        void wasAway();
+
+        /** Whether the live revision was confirmed since then. */
+        boolean isConfigurationSynced();
+
+        /** Whether all revocations, purges and tokens have been read since then. */
+        boolean areEntriesSynced();
+
+        /** Whether no majority can be reached. */
+        boolean isIsolated();
+    }
+
+    /**
+     * @param configuration gates every request
+     * @param credentials gates requests authenticated by a credential
+     * @param operators gates admin API requests
+     * @param refusesAlone whether to reject credentials while the node is isolated
+     */
+    public PauseDetector(
+            StalenessGuard configuration,
+            StalenessGuard credentials,
+            StalenessGuard operators,
+            boolean refusesAlone,
+            Resync cluster) {
+        this.configuration = configuration;
+        this.credentials = credentials;
+        this.operators = operators;
+        this.rejectsWhenIsolated = refusesAlone;
+        this.cluster = cluster;
+    }
+
+    /**
+     * Called many times a second.
+     *
+     * @param nowNanos the monotonic clock used for requests
+     * @param nowMillis the wall clock, which keeps running during system sleep
+     */
+    public void tick(long nowNanos, long nowMillis) {
+        long passed = nowNanos - lastNanos;
+        long slept = (nowMillis - lastMillis) * 1_000_000 - passed;
+        if (begun && (passed > AWAY_NANOS || slept > AWAY_NANOS)) {
+            wokeNanos = nowNanos;
+            awayMillis = Math.max(passed, passed + slept) / 1_000_000;
+            configurationSynced = false;
+            entriesSynced = false;
+            LOG.warn(
+                    "this node was paused for {} ms: requests wait until it has caught up with the cluster",
+                    awayMillis);
+            cluster.wasAway();
+        }
+        wokeNanos = begun ? wokeNanos : nowNanos;
+        begun = true;
+        lastNanos = nowNanos;
+        lastMillis = nowMillis;
+        boolean isolated = cluster.isIsolated();
+        boolean alone = isolated && nowNanos - wokeNanos > ALONE_NANOS;
+        boolean knew = entriesSynced;
+        catchUp(alone);
+        if (entriesSynced && !knew) {
+            logReturn(alone, nowNanos);
+        }
+        apply(configuration, configurationSynced, nowNanos);
+        apply(operators, entriesSynced, nowNanos);
+        wasCutOff = alone && rejectsWhenIsolated || wasCutOff && !cluster.areEntriesSynced();
+        if (alone && rejectsWhenIsolated) {
+            credentials.timeOut(nowNanos); // requests would wait too long
+        } else {
+            apply(credentials, entriesSynced && !wasCutOff, nowNanos);
+        }
+    }
+
+    private void logReturn(boolean alone, long nowNanos) {
+        LOG.info(
+                "{} ms after the pause, this node {}",
+                (nowNanos - wokeNanos) / 1_000_000,
+                alone
+                        ? "continues with its previous state, since it cannot reach a majority"
+                        : "has caught up with the cluster");
+    }
+
+    /** @param alone no other node can supply updates, so local state counts as current */
+    private void catchUp(boolean alone) {
+        configurationSynced = configurationSynced || alone || cluster.isConfigurationSynced();
+        entriesSynced = entriesSynced || alone || configurationSynced && cluster.areEntriesSynced();
+    }
+
+    private static void apply(StalenessGuard freshness, boolean known, long nowNanos) {
+        if (known) {
+            freshness.extend(nowNanos + AWAY_NANOS);
+        } else {
+            freshness.timeOut(nowNanos - MAX_HOLD_NANOS);
+        }
+    }
+}

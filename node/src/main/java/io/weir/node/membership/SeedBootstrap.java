@@ -1,0 +1,404 @@
+package io.weir.node.membership;
+
+import io.weir.config.model.HostPort;
+import io.weir.node.cluster.CutOffNodes;
+import io.weir.node.cluster.SystemActors;
+import io.weir.protocol.cluster.SeedMessage;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.stream.Collectors;
+import org.apache.pekko.actor.ActorIdentity;
+import org.apache.pekko.actor.ActorSelection;
+import org.apache.pekko.actor.Identify;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.DispatcherSelector;
+import org.apache.pekko.actor.typed.Props;
+import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.actor.typed.javadsl.Receive;
+import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+import org.apache.pekko.cluster.MemberStatus;
+import org.apache.pekko.cluster.typed.Cluster;
+import org.apache.pekko.cluster.typed.Join;
+import org.apache.pekko.cluster.typed.JoinSeedNodes;
+import org.apache.pekko.pattern.Patterns;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Joins the cluster of the configured seeds, or forms it with a majority of them ({@link ClusterFormation}, {@link Vote}). Keeps
+ * running afterwards to report membership to seeds that start later.
+ */
+final class SeedBootstrap extends AbstractBehavior<SeedBootstrap.Command> {
+    private static final String NAME = "weir-seeds";
+    private static final Duration LOOK = Duration.ofMillis(500);
+    private static final Duration REPLY_BOUND = Duration.ofSeconds(5);
+
+    /** A seed's state is discarded after this long without a reply. */
+    private static final long FORGOTTEN_NANOS = Duration.ofSeconds(6).toNanos();
+
+    private static final Logger LOG = LoggerFactory.getLogger(SeedBootstrap.class);
+
+    private final Cluster cluster;
+    private final HostPort self;
+    private final List<HostPort> seeds;
+    private final List<HostPort> others;
+    private final Duration formAfter;
+    private final ActorRef<SeedMessage.Reply> replies;
+    private final Map<HostPort, Heard> heard = new HashMap<>();
+    private final Set<String> votes = new HashSet<>();
+    private final TimerScheduler<Command> timers;
+    private final Executor blocking;
+    private long begun;
+    private Vote vote = Vote.NONE;
+    private long askedNanos;
+    private boolean candidate;
+    private boolean formed;
+    private boolean warned;
+
+    private record Heard(ClusterFormation.Seed state, long atNanos) {}
+
+    sealed interface Command {
+        record Wire(SeedMessage message) implements Command {}
+
+        record Replied(SeedMessage.Reply reply) implements Command {}
+
+        /** @param state waiting if the seed supports {@link SeedMessage} */
+        record Identified(HostPort seed, ClusterFormation.Seed state) implements Command {}
+
+        /** The result of checking whether a silent seed has stopped. */
+        record Looked(HostPort seed, boolean ended) implements Command {}
+
+        enum Own implements Command {
+            /** The node is ready to join. */
+            BEGIN,
+            LOOK
+        }
+    }
+
+    private SeedBootstrap(
+            ActorContext<Command> context,
+            TimerScheduler<Command> timers,
+            HostPort self,
+            List<HostPort> seeds,
+            Duration formAfter) {
+        super(context);
+        this.timers = timers;
+        this.cluster = Cluster.get(context.getSystem());
+        this.blocking = context.getSystem().dispatchers().lookup(DispatcherSelector.blocking());
+        this.self = self;
+        this.seeds = seeds.stream().distinct().toList();
+        this.others = this.seeds.stream().filter(seed -> !seed.equals(self)).toList();
+        this.formAfter = formAfter;
+        this.replies = context.messageAdapter(SeedMessage.Reply.class, Command.Replied::new);
+    }
+
+    /**
+     * Start as soon as the node is reachable, since other seeds query it from then on. {@link Command.Own#BEGIN} starts
+     * the search for a cluster.
+     *
+     * @param self this node's advertised address
+     */
+    static ActorRef<Command> start(ActorSystem<?> system, HostPort self, List<HostPort> seeds, Duration formAfter) {
+        ActorRef<Command> forming = system.systemActorOf(
+                Behaviors.setup(context ->
+                        Behaviors.withTimers(timers -> new SeedBootstrap(context, timers, self, seeds, formAfter))),
+                "weir-forming",
+                Props.empty());
+        Behavior<SeedMessage> wire = SystemActors.forwarding(forming, Command.Wire::new);
+        system.systemActorOf(wire, NAME, Props.empty());
+        return forming;
+    }
+
+    private void begin() {
+        if (others.isEmpty()) {
+            form();
+            return;
+        }
+        begun = System.nanoTime();
+        cluster.manager()
+                .tell(new JoinSeedNodes(
+                        others.stream().map(Membership::addressOf).toList()));
+        timers.startTimerWithFixedDelay(Command.Own.LOOK, Duration.ZERO, LOOK);
+    }
+
+    @Override
+    public Receive<Command> createReceive() {
+        return newReceiveBuilder()
+                .onMessageEquals(Command.Own.BEGIN, () -> then(this::begin))
+                .onMessageEquals(Command.Own.LOOK, () -> then(this::poll))
+                .onMessage(Command.Wire.class, wire -> then(() -> onQuery(wire.message())))
+                .onMessage(Command.Identified.class, identified -> then(() -> identified(identified)))
+                .onMessage(Command.Looked.class, looked -> then(() -> looked(looked)))
+                .onMessage(Command.Replied.class, replied -> then(() -> replied(replied.reply())))
+                .build();
+    }
+
+    private Behavior<Command> then(Runnable effect) {
+        effect.run();
+        return this;
+    }
+
+    private boolean isMember() {
+        return formed || !cluster.selfMember().status().equals(MemberStatus.removed());
+    }
+
+    private void onQuery(SeedMessage message) {
+        if (message instanceof SeedMessage.Ask ask) {
+            boolean asksForVote = !ask.candidate().isEmpty() && !isMember();
+            vote = asksForVote ? vote.ask(ask.candidate(), System.nanoTime()) : vote;
+            String given = asksForVote && vote.candidate().equals(ask.candidate()) ? ask.candidate() : "";
+            ask.replyTo().tell(new SeedMessage.Reply(self.toString(), isMember(), given));
+        }
+    }
+
+    private void poll() {
+        if (isMember()) {
+            timers.cancel(Command.Own.LOOK); // never search again, even after leaving
+            return;
+        }
+        others.forEach(this::identify);
+        decide();
+    }
+
+    /** Checks that the seed supports {@link SeedMessage} before sending it one. */
+    private void identify(HostPort seed) {
+        ActorSelection there = Adapter.toClassic(getContext().getSystem())
+                .actorSelection(SystemActors.path(Membership.addressOf(seed), NAME));
+        getContext()
+                .pipeToSelf(
+                        Patterns.ask(there, new Identify(seed.toString()), REPLY_BOUND),
+                        (reply, failure) -> reply instanceof ActorIdentity identity
+                                ? new Command.Identified(
+                                        seed,
+                                        identity.getActorRef().isPresent()
+                                                ? ClusterFormation.Seed.WAITING
+                                                : ClusterFormation.Seed.OLDER)
+                                : new Command.Identified(seed, ClusterFormation.Seed.SILENT));
+    }
+
+    private void identified(Command.Identified identified) {
+        if (identified.state() == ClusterFormation.Seed.WAITING) {
+            ask(identified.seed(), "");
+        } else if (identified.state() != ClusterFormation.Seed.SILENT) {
+            heard.put(identified.seed(), new Heard(identified.state(), System.nanoTime()));
+        } else if (seeds.get(0).equals(self)) {
+            checkIfStopped(identified.seed());
+        }
+    }
+
+    private void checkIfStopped(HostPort seed) {
+        getContext()
+                .pipeToSelf(
+                        CompletableFuture.supplyAsync(() -> CutOffNodes.hasEnded(seed), blocking),
+                        (ended, failure) -> new Command.Looked(seed, failure == null && ended));
+    }
+
+    private void looked(Command.Looked looked) {
+        Heard known = heard.get(looked.seed());
+        if (looked.ended() && (known == null || known.state == ClusterFormation.Seed.ENDED)) {
+            heard.put(looked.seed(), new Heard(ClusterFormation.Seed.ENDED, System.nanoTime()));
+        }
+    }
+
+    private void ask(HostPort seed, String forWhom) {
+        SystemActors.<SeedMessage>on(getContext().getSystem(), Membership.addressOf(seed), NAME)
+                .tell(new SeedMessage.Ask(forWhom, replies));
+    }
+
+    private void replied(SeedMessage.Reply reply) {
+        long now = System.nanoTime();
+        for (HostPort seed : seeds) {
+            if (seed.toString().equals(reply.seed())) {
+                heard.put(
+                        seed,
+                        new Heard(reply.member() ? ClusterFormation.Seed.MEMBER : ClusterFormation.Seed.WAITING, now));
+            }
+        }
+        if (candidate && reply.candidate().equals(self.toString())) {
+            votes.add(reply.seed());
+            if (now - askedNanos < Vote.HOLDS_NANOS / 4 && ClusterFormation.isMajority(votes.size(), seeds.size())) {
+                form();
+            }
+        } else {
+            decide();
+        }
+    }
+
+    private void decide() {
+        long now = System.nanoTime();
+        heard.values().removeIf(one -> now - one.atNanos > FORGOTTEN_NANOS);
+        if (isMember() || candidate && now - askedNanos < Vote.HOLDS_NANOS / 4) {
+            return;
+        }
+        Map<HostPort, ClusterFormation.Seed> known =
+                heard.entrySet().stream().collect(Collectors.toMap(Map.Entry::getKey, one -> one.getValue().state));
+        Duration waited = Duration.ofNanos(now - begun);
+        candidate = false;
+        switch (ClusterFormation.step(self, seeds, known, waited, formAfter)) {
+            case FORM -> form();
+            case ASK_FOR_VOTES -> askForVotes(now);
+            case WAIT -> warn(known, waited);
+        }
+    }
+
+    private void askForVotes(long now) {
+        vote = vote.ask(self.toString(), now);
+        if (!vote.candidate().equals(self.toString())) {
+            return; // already voted for another candidate
+        }
+        candidate = true;
+        askedNanos = now;
+        votes.clear();
+        votes.add(self.toString());
+        heard.forEach((seed, one) -> {
+            if (one.state == ClusterFormation.Seed.WAITING) {
+                ask(seed, self.toString());
+            }
+        });
+    }
+
+    private void form() {
+        if (!isMember()) {
+            formed = true;
+            LOG.info("{} forms the cluster", self);
+            cluster.manager().tell(Join.create(cluster.selfMember().address()));
+        }
+    }
+
+    private boolean hasMajority(Map<HostPort, ClusterFormation.Seed> known) {
+        long there = known.values().stream()
+                .filter(state -> state != ClusterFormation.Seed.ENDED)
+                .count();
+        return ClusterFormation.isMajority(there + (seeds.contains(self) ? 1 : 0), seeds.size());
+    }
+
+    private void warn(Map<HostPort, ClusterFormation.Seed> known, Duration waited) {
+        boolean late = waited.compareTo(formAfter) >= 0;
+        if (!warned && late && !known.containsValue(ClusterFormation.Seed.MEMBER) && !hasMajority(known)) {
+            warned = true;
+            LOG.warn(
+                    "too few of the other seeds ({}) can be reached: this node waits until a majority of weir.cluster.seeds can"
+                            + " form a cluster. If no other node runs, and none will, start it with --form-cluster",
+                    others.stream().map(HostPort::toString).collect(Collectors.joining(", ")));
+        }
+    }
+
+    /**
+     * A seed's vote for the candidate that may form a cluster. Majorities overlap, so only one candidate can win. Pure.
+     *
+     * @param candidate empty if none yet
+     * @param untilNanos when the vote expires; by then the candidate has formed the cluster or never will
+     */
+    record Vote(String candidate, long untilNanos) {
+        static final Vote NONE = new Vote("", 0);
+
+        /** A candidate uses votes for no longer than a quarter of this. */
+        static final long HOLDS_NANOS = 12_000_000_000L;
+
+        /** The vote after a request from {@code asking}. */
+        Vote ask(String asking, long nowNanos) {
+            boolean free = candidate.isEmpty() || candidate.equals(asking) || nowNanos - untilNanos > 0;
+            return free ? new Vote(asking, nowNanos + HOLDS_NANOS) : this;
+        }
+    }
+
+    /** Decides which node forms a new cluster. Pure. */
+    static final class ClusterFormation {
+        private ClusterFormation() {}
+
+        /** The observed state of another seed. */
+        enum Seed {
+            /** It does not reply. */
+            SILENT,
+            /** Its machine refuses the connection. */
+            ENDED,
+            /** It looks for a cluster as well. */
+            WAITING,
+            /** It is a cluster member. */
+            MEMBER,
+            /** It runs release 0.1.0, which leaves forming to the first seed and does not vote. */
+            OLDER
+        }
+
+        /** The next step of a seed that has not found a cluster. */
+        enum Step {
+            WAIT,
+            /** It forms the cluster if a majority votes for it. */
+            ASK_FOR_VOTES,
+            FORM
+        }
+
+        /**
+         * For configured seeds. Given a majority, the first waiting seed in the list forms the cluster. If all are waiting,
+         * no cluster can exist and there is no delay. The first seed needs no majority if every other is waiting or
+         * stopped, since any that starts later will find it.
+         *
+         * @param seeds the same list on every node
+         * @param heard the states of the others; absent means silent
+         * @param waited time since this node began searching
+         */
+        static Step step(
+                HostPort self, List<HostPort> seeds, Map<HostPort, Seed> heard, Duration waited, Duration formAfter) {
+            boolean patient = waited.compareTo(formAfter) >= 0;
+            if (!seeds.contains(self) || heard.containsValue(Seed.MEMBER)) {
+                return Step.WAIT;
+            }
+            if (heard.containsValue(Seed.OLDER)) {
+                return seeds.get(0).equals(self) && patient ? Step.FORM : Step.WAIT;
+            }
+            if (patient
+                    && seeds.get(0).equals(self)
+                    && heard.containsValue(Seed.ENDED)
+                    && isNobodySilent(self, seeds, heard)) {
+                return Step.FORM;
+            }
+            List<HostPort> waiting = seeds.stream()
+                    .distinct()
+                    .filter(seed -> seed.equals(self) || heard.get(seed) == Seed.WAITING)
+                    .toList();
+            long all = seeds.stream().distinct().count();
+            boolean enough = waiting.size() == all || patient && isMajority(waiting.size(), all);
+            return enough && waiting.get(0).equals(self) ? Step.ASK_FOR_VOTES : Step.WAIT;
+        }
+
+        private static boolean isNobodySilent(HostPort self, List<HostPort> seeds, Map<HostPort, Seed> heard) {
+            return seeds.stream()
+                    .allMatch(seed -> seed.equals(self) || heard.getOrDefault(seed, Seed.SILENT) != Seed.SILENT);
+        }
+
+        static boolean isMajority(long some, long all) {
+            return some * 2 > all;
+        }
+
+        /**
+         * For DNS discovery. Each node contacts all others. Only the lowest address may form a cluster, and only after a
+         * period without replies, so that a restarted node finds the existing one.
+         *
+         * @param found distinct addresses of all nodes, lowest first
+         * @param waited time since this node began searching
+         * @return Pekko seed nodes (this node may form a cluster if it is first); empty to retry
+         */
+        static List<HostPort> seeds(HostPort self, List<HostPort> found, Duration waited, Duration formAfter) {
+            List<HostPort> others = new ArrayList<>(found);
+            // A node not yet listed in DNS must not form a cluster that the others cannot find.
+            boolean listed = others.remove(self);
+            boolean lowest = listed && found.get(0).equals(self);
+            if (lowest && waited.compareTo(formAfter) >= 0) {
+                others.add(0, self);
+            }
+            return others;
+        }
+    }
+}

@@ -1,0 +1,522 @@
+package io.weir.node.routing;
+
+import io.weir.config.model.Api;
+import io.weir.config.model.FieldEdits;
+import io.weir.config.model.GatewayConfig;
+import io.weir.config.model.PathHandling;
+import io.weir.config.model.Policy;
+import io.weir.config.model.RewritePolicy;
+import io.weir.config.model.Route;
+import io.weir.config.model.Route.Action;
+import io.weir.config.model.Route.Match;
+import io.weir.config.size.HeapGuard;
+import io.weir.node.auth.AuthenticationState;
+import io.weir.node.protection.CorsFilter;
+import io.weir.node.protection.decide.Preflight;
+import io.weir.node.routing.decide.GuardedRoute;
+import io.weir.node.routing.decide.GuardedRoute.Guards;
+import io.weir.node.routing.decide.PathGuards;
+import io.weir.node.routing.decide.RouteTable;
+import io.weir.node.routing.decide.RouteTable.RouteSpec;
+import io.weir.node.routing.decide.SentPathGuards;
+import io.weir.node.routing.decide.VersionSelector;
+import io.weir.node.state.RoutePlan;
+import io.weir.node.state.RoutePlan.WeightedTargets;
+import io.weir.node.state.Routing;
+import io.weir.node.state.UpstreamPlan;
+import io.weir.node.versions.AdaptedVersion;
+import io.weir.node.versions.DeprecationHeaders;
+import io.weir.node.versions.VersionNameFilter;
+import io.weir.policy.api.ConfigFiles;
+import io.weir.policy.api.Filter;
+import io.weir.policy.api.FilterContext;
+import io.weir.policy.api.RouteMatch;
+import io.weir.policy.api.RouteRules;
+import io.weir.protocol.http.HeaderName;
+import io.weir.protocol.http.Method;
+import io.weir.protocol.http.Problem;
+import io.weir.protocol.http.RequestHead;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Compiles the routes and API versions of one configuration. Single use. */
+final class RouteCompiler {
+    private static final byte[] NO_LINES = new byte[0];
+    private static final Problem TRACE_DENIED = Problem.of(403, "trace-denied", "TRACE is not allowed");
+
+    /** A backend responds to TRACE with the request that it received (RFC 9110 §9.3.8). */
+    private static final Filter NO_TRACE = exchange ->
+            exchange.head().method() == Method.TRACE ? exchange.deny(TRACE_DENIED) : Filter.Outcome.CONTINUE;
+
+    private final GatewayConfig document;
+    private final Map<String, UpstreamPlan> upstreams;
+    private final FilterChain chain;
+    private final ConfigFiles files;
+    private final SecretHeaderReader secrets;
+    private final HeapGuard guard = HeapGuard.start();
+    private final List<RoutePlan> plans = new ArrayList<>();
+    private final List<RouteSpec> specs = new ArrayList<>();
+    /** Indexed like {@link #plans}. */
+    private final List<GuardedRoute> guarded = new ArrayList<>();
+
+    /** See {@link SentPathGuards#SentPathGuards}. */
+    private final Map<Integer, Boolean> asSent = new HashMap<>();
+
+    private final Map<Guarding, GuardedRoute> guardings = new HashMap<>();
+    private final Map<GuardedRoute, GuardedRoute> guardedAlike = new HashMap<>();
+    private final Map<Action, WeightedTargets> targets = new HashMap<>();
+
+    /** A cache key: most routes share one of a few combinations. */
+    private record Guarding(List<String> policies, Action action) {}
+
+    RouteCompiler(
+            GatewayConfig document,
+            Map<String, UpstreamPlan> upstreams,
+            CompilerPorts ports,
+            AuthenticationState authentication) {
+        this.document = document;
+
+        this.upstreams = upstreams;
+        this.files = ports.files();
+        this.secrets = new SecretHeaderReader(ports.secrets());
+        this.chain = new FilterChain(document, ports, authentication);
+    }
+
+    /** @param previous its lookup tables are reused if their inputs are the same */
+    CompiledRouting compile(@Nullable CompiledRouting previous) {
+        document.routes().forEach(this::add);
+        document.apis().forEach(this::add);
+        plans.replaceAll(this::withSecrets);
+        Lookup lookup = previous != null && previous.lookup.specs.equals(specs)
+                ? previous.lookup.with(guarded)
+                : Lookup.of(specs, RouteTable.of(specs), guarded);
+        return new CompiledRouting(
+                lookup,
+                new SentPathGuards(lookup.specs, lookup.guarded, asSent),
+                plans,
+                ambiguousPath(),
+                chain.listenerPages(),
+                chain.inspector(lookup.specs, plans),
+                RouteInspector.routingHeaders(document));
+    }
+
+    private RoutePlan withSecrets(RoutePlan plan) {
+        if (plan.request().secrets().isEmpty() || !(plan.action() instanceof Action.Forward)) {
+            return plan;
+        }
+        Filter[] filters =
+                Stream.concat(Stream.of(plan.filters()), Stream.of(NO_TRACE)).toArray(Filter[]::new);
+        return plan.with(filters, secrets.read("route " + plan.name(), plan.request()));
+    }
+
+    /** The route for paths that {@link PathGuards} finds ambiguous. */
+    private RoutePlan ambiguousPath() {
+        Problem problem = Problem.of(400, "ambiguous-path", "Ambiguous path")
+                .withDetail(
+                        "Send the path in its canonical form: without dot segments, encoded slashes or parameters, in the route's letter case.");
+        return new RoutePlan(
+                plans.size(),
+                "ambiguous-path",
+                "",
+                chain.rejecting(List.of(), problem),
+                new Action.Respond(problem.status(), "", "text/plain"),
+                WeightedTargets.NONE,
+                Optional.empty(),
+                FieldEdits.NONE,
+                FieldEdits.NONE,
+                Map.of(),
+                NO_LINES,
+                List.of(),
+                null,
+                null);
+    }
+
+    /** Records the access restrictions of the next route. */
+    private void guard(List<String> policies, Action action) {
+        guarded.add(guardings.computeIfAbsent(new Guarding(policies, action), first -> {
+            GuardedRoute route = guarded(chain.guards(policies), chain.opens(policies), action);
+            return guardedAlike.computeIfAbsent(route, same -> same);
+        }));
+    }
+
+    /** Records whether the next route forwards paths as sent. A policy that builds a new path takes precedence. */
+    private void noteAsSent(List<String> names, Action action) {
+        if (!(action instanceof Action.Forward forward)
+                || !forward.targets().stream()
+                        .allMatch(target -> upstream(target).model().paths().asSent())) {
+            return;
+        }
+        List<Policy> policies = chain.policies(names);
+        if (policies.stream()
+                .noneMatch(policy -> policy instanceof RewritePolicy rewrite
+                        && rewrite.request().path().isPresent())) {
+            asSent.put(plans.size(), SentPathGuards.decidesByPath(policies));
+        }
+    }
+
+    private GuardedRoute guarded(Set<String> guards, Set<String> opens, Action action) {
+        if (action instanceof Action.Forward forward) {
+            return GuardedRoute.forwarding(guards, opens, ignored(forward));
+        }
+        if (action instanceof Action.Respond fixed && fixed.status() >= 400) {
+            Set<String> more = new HashSet<>(guards);
+            more.add(Guards.REJECTS);
+            return GuardedRoute.local(more, opens);
+        }
+        // A redirect reveals nothing to other origins. Taking other spellings for its lack of CORS would make it loop.
+        return GuardedRoute.local(guards, action instanceof Action.Redirect ? chain.opensAll() : opens);
+    }
+
+    private void add(Route route) {
+        guard.check();
+        guard(route.policies(), route.action());
+        noteAsSent(route.policies(), route.action());
+        specs.add(RouteSpec.of(route.match(), plans.size()));
+        WeightedTargets targets = targets(route.action());
+        FieldEdits response = chain.response(route.policies(), route.response());
+        Action action = typed(route.action(), response);
+        RouteRules rules = RouteRules.of(route, chain.policies(route.policies()));
+        Filter[] filters = chain.filters(
+                route.policies(), route.name(), route.match().possibleHosts(), targets.upstreams(), rules);
+        plans.add(new RoutePlan(
+                plans.size(),
+                route.name(),
+                route.match().path(),
+                action instanceof Action.Respond fixed
+                        ? chain.withFixedResponse(filters, route.policies(), fixed)
+                        : filters,
+                action,
+                targets,
+                route.rewrite(),
+                chain.request(route.policies(), route.request()),
+                response,
+                chain.missing(route.policies(), response),
+                NO_LINES,
+                RouteTable.parameterNames(route.match().path()),
+                null,
+                null));
+    }
+
+    /** Header edits may override the content type of a fixed response. */
+    private static Action typed(Action action, FieldEdits edits) {
+        if (!(action instanceof Action.Respond fixed)) {
+            return action;
+        }
+        String type = edits.set().entrySet().stream()
+                .filter(edit -> edit.getKey().equalsIgnoreCase("Content-Type"))
+                .map(Map.Entry::getValue)
+                .findFirst()
+                .orElse(fixed.contentType());
+        return new Action.Respond(fixed.status(), fixed.body(), type);
+    }
+
+    private void add(Api api) {
+        guard.check();
+        int first = plans.size();
+        int byDefault = RouteTable.NONE;
+        for (Api.Version version : api.versions()) {
+            if (version.isDefault()) {
+                byDefault = plans.size();
+            }
+            if (api.versioning().by() == Api.By.PATH) {
+                specs.add(RouteSpec.of(match(api, pathPattern(api, version)), plans.size()));
+            }
+            List<String> policies = Stream.concat(api.policies().stream(), version.policies().stream())
+                    .toList();
+            guard(policies, version.to());
+            if (version.adapt().isEmpty()) {
+                noteAsSent(policies, version.to());
+            }
+            plans.add(plan(api, version));
+        }
+        Match everything = match(api, DeprecationHeaders.basePath(api) + "/**");
+        if (api.versioning().by() == Api.By.PATH) {
+            if (byDefault != RouteTable.NONE) {
+                specs.add(RouteSpec.of(everything, byDefault));
+            }
+            return;
+        }
+        List<String> names = api.versions().stream().map(Api.Version::name).toList();
+        int unknown = plans.size();
+        guarded.add(GuardedRoute.local(Set.of(Guards.REJECTS), chain.opensAll()));
+        plans.add(unknownVersion(api, names));
+        VersionSelector choice = new VersionSelector(api.versioning(), names, first, byDefault, unknown);
+        specs.add(new RouteSpec(everything, unknown, choice));
+    }
+
+    private static String pathPattern(Api api, Api.Version version) {
+        return (api.versioning().by() == Api.By.PATH
+                        ? DeprecationHeaders.versionPath(api, version)
+                        : DeprecationHeaders.basePath(api))
+                + "/**";
+    }
+
+    private static Match match(Api api, String path) {
+        return new Match(api.hosts(), path, List.of(), List.of(), List.of(), List.of());
+    }
+
+    private RoutePlan plan(Api api, Api.Version version) {
+        return version.adapt().isEmpty() ? own(api, version) : adapted(api, version);
+    }
+
+    /** Backends see the last version of the chain, so its edits apply too. */
+    private RoutePlan adapted(Api api, Api.Version version) {
+        List<Api.Version> chainOfVersions = api.chain(version);
+        Api.Version end = chainOfVersions.get(chainOfVersions.size() - 1);
+        List<String> policies = new ArrayList<>(api.policies());
+        policies.addAll(version.policies());
+        String name = api.name() + "/" + version.name();
+        WeightedTargets targets = targets(version.to());
+        FieldEdits response = HeaderEditMerger.merge(List.of(
+                chain.responseOfOther(end.policies(), end.response()), chain.response(policies, version.response())));
+        return new RoutePlan(
+                plans.size(),
+                name,
+                pathPattern(api, version),
+                named(
+                        api,
+                        version,
+                        chain.filters(new RouteFilters(
+                                chain,
+                                policies,
+                                name,
+                                api.hosts(),
+                                targets.upstreams(),
+                                rules(api, version, policies, end.policies()),
+                                Optional.of(AdaptedVersion.of(api, version, files)),
+                                end.policies()))),
+                version.to(),
+                targets,
+                Optional.empty(),
+                HeaderEditMerger.merge(List.of(
+                        chain.request(policies, version.request()), chain.request(end.policies(), end.request()))),
+                response,
+                missing(api, policies, response),
+                DeprecationHeaders.lines(api, version),
+                List.of(),
+                api.name(),
+                version.name());
+    }
+
+    /** Adds a check of the requested version, unless versioning is by path. */
+    private static Filter[] named(Api api, Api.Version version, Filter[] filters) {
+        if (api.versioning().by() == Api.By.PATH) {
+            return filters;
+        }
+        List<Filter> all = new ArrayList<>(List.of(filters));
+        all.add(0, new VersionNameFilter(api, version));
+        return all.toArray(Filter[]::new);
+    }
+
+    private RouteRules rules(Api api, Api.Version version, List<String> policies, List<String> behind) {
+        List<Policy> all = new ArrayList<>(chain.policies(policies));
+        all.addAll(chain.policies(behind));
+        return RouteRules.of(api, version, all);
+    }
+
+    private RoutePlan own(Api api, Api.Version version) {
+        List<String> policies = new ArrayList<>(api.policies());
+        policies.addAll(version.policies());
+        String name = api.name() + "/" + version.name();
+        WeightedTargets targets = targets(version.to());
+        FieldEdits response = chain.response(policies, version.response());
+        return new RoutePlan(
+                plans.size(),
+                name,
+                pathPattern(api, version),
+                named(
+                        api,
+                        version,
+                        chain.filters(
+                                policies,
+                                name,
+                                api.hosts(),
+                                targets.upstreams(),
+                                rules(api, version, policies, List.of()))),
+                version.to(),
+                targets,
+                version.rewrite(),
+                chain.request(policies, version.request()),
+                response,
+                missing(api, policies, response),
+                DeprecationHeaders.lines(api, version),
+                List.of(),
+                api.name(),
+                version.name());
+    }
+
+    private RoutePlan unknownVersion(Api api, List<String> names) {
+        boolean accept = api.versioning().by() == Api.By.MEDIA_TYPE;
+        Problem problem = Problem.of(accept ? 406 : 400, "unknown-version", "Unknown API version")
+                .withDetail("Known versions: " + String.join(", ", names));
+        FieldEdits response = chain.response(api.policies(), FieldEdits.NONE);
+        return new RoutePlan(
+                plans.size(),
+                api.name() + "/unknown-version",
+                "",
+                chain.rejecting(api.policies(), problem),
+                new Action.Respond(problem.status(), "", "text/plain"),
+                WeightedTargets.NONE,
+                Optional.empty(),
+                FieldEdits.NONE,
+                response,
+                missing(api, api.policies(), response),
+                NO_LINES,
+                List.of(),
+                api.name(),
+                null);
+    }
+
+    private Map<String, String> missing(Api api, List<String> policies, FieldEdits response) {
+        Map<String, String> missing = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+        missing.putAll(chain.missing(policies, response));
+        DeprecationHeaders.varies(api).ifPresent(name -> missing.put("Vary", name));
+        return missing;
+    }
+
+    /** The path differences that the backends may ignore. */
+    private Set<PathHandling.Aspect> ignored(Action.Forward forward) {
+        Set<PathHandling.Aspect> ignored = EnumSet.noneOf(PathHandling.Aspect.class);
+        for (Action.Target target : forward.targets()) {
+            PathHandling paths = upstream(target).model().paths();
+            for (PathHandling.Aspect aspect : PathHandling.Aspect.values()) {
+                if (paths.mayIgnore(aspect, document.defaults().paths())) {
+                    ignored.add(aspect);
+                }
+            }
+        }
+        return ignored;
+    }
+
+    private UpstreamPlan upstream(Action.Target target) {
+        UpstreamPlan upstream = upstreams.get(target.upstream());
+        if (upstream == null) {
+            throw new IllegalArgumentException("there is no upstream \"" + target.upstream() + "\"");
+        }
+        return upstream;
+    }
+
+    private WeightedTargets targets(Action action) {
+        return action instanceof Action.Forward forward
+                ? targets.computeIfAbsent(action, same -> weighted(forward))
+                : WeightedTargets.NONE;
+    }
+
+    private WeightedTargets weighted(Action.Forward forward) {
+        List<UpstreamPlan> chosen = new ArrayList<>();
+        List<Integer> cumulative = new ArrayList<>();
+        int sum = 0;
+        for (Action.Target target : forward.targets()) {
+            sum += target.weight();
+            chosen.add(upstream(target));
+            cumulative.add(sum);
+        }
+        return new WeightedTargets(
+                chosen.toArray(UpstreamPlan[]::new),
+                cumulative.stream().mapToInt(Integer::intValue).toArray());
+    }
+
+    /** The tables that find the number of a route, with their inputs. */
+    private record Lookup(List<RouteSpec> specs, RouteTable table, List<GuardedRoute> guarded, PathGuards guards) {
+        static Lookup of(List<RouteSpec> specs, RouteTable table, List<GuardedRoute> guarded) {
+            return new Lookup(specs, table, guarded, PathGuards.of(table, specs, guarded));
+        }
+
+        Lookup with(List<GuardedRoute> next) {
+            return next.equals(guarded) ? this : of(specs, table, next);
+        }
+    }
+
+    /** The route table with the plans it finds. */
+    static final class CompiledRouting implements Routing {
+        final RouteInspector inspector;
+        private final List<HeaderName> headers;
+        private final Lookup lookup;
+        private final RouteTable table;
+        private final PathGuards guards;
+        private final SentPathGuards sentPaths;
+        private final RoutePlan[] plans;
+        private final RoutePlan ambiguousPath;
+        private final @Nullable ErrorPagesFilter listenerPages;
+
+        private CompiledRouting(
+                Lookup lookup,
+                SentPathGuards sentPaths,
+                List<RoutePlan> plans,
+                RoutePlan ambiguousPath,
+                @Nullable ErrorPagesFilter listenerPages,
+                RouteInspector inspector,
+                List<HeaderName> headers) {
+            this.inspector = inspector;
+            this.headers = headers;
+            this.lookup = lookup;
+            this.table = lookup.table;
+            this.guards = lookup.guards;
+            this.sentPaths = sentPaths;
+            this.plans = plans.toArray(RoutePlan[]::new);
+            this.ambiguousPath = ambiguousPath;
+            this.listenerPages = listenerPages;
+        }
+
+        @Override
+        public @Nullable ErrorPage errorPage(
+                FilterContext exchange, @Nullable RoutePlan route, boolean parsed, Problem problem) {
+            if (route != null) {
+                for (Filter filter : route.filters()) {
+                    if (filter instanceof ErrorPagesFilter pages) {
+                        return pages.page(exchange, parsed, problem);
+                    }
+                }
+            }
+            return listenerPages == null ? null : listenerPages.page(exchange, parsed, problem);
+        }
+
+        @Override
+        public @Nullable RoutePlan match(RequestHead head, RouteMatch match) {
+            RoutePlan announced = head.method() == Method.OPTIONS ? announced(head, match) : null;
+            return announced == null ? find(head, match) : announced;
+        }
+
+        @Override
+        public List<HeaderName> headers() {
+            return headers;
+        }
+
+        private @Nullable RoutePlan find(RequestHead head, RouteMatch match) {
+            int written = table.match(head, match);
+            if (written == RouteTable.NONE) {
+                return null;
+            }
+            int route = guards.check(written, head, match);
+            if (route == PathGuards.AMBIGUOUS) {
+                return ambiguousPath;
+            }
+            if (sentPaths.appliesTo(route, head)) {
+                if (!sentPaths.isSafe(route, head)) {
+                    return ambiguousPath;
+                }
+                match.forwardAsSent();
+            }
+            return plans[route];
+        }
+
+        /** The route of the request that a preflight announces, if that route handles preflights. */
+        private @Nullable RoutePlan announced(RequestHead head, RouteMatch match) {
+            Preflight preflight = Preflight.of(head);
+            RoutePlan plan = preflight == null ? null : find(preflight, match);
+            boolean responses =
+                    plan != null && Arrays.stream(plan.filters()).anyMatch(filter -> filter instanceof CorsFilter);
+            return responses ? plan : null;
+        }
+    }
+}

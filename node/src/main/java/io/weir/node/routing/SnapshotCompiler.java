@@ -1,0 +1,104 @@
+package io.weir.node.routing;
+
+import io.weir.config.model.GatewayConfig;
+import io.weir.config.model.Listener;
+import io.weir.config.model.Listener.ListenerTcp;
+import io.weir.config.model.Upstream;
+import io.weir.config.size.HeapGuard.HeapFullException;
+import io.weir.node.auth.AuthenticationState;
+import io.weir.node.discovery.HostResolver;
+import io.weir.node.state.EndpointStatus;
+import io.weir.node.state.Snapshot;
+import io.weir.node.state.Snapshot.TcpPlan;
+import io.weir.node.state.UpstreamPlan;
+import io.weir.node.state.decide.ServerNameTable;
+import io.weir.policy.api.Caches;
+import io.weir.policy.api.StagingException;
+import java.lang.ref.WeakReference;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
+
+/** Compiles a valid configuration into a snapshot. May block on DNS, so must not run on an event loop. Thread-safe. */
+public final class SnapshotCompiler {
+    private final CompilerPorts ports;
+    private final AuthenticationState authentication;
+
+    /** Weak, so that a discarded revision takes no memory. */
+    private volatile WeakReference<RouteCompiler.CompiledRouting> previous = new WeakReference<>(null);
+
+    public SnapshotCompiler(CompilerPorts ports) {
+        this.ports = ports;
+        authentication = new AuthenticationState(ports);
+    }
+
+    /**
+     * @param document has passed validation: all references lead somewhere. A host that cannot be resolved now is no
+     *     error: its endpoint is left unresolved, and connecting to it fails
+     * @throws StagingException when something outside the document that it refers to cannot be used
+     */
+    public Snapshot compile(long revision, String documentHash, GatewayConfig document) {
+        try {
+            return compiled(revision, documentHash, document);
+        } catch (HeapFullException e) {
+            throw new StagingException(e.reason());
+        }
+    }
+
+    private Snapshot compiled(long revision, String documentHash, GatewayConfig document) {
+        Map<String, UpstreamPlan> upstreams = upstreams(document);
+        RouteCompiler.CompiledRouting routing =
+                new RouteCompiler(document, upstreams, ports, authentication).compile(previous.get());
+        previous = new WeakReference<>(routing);
+        return new Snapshot(
+                revision, documentHash, document, document.listeners(), routing, upstreams, tcp(document, upstreams));
+    }
+
+    private static Map<String, TcpPlan> tcp(GatewayConfig document, Map<String, UpstreamPlan> upstreams) {
+        Map<String, TcpPlan> plans = new HashMap<>();
+        for (Listener listener : document.listeners()) {
+            listener.tcp().ifPresent(tcp -> plans.put(listener.name(), plan(tcp, upstreams)));
+        }
+        return plans;
+    }
+
+    private static TcpPlan plan(ListenerTcp tcp, Map<String, UpstreamPlan> upstreams) {
+        Map<String, UpstreamPlan> byName = new HashMap<>();
+        tcp.byName().forEach((name, upstream) -> byName.put(name, Objects.requireNonNull(upstreams.get(upstream))));
+        return new TcpPlan(
+                new ServerNameTable<>(byName), tcp.to().map(upstreams::get).orElse(null));
+    }
+
+    private Map<String, UpstreamPlan> upstreams(GatewayConfig document) {
+        ports.resolver().prefetch(document.dnsNames());
+        Map<String, UpstreamPlan> plans = new LinkedHashMap<>();
+        for (Upstream upstream : document.upstreams()) {
+
+            plans.put(
+                    upstream.name(),
+                    new UpstreamPlan(plans.size(), upstream.name(), upstream, new EndpointTable(upstream, ports)));
+        }
+        return plans;
+    }
+
+    /** Compiles for replays, without touching the caches, endpoints and TLS contexts of the live revision. */
+    public Snapshot compileCandidate(GatewayConfig document) {
+        return new SnapshotCompiler(new CompilerPorts(
+                        new EndpointStatus.EndpointStatuses(),
+                        ports.limiters(),
+                        ports.sessions(),
+                        HostResolver.NONE,
+                        ports.certificates(),
+                        (upstream, endpoint) -> null,
+                        ports.secrets(),
+                        ports.revocations(),
+                        ports.calls(),
+                        ports.files(),
+                        ports.workers(),
+                        ports.providers(),
+                        ports.replays(),
+                        Caches.NONE))
+                .compile(0, "", document);
+    }
+}

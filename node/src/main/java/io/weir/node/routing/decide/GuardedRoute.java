@@ -1,0 +1,86 @@
+package io.weir.node.routing.decide;
+
+import io.weir.config.model.BrowserPolicy;
+import io.weir.config.model.PathHandling;
+import io.weir.config.model.Policy;
+import io.weir.config.parse.PolicyKind;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.Set;
+
+/**
+ * A route's security properties for {@link PathGuards}.
+ *
+ * @param guards names of restricting policies; more is stricter
+ * @param opens names of permitting policies (CORS); fewer is stricter
+ * @param reading how its backends may normalize a path ({@link PathInterpretation}); -1 if it has none
+ */
+public record GuardedRoute(Set<String> guards, Set<String> opens, int reading) {
+    private static final int NO_BACKEND = -1;
+
+    public GuardedRoute {
+        guards = Set.copyOf(guards);
+        opens = Set.copyOf(opens);
+    }
+
+    /** @param ignored path differences that the backends may ignore */
+    public static GuardedRoute forwarding(Set<String> guards, Set<String> opens, Set<PathHandling.Aspect> ignored) {
+        return new GuardedRoute(
+                guards, opens, ignored.stream().mapToInt(PathInterpretation::of).reduce(0, (a, b) -> a | b));
+    }
+
+    /** For a route to which the gateway responds itself. */
+    public static GuardedRoute local(Set<String> guards, Set<String> opens) {
+        return new GuardedRoute(guards, opens, NO_BACKEND);
+    }
+
+    boolean hasBackend() {
+        return reading != NO_BACKEND;
+    }
+
+    /** Whether this route admits every request that {@code other} admits. */
+    boolean isNoStricterThan(GuardedRoute other) {
+        return other.guards.containsAll(guards) && opens.containsAll(other.opens);
+    }
+
+    /**
+     * Identifies the policies that restrict access, as opposed to transforming messages. Synthetic names contain a space,
+     * so they cannot collide with configured ones.
+     */
+    public static final class Guards {
+        /** The gateway rejects every request of the route itself. */
+        public static final String REJECTS = "rejects all";
+
+        private static final String NO_RULE = "without rule";
+
+        private Guards() {}
+
+        /**
+         * The guards of a route.
+         *
+         * @param policies the route's
+         * @param deniesWithoutRule see {@link io.weir.config.model.GatewayConfig.Defaults}
+         */
+        public static Set<String> of(Collection<Policy> policies, boolean deniesWithoutRule) {
+            Set<String> guards = new HashSet<>();
+            policies.stream()
+                    .filter(policy -> PolicyKind.of(policy).has(PolicyKind.Rule.GUARDS))
+                    .map(Policy::name)
+                    .forEach(guards::add);
+            if (deniesWithoutRule && policies.stream().noneMatch(policy -> policy instanceof Policy.Authorize)) {
+                guards.add(NO_RULE);
+            }
+            return guards;
+        }
+
+        /** CORS opens a route to pages of other origins: a route without it is the stricter one. */
+        public static Set<String> opens(Collection<Policy> policies) {
+            Set<String> opens = new HashSet<>();
+            policies.stream()
+                    .filter(BrowserPolicy.Cors.class::isInstance)
+                    .map(Policy::name)
+                    .forEach(opens::add);
+            return opens;
+        }
+    }
+}

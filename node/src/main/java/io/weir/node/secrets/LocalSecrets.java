@@ -1,0 +1,61 @@
+package io.weir.node.secrets;
+
+import io.weir.config.model.SecretRef;
+import io.weir.config.parse.NamedFiles;
+import io.weir.node.state.Secrets;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.util.Map;
+
+/** Secrets of this machine: files and the environment of this process. */
+public final class LocalSecrets implements Secrets {
+    private final Path folder;
+    private final Map<String, String> environment;
+
+    /** @param folder the base for relative paths */
+    public LocalSecrets(Path folder, Map<String, String> environment) {
+        this.folder = folder.toAbsolutePath();
+        this.environment = Map.copyOf(environment);
+    }
+
+    @Override
+    public byte[] read(SecretRef ref) throws IOException {
+        return ref.kind() == SecretRef.Kind.ENV ? variable(ref) : file(ref);
+    }
+
+    /** The path of a file reference. */
+    public Path path(SecretRef ref) {
+        return folder.resolve(ref.name());
+    }
+
+    private byte[] variable(SecretRef ref) throws IOException {
+        String value = environment.get(ref.name());
+        if (value == null) {
+            throw new IOException(ref + " is not set in the environment of this node");
+        }
+        return value.getBytes(StandardCharsets.UTF_8);
+    }
+
+    private byte[] file(SecretRef ref) throws IOException {
+        Path path;
+        try {
+            path = path(ref);
+        } catch (InvalidPathException e) {
+            throw new IOException(ref + " is not a path on this node", e);
+        }
+        byte[] bytes;
+        try (InputStream in = Files.newInputStream(path)) {
+            bytes = in.readNBytes(MAX_BYTES + 1);
+        } catch (IOException e) {
+            throw new IOException(NamedFiles.unreadable(path, e), e);
+        }
+        if (bytes.length > MAX_BYTES) {
+            throw new IOException(path + " has more than " + MAX_BYTES + " bytes");
+        }
+        return bytes;
+    }
+}

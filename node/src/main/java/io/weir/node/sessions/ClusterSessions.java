@@ -1,0 +1,184 @@
+package io.weir.node.sessions;
+
+import io.weir.node.cluster.PartitionExtractor;
+import io.weir.node.cluster.Periodic;
+import io.weir.node.control.session.PartitionEnvelope;
+import io.weir.node.sessions.SessionAgent.OwnedSessions;
+import io.weir.node.sessions.SessionPartition.SessionPartitionCommand;
+import io.weir.node.sessions.SessionService.SessionQuery;
+import io.weir.node.sessions.decide.SessionTable.SessionKey;
+import io.weir.node.state.EndpointStatus;
+import io.weir.protocol.admin.SessionsView;
+import io.weir.protocol.cluster.SessionDeskMessage;
+import io.weir.protocol.cluster.SessionMessage;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.ToLongFunction;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.DispatcherSelector;
+import org.apache.pekko.actor.typed.Props;
+import org.apache.pekko.actor.typed.javadsl.AskPattern;
+import org.apache.pekko.actor.typed.receptionist.Receptionist;
+import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
+import org.apache.pekko.cluster.sharding.typed.javadsl.Entity;
+import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
+import org.jspecify.annotations.Nullable;
+
+/** Cluster-wide learned sessions: a local cache in front of authoritative sharded owners. */
+public final class ClusterSessions implements SessionService, SessionQuery {
+    private static final Duration SAVE_EVERY = Duration.ofMinutes(1);
+    private static final int MAX_CACHED = 200_000;
+    private static final Duration OWNER_BOUND = Duration.ofSeconds(1);
+    private static final EntityTypeKey<SessionPartitionCommand> TYPE =
+            EntityTypeKey.create(SessionPartitionCommand.class, "weir-session");
+
+    private final ActorSystem<?> system;
+    private final ToLongFunction<String> idleMillis;
+    private final SessionCache cache = new SessionCache(MAX_CACHED);
+    private final OwnedSessions owned = new OwnedSessions();
+    private final ActorRef<PartitionEnvelope> region;
+    private final SessionFile file;
+
+    private ClusterSessions(ActorSystem<?> system, ToLongFunction<String> idleMillis, SessionFile file) {
+        this.file = file;
+        this.system = system;
+        this.idleMillis = idleMillis;
+        this.region = ClusterSharding.get(system)
+                .init(Entity.of(
+                                TYPE,
+                                context -> SessionPartition.create(Integer.parseInt(context.getEntityId()), owned))
+                        .withStopMessage(SessionPartition.STOP)
+                        .withMessageExtractor(new PartitionExtractor<>(
+                                PartitionEnvelope::partition,
+                                envelope -> new SessionPartitionCommand.Wire(envelope.message()))));
+    }
+
+    /**
+     * Blocks while reading {@code file}.
+     *
+     * @param idleMillis the session idle timeout by upstream name
+     * @param file persists this node's sessions across restarts; need not exist
+     */
+    public static ClusterSessions start(ActorSystem<?> system, ToLongFunction<String> idleMillis, Path file) {
+        ClusterSessions sessions = new ClusterSessions(system, idleMillis, SessionFile.open(file));
+        Periodic.start(
+                system,
+                "session-file",
+                SAVE_EVERY,
+                SAVE_EVERY,
+                sessions::save,
+                system.dispatchers().lookup(DispatcherSelector.blocking()));
+        system.systemActorOf(
+                SessionAgent.create(sessions.cache, sessions.owned, sessions::tell),
+                "weir-session-desk",
+                Props.empty());
+        return sessions;
+    }
+
+    /** Also runs every minute, in case the node is killed. Blocks. */
+    public void save() {
+        file.save(cache, System.nanoTime(), System.currentTimeMillis());
+    }
+
+    @Override
+    public @Nullable String cached(String upstream, String key) {
+        return cache.useIfValidated(new SessionKey(upstream, key), System.nanoTime());
+    }
+
+    /** Called when an endpoint that had lost its clients becomes usable again. */
+    public void returning(EndpointStatus endpoint) {
+        cache.markForRevalidation(endpoint.upstream(), endpoint.endpoint());
+    }
+
+    @Override
+    public void assign(
+            String upstream, String key, String proposed, @Nullable String lost, Executor loop, Consumer<String> then) {
+        SessionKey session = new SessionKey(upstream, key);
+        long idle = idleMillis.applyAsLong(upstream);
+        String before = lost == null ? file.endpoint(session, System.currentTimeMillis()) : null;
+        String wanted = before == null ? proposed : before;
+        CompletionStage<SessionMessage.Assigned> reply = AskPattern.ask(
+                region,
+                (ActorRef<SessionMessage.Assigned> replyTo) -> new PartitionEnvelope(
+                        session.partition(), new SessionMessage.Assign(upstream, key, wanted, lost, idle, replyTo)),
+                OWNER_BOUND,
+                system.scheduler());
+        reply.whenComplete((assigned, failure) -> {
+            if (failure == null) {
+                cache.put(session, assigned.endpoint(), TimeUnit.MILLISECONDS.toNanos(idle), System.nanoTime());
+            }
+            String endpoint = failure == null ? assigned.endpoint() : withoutOwner(session, wanted, lost);
+            loop.execute(() -> then.accept(endpoint));
+        });
+    }
+
+    @Override
+    public void learn(String upstream, String key, String endpoint, Executor loop, Runnable then) {
+        // If the owner is unavailable, the next one gets the assignment from this cache, as one that is in use.
+        SessionKey session = new SessionKey(upstream, key);
+        long now = System.nanoTime();
+        cache.put(session, endpoint, TimeUnit.MILLISECONDS.toNanos(idleMillis.applyAsLong(upstream)), now);
+        cache.use(session, now + 1);
+        SessionService.super.learn(upstream, key, endpoint, loop, then);
+    }
+
+    /** Falls back to the local cache while the owner is unavailable. */
+    private String withoutOwner(SessionKey session, String proposed, @Nullable String lost) {
+        String remembered = cache.use(session, System.nanoTime());
+        return remembered == null || remembered.equals(lost) ? proposed : remembered;
+    }
+
+    @Override
+    public CompletionStage<SessionsView> sessions(String upstream, int max) {
+        CompletionStage<Receptionist.Listing> desks = AskPattern.ask(
+                system.receptionist(),
+                (ActorRef<Receptionist.Listing> replyTo) -> Receptionist.find(SessionAgent.KEY, replyTo),
+                OWNER_BOUND,
+                system.scheduler());
+        return desks.thenCompose(listing -> gather(upstream, max, listing));
+    }
+
+    /** Assignments owned by partitions on this node, all upstreams. */
+    public long ownedHere() {
+        return owned.size();
+    }
+
+    /** Assignments cached on this node. */
+    public long cachedHere() {
+        return cache.size();
+    }
+
+    private CompletionStage<SessionsView> gather(String upstream, int max, Receptionist.Listing listing) {
+        CompletionStage<SessionsView> sum = CompletableFuture.completedFuture(new SessionsView(upstream, 0, List.of()));
+        for (ActorRef<SessionDeskMessage> desk : listing.getServiceInstances(SessionAgent.KEY)) {
+            CompletionStage<SessionDeskMessage.Owned> part = AskPattern.ask(
+                    desk,
+                    (ActorRef<SessionDeskMessage.Owned> replyTo) ->
+                            new SessionDeskMessage.ListOwned(upstream, max, replyTo),
+                    OWNER_BOUND,
+                    system.scheduler());
+            sum = sum.thenCombine(part, (view, more) -> add(view, more, max));
+        }
+        return sum;
+    }
+
+    private static SessionsView add(SessionsView view, SessionDeskMessage.Owned more, int max) {
+        List<SessionsView.Session> sessions = new ArrayList<>(view.sessions());
+        more.sessions().stream()
+                .limit(Math.max(0, max - sessions.size()))
+                .forEach(session -> sessions.add(new SessionsView.Session(session.key(), session.endpoint())));
+        return new SessionsView(view.upstream(), view.count() + more.count(), List.copyOf(sessions));
+    }
+
+    private void tell(int partition, SessionMessage message) {
+        region.tell(new PartitionEnvelope(partition, message));
+    }
+}

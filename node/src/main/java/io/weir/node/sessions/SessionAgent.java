@@ -1,0 +1,122 @@
+package io.weir.node.sessions;
+
+import io.weir.node.cluster.MessageParts;
+import io.weir.node.sessions.decide.SessionTable;
+import io.weir.node.sessions.decide.SessionTable.SessionKey;
+import io.weir.protocol.cluster.SessionDeskMessage;
+import io.weir.protocol.cluster.SessionMessage;
+import io.weir.protocol.cluster.SessionMessage.Session;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.actor.typed.receptionist.Receptionist;
+import org.apache.pekko.actor.typed.receptionist.ServiceKey;
+
+/** The actor for this node's session cache: reports usage to owners, replies to recalls and caches the owners' decisions. */
+final class SessionAgent {
+    static final ServiceKey<SessionDeskMessage> KEY = ServiceKey.create(SessionDeskMessage.class, "weir-session-desk");
+
+    private static final Duration TELL_USED = Duration.ofSeconds(1);
+
+    sealed interface Command {}
+
+    record Wire(SessionDeskMessage message) implements Command {}
+
+    private enum Own implements Command {
+        TELL_USED
+    }
+
+    private SessionAgent() {}
+
+    /** @param owners sends a message to the owner of a partition */
+    static Behavior<Command> create(
+            SessionCache cache, OwnedSessions owned, BiConsumer<Integer, SessionMessage> owners) {
+        return Behaviors.setup(context -> Behaviors.withTimers(timers -> {
+            ActorRef<SessionDeskMessage> self = context.messageAdapter(SessionDeskMessage.class, Wire::new);
+            context.getSystem().receptionist().tell(Receptionist.register(KEY, self));
+            timers.startTimerWithFixedDelay(Own.TELL_USED, TELL_USED);
+            return Behaviors.receive(Command.class)
+                    .onMessage(Wire.class, wire -> onMessage(self, wire.message(), cache, owned))
+                    .onMessageEquals(Own.TELL_USED, () -> {
+                        reportUsed(self, cache, owners);
+                        return Behaviors.same();
+                    })
+                    .build();
+        }));
+    }
+
+    private static Behavior<Command> onMessage(
+            ActorRef<SessionDeskMessage> self, SessionDeskMessage message, SessionCache cache, OwnedSessions owned) {
+        if (message instanceof SessionDeskMessage.Recall recall) {
+            recalled(recall, cache, self);
+        } else if (message instanceof SessionDeskMessage.Remember remember) {
+            Session session = remember.session();
+            SessionKey key = new SessionKey(session.upstream(), session.key());
+            long idleNanos = TimeUnit.MILLISECONDS.toNanos(session.idleMillis());
+            cache.put(key, session.endpoint(), idleNanos, System.nanoTime());
+            remember.owner().tell(new SessionMessage.Remembered(remember.number()));
+        } else if (message instanceof SessionDeskMessage.ListOwned list) {
+            SessionDeskMessage.Owned all = owned.list(list.upstream(), list.most());
+            List<Session> first = MessageParts.first(all.sessions(), SessionAgent::textBytes);
+            list.replyTo().tell(new SessionDeskMessage.Owned(all.count(), first));
+        }
+        return Behaviors.same();
+    }
+
+    private static void recalled(
+            SessionDeskMessage.Recall recall, SessionCache cache, ActorRef<SessionDeskMessage> self) {
+        List<List<Session>> parts =
+                MessageParts.of(cache.ofPartition(recall.partition(), System.nanoTime()), SessionAgent::textBytes);
+        for (int i = 0; i < parts.size(); i++) {
+            recall.owner().tell(new SessionMessage.Recalled(parts.get(i), i == parts.size() - 1, self));
+        }
+    }
+
+    private static void reportUsed(
+            ActorRef<SessionDeskMessage> self, SessionCache cache, BiConsumer<Integer, SessionMessage> owners) {
+        cache.usedSinceLastCall(System.nanoTime())
+                .forEach((partition, used) -> MessageParts.of(used, SessionAgent::textBytes)
+                        .forEach(part -> owners.accept(partition, new SessionMessage.Refresh(part, self))));
+    }
+
+    private static int textBytes(Session session) {
+        return MessageParts.bytes(session.upstream())
+                + MessageParts.bytes(session.key())
+                + MessageParts.bytes(session.endpoint());
+    }
+
+    /** The tables of the partitions that this node owns now, for the admin API. Thread-safe. */
+    static final class OwnedSessions {
+        private final ConcurrentHashMap<Integer, SessionTable> tables = new ConcurrentHashMap<>();
+
+        void add(int partition, SessionTable table) {
+            tables.put(partition, table);
+        }
+
+        void remove(int partition, SessionTable table) {
+            tables.remove(partition, table);
+        }
+
+        SessionDeskMessage.Owned list(String upstream, int max) {
+            long count = 0;
+            List<Session> sessions = new ArrayList<>();
+            for (SessionTable table : tables.values()) {
+                count += table.count(upstream);
+                table.list(upstream, max - sessions.size())
+                        .forEach(entry -> sessions.add(new Session(upstream, entry.getKey(), entry.getValue(), 0)));
+            }
+            return new SessionDeskMessage.Owned(count, sessions);
+        }
+
+        /** All assignments of all owned partitions. */
+        long size() {
+            return tables.values().stream().mapToLong(SessionTable::size).sum();
+        }
+    }
+}

@@ -1,0 +1,238 @@
+package io.weir.node.sessions;
+
+import io.weir.node.sessions.SessionAgent.OwnedSessions;
+import io.weir.node.sessions.SessionPartition.SessionPartitionCommand.Own;
+import io.weir.node.sessions.decide.SessionTable;
+import io.weir.node.sessions.decide.SessionTable.Result;
+import io.weir.node.sessions.decide.SessionTable.SessionKey;
+import io.weir.protocol.cluster.SessionDeskMessage;
+import io.weir.protocol.cluster.SessionMessage;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.PostStop;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.actor.typed.javadsl.StashBuffer;
+import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+import org.apache.pekko.actor.typed.receptionist.Receptionist;
+
+/**
+ * The owner of one session partition. A new owner first collects the nodes' cached sessions, with a timeout, so that
+ * its predecessor's crash moves no active session. It confirms an assignment once another node has a copy, so that it
+ * survives any single crash.
+ */
+final class SessionPartition {
+    static final int MAX_SESSIONS = 100_000;
+    private static final int MAX_WAITING = 10_000;
+    private static final Duration RECALL_BOUND = Duration.ofMillis(500);
+    private static final Duration REMEMBER_BOUND = Duration.ofMillis(200);
+    private static final Duration SWEEP = Duration.ofSeconds(5);
+
+    /** Sent by sharding when the partition moves to another node. */
+    static final SessionPartitionCommand STOP = Own.STOP;
+
+    private final int partition;
+    private final OwnedSessions owned;
+    private final SessionTable table = new SessionTable(MAX_SESSIONS);
+    private final ActorContext<SessionPartitionCommand> context;
+    private final StashBuffer<SessionPartitionCommand> waiting;
+    private final TimerScheduler<SessionPartitionCommand> timers;
+    private final ActorRef<SessionMessage> self;
+    private final Set<ActorRef<SessionDeskMessage>> recalling = new HashSet<>();
+    private final Map<Long, Runnable> pendingReplies = new HashMap<>();
+    private long sequence;
+    private Set<ActorRef<SessionDeskMessage>> agents = Set.of();
+    private boolean asked;
+
+    private SessionPartition(
+            int partition,
+            OwnedSessions owned,
+            ActorContext<SessionPartitionCommand> context,
+            TimerScheduler<SessionPartitionCommand> timers,
+            StashBuffer<SessionPartitionCommand> waiting) {
+        this.timers = timers;
+        this.self = context.messageAdapter(SessionMessage.class, SessionPartitionCommand.Wire::new);
+        this.partition = partition;
+        this.owned = owned;
+        this.context = context;
+        this.waiting = waiting;
+    }
+
+    static Behavior<SessionPartitionCommand> create(int partition, OwnedSessions owned) {
+        return Behaviors.withStash(
+                MAX_WAITING,
+                stash -> Behaviors.setup(context -> Behaviors.withTimers(
+                        timers -> new SessionPartition(partition, owned, context, timers, stash).start())));
+    }
+
+    private Behavior<SessionPartitionCommand> start() {
+        owned.add(partition, table);
+        ActorRef<Receptionist.Listing> listings =
+                context.messageAdapter(Receptionist.Listing.class, SessionPartitionCommand.Agents::new);
+        context.getSystem().receptionist().tell(Receptionist.subscribe(SessionAgent.KEY, listings));
+        timers.startSingleTimer(Own.RECALL_OVER, RECALL_BOUND);
+        timers.startTimerWithFixedDelay(Own.SWEEP, SWEEP);
+        return recalling();
+    }
+
+    private Behavior<SessionPartitionCommand> recalling() {
+        return Behaviors.receive(SessionPartitionCommand.class)
+                .onMessage(SessionPartitionCommand.Agents.class, this::recall)
+                .onMessage(SessionPartitionCommand.Wire.class, this::whileRecalling)
+                .onMessageEquals(Own.RECALL_OVER, this::serve)
+                .onMessage(SessionPartitionCommand.NotRemembered.class, late -> reply(late.number()))
+                .onMessageEquals(Own.SWEEP, Behaviors::same)
+                .onMessageEquals(Own.STOP, Behaviors::stopped)
+                .onSignal(PostStop.class, signal -> forget())
+                .build();
+    }
+
+    private Behavior<SessionPartitionCommand> recall(SessionPartitionCommand.Agents found) {
+        agents = found.listing().getServiceInstances(SessionAgent.KEY);
+        if (asked || agents.isEmpty()) {
+            return Behaviors.same();
+        }
+        asked = true;
+        recalling.addAll(agents);
+        agents.forEach(desk -> desk.tell(new SessionDeskMessage.Recall(partition, self)));
+        return Behaviors.same();
+    }
+
+    private Behavior<SessionPartitionCommand> whileRecalling(SessionPartitionCommand.Wire wire) {
+        if (wire.message() instanceof SessionMessage.Recalled recalled) {
+            adopt(recalled);
+            return asked && recalling.isEmpty() ? serve() : Behaviors.same();
+        }
+        if (!waiting.isFull()) {
+            waiting.stash(wire);
+        }
+        return Behaviors.same();
+    }
+
+    private Behavior<SessionPartitionCommand> serve() {
+        return waiting.unstashAll(serving());
+    }
+
+    private Behavior<SessionPartitionCommand> serving() {
+        return Behaviors.receive(SessionPartitionCommand.class)
+                .onMessage(SessionPartitionCommand.Wire.class, this::whileServing)
+                .onMessage(SessionPartitionCommand.Agents.class, found -> {
+                    agents = found.listing().getServiceInstances(SessionAgent.KEY);
+                    return Behaviors.same();
+                })
+                .onMessageEquals(Own.SWEEP, () -> {
+                    table.expire(System.nanoTime());
+                    return Behaviors.same();
+                })
+                .onMessage(SessionPartitionCommand.NotRemembered.class, late -> reply(late.number()))
+                .onMessageEquals(Own.RECALL_OVER, Behaviors::same)
+                .onMessageEquals(Own.STOP, Behaviors::stopped)
+                .onSignal(PostStop.class, signal -> forget())
+                .build();
+    }
+
+    private Behavior<SessionPartitionCommand> whileServing(SessionPartitionCommand.Wire wire) {
+        SessionMessage message = wire.message();
+        if (message instanceof SessionMessage.Assign assign) {
+            assign(assign);
+        } else if (message instanceof SessionMessage.Refresh refresh) {
+            refresh.sessions().forEach(session -> refresh(session, refresh.desk()));
+        } else if (message instanceof SessionMessage.Recalled late) {
+            adopt(late);
+        } else if (message instanceof SessionMessage.Remembered remembered) {
+            return reply(remembered.number());
+        }
+        return Behaviors.same();
+    }
+
+    private void assign(SessionMessage.Assign assign) {
+        SessionKey key = new SessionKey(assign.upstream(), assign.key());
+        long idleNanos = TimeUnit.MILLISECONDS.toNanos(assign.idleMillis());
+        Result held = table.propose(key, assign.proposed(), assign.lost(), idleNanos, System.nanoTime());
+        Runnable reply = () -> assign.replyTo().tell(new SessionMessage.Assigned(held.endpoint()));
+        boolean awaited = held.needsReplication() && replicate(sessionOf(key, held, assign.idleMillis()));
+        if (awaited) {
+            pendingReplies.put(sequence, reply);
+            timers.startSingleTimer(sequence, new SessionPartitionCommand.NotRemembered(sequence), REMEMBER_BOUND);
+        } else {
+            reply.run();
+        }
+    }
+
+    private static SessionMessage.Session sessionOf(SessionKey key, Result held, long idleMillis) {
+        return new SessionMessage.Session(key.upstream(), key.key(), held.endpoint(), idleMillis);
+    }
+
+    /** Replicates the session under a new sequence number. Returns whether there is any other node. */
+    private boolean replicate(SessionMessage.Session session) {
+        sequence++;
+        boolean somebody = false;
+        for (ActorRef<SessionDeskMessage> desk : agents) {
+            // A reference within this node has no host.
+            if (desk.path().address().hasGlobalScope()) {
+                desk.tell(new SessionDeskMessage.Remember(session, sequence, self));
+                somebody = true;
+            }
+        }
+        return somebody;
+    }
+
+    private Behavior<SessionPartitionCommand> reply(long number) {
+        Runnable reply = pendingReplies.remove(number);
+        if (reply != null) {
+            timers.cancel(number);
+            reply.run();
+        }
+        return Behaviors.same();
+    }
+
+    private void refresh(SessionMessage.Session session, ActorRef<SessionDeskMessage> desk) {
+        SessionKey key = new SessionKey(session.upstream(), session.key());
+        long idleNanos = TimeUnit.MILLISECONDS.toNanos(session.idleMillis());
+        Result held = table.refresh(key, session.endpoint(), idleNanos, System.nanoTime());
+        SessionMessage.Session holds = sessionOf(key, held, session.idleMillis());
+        if (held.needsReplication()) {
+            replicate(holds);
+        }
+        if (!held.endpoint().equals(session.endpoint())) {
+            desk.tell(new SessionDeskMessage.Remember(holds, 0, self));
+        }
+    }
+
+    private void adopt(SessionMessage.Recalled recalled) {
+        recalled.sessions().forEach(session -> refresh(session, recalled.desk()));
+        if (recalled.last()) {
+            recalling.remove(recalled.desk());
+        }
+    }
+
+    private Behavior<SessionPartitionCommand> forget() {
+        owned.remove(partition, table);
+        return Behaviors.same();
+    }
+
+    /** The protocol of a session partition. */
+    sealed interface SessionPartitionCommand {
+        /** A message from a node. */
+        record Wire(SessionMessage message) implements SessionPartitionCommand {}
+
+        /** The session agents of all nodes. */
+        record Agents(Receptionist.Listing listing) implements SessionPartitionCommand {}
+
+        /** No other node confirmed its copy in time. */
+        record NotRemembered(long number) implements SessionPartitionCommand {}
+
+        /** Messages to self. */
+        enum Own implements SessionPartitionCommand {
+            RECALL_OVER,
+            SWEEP,
+            STOP
+        }
+    }
+}

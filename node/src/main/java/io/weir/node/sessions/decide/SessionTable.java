@@ -1,0 +1,145 @@
+package io.weir.node.sessions.decide;
+
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The assignments of one session partition, with compare-and-set, idle timeout and LRU eviction.
+ *
+ * <p>The first proposal for a key wins, and all proposers receive it. An assignment moves only if a proposer reports
+ * its current endpoint as lost, so a second proposer that lost the same endpoint gets the new one.
+ *
+ * <p>Synchronized because the admin API reads from another thread; there is no other contention.
+ */
+public final class SessionTable {
+    private final int capacity;
+    private final LinkedHashMap<SessionKey, Assignment> byUse = new LinkedHashMap<>(16, 0.75f, true);
+
+    /** @param capacity the maximum number of assignments, at least 1 */
+    public SessionTable(int capacity) {
+        this.capacity = capacity;
+    }
+
+    /**
+     * Returns the assignment after this proposal.
+     *
+     * @param lost the endpoint that the proposer can no longer use, or null
+     * @param idleNanos the idle timeout
+     */
+    public synchronized Result propose(
+            SessionKey key, String proposed, @Nullable String lost, long idleNanos, long nowNanos) {
+        Assignment current = live(key, nowNanos);
+        if (current != null && !current.endpoint.equals(lost)) {
+            return new Result(current.endpoint, current.use(idleNanos, nowNanos));
+        }
+        put(key, proposed, idleNanos, nowNanos);
+        return new Result(proposed, true);
+    }
+
+    /** Refreshes an assignment that a node used, or adopts it if unknown, which is how a new owner recovers. */
+    public synchronized Result refresh(SessionKey key, String endpoint, long idleNanos, long nowNanos) {
+        return propose(key, endpoint, null, idleNanos, nowNanos);
+    }
+
+    /** Removes idle assignments. */
+    public synchronized void expire(long nowNanos) {
+        byUse.values().removeIf(assignment -> assignment.isIdle(nowNanos));
+    }
+
+    public synchronized int size() {
+        return byUse.size();
+    }
+
+    /** How many assignments the upstream has. */
+    public synchronized int count(String upstream) {
+        int count = 0;
+        for (SessionKey key : byUse.keySet()) {
+            if (key.upstream().equals(upstream)) {
+                count++;
+            }
+        }
+        return count;
+    }
+
+    /** At most {@code max} assignments of the upstream, most recently used last. */
+    public synchronized List<Map.Entry<String, String>> list(String upstream, int max) {
+        List<Map.Entry<String, String>> found = new ArrayList<>();
+        for (Map.Entry<SessionKey, Assignment> entry : byUse.entrySet()) {
+            if (found.size() < max && entry.getKey().upstream().equals(upstream)) {
+                found.add(Map.entry(entry.getKey().key(), entry.getValue().endpoint));
+            }
+        }
+        return found;
+    }
+
+    private @Nullable Assignment live(SessionKey key, long nowNanos) {
+        Assignment current = byUse.get(key);
+        if (current != null && current.isIdle(nowNanos)) {
+            byUse.remove(key);
+            return null;
+        }
+        return current;
+    }
+
+    private void put(SessionKey key, String endpoint, long idleNanos, long nowNanos) {
+        byUse.put(key, new Assignment(endpoint, idleNanos, nowNanos));
+        if (byUse.size() > capacity) {
+            Iterator<SessionKey> eldest = byUse.keySet().iterator();
+            eldest.next();
+            eldest.remove();
+        }
+    }
+
+    /**
+     * A key's current assignment.
+     *
+     * @param needsReplication whether to replicate it: it is new, changed, or was last replicated a quarter of its idle timeout ago
+     */
+    public record Result(String endpoint, boolean needsReplication) {}
+
+    private static final class Assignment {
+        private final String endpoint;
+        private long idleNanos;
+        private long usedNanos;
+        private long toldNanos;
+
+        Assignment(String endpoint, long idleNanos, long nowNanos) {
+            this.endpoint = endpoint;
+            this.idleNanos = idleNanos;
+            this.usedNanos = nowNanos;
+            this.toldNanos = nowNanos;
+        }
+
+        /** Records a use and returns whether to replicate it. */
+        boolean use(long newIdleNanos, long nowNanos) {
+            idleNanos = newIdleNanos;
+            usedNanos = nowNanos;
+            boolean news = nowNanos - toldNanos > newIdleNanos / 4;
+            if (news) {
+                toldNanos = nowNanos;
+            }
+            return news;
+        }
+
+        boolean isIdle(long nowNanos) {
+            return nowNanos - usedNanos > idleNanos;
+        }
+    }
+
+    /** A learned key within its upstream. */
+    public record SessionKey(String upstream, String key) {
+        /** Part of the wire protocol; must be the same on all nodes. */
+        public static final int PARTITIONS = 256;
+
+        /** The partition that owns the key, 0 to {@link #PARTITIONS} - 1; the same on every node. */
+        public int partition() {
+            int hash = 31 * upstream.hashCode() + key.hashCode();
+            hash ^= hash >>> 16;
+            return Math.floorMod(hash * 0x9E3779B1, PARTITIONS);
+        }
+    }
+}

@@ -1,0 +1,122 @@
+package io.weir.node.state;
+
+import io.weir.config.model.RequestKey;
+import io.weir.policy.api.ConsumerPlan;
+import io.weir.policy.api.FilterContext;
+import io.weir.policy.api.Identity;
+import io.weir.policy.api.support.Claims;
+import io.weir.protocol.http.HeaderName;
+import io.weir.protocol.http.RequestHead;
+import io.weir.protocol.http.value.Cookies;
+import io.weir.protocol.http.value.PercentEncoding;
+import io.weir.protocol.http.value.QueryBytes;
+import java.nio.charset.StandardCharsets;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Locates a request's key without copying: it is at {@link #range} in {@link #array}. Query parameters are not decoded.
+ * Immutable.
+ */
+public final class KeyReader {
+    /** The request has no such key. */
+    public static final long NONE = -1;
+
+    private final RequestKey key;
+    private final HeaderName field;
+    private final byte[] name;
+
+    private final byte[] routeKey;
+
+    private KeyReader(RequestKey key, byte[] routeKey) {
+        this.key = key;
+        this.routeKey = routeKey;
+        this.field = HeaderName.of(key.name());
+        this.name = key.name().getBytes(StandardCharsets.UTF_8);
+    }
+
+    /** @param routeKey the value for the {@code route} key; must not be modified */
+    public static KeyReader of(RequestKey key, byte[] routeKey) {
+        return new KeyReader(key, routeKey);
+    }
+
+    public static int start(long range) {
+        return (int) (range >>> 32);
+    }
+
+    public static int end(long range) {
+        return (int) range;
+    }
+
+    /** The array that {@link #range} points into; not to be modified. */
+    public byte[] array(FilterContext exchange) {
+        return switch (key.kind()) {
+            case CONSUMER -> {
+                ConsumerPlan consumer = exchange.consumer();
+                // Unauthenticated clients are keyed by address.
+                yield consumer == null ? exchange.head().clientAddress() : consumer.keyBytes();
+            }
+            case ADDRESS -> exchange.head().clientAddress();
+            case HEADER, COOKIE, QUERY, PATH -> exchange.head().buffer();
+            case CLAIM -> claim(exchange);
+            case ROUTE -> routeKey;
+        };
+    }
+
+    /**
+     * Start and end packed into one value, or {@link #NONE}.
+     *
+     * @param array the latest result of {@link #array}
+     */
+    public long range(FilterContext exchange, byte[] array) {
+        return switch (key.kind()) {
+            case CONSUMER, ADDRESS, ROUTE -> array.length;
+            case CLAIM -> array.length == 0 ? NONE : array.length;
+            case HEADER -> headerRange(exchange.head());
+            case COOKIE -> cookieRange(exchange.head());
+            case QUERY -> {
+                RequestHead head = exchange.head();
+                yield QueryBytes.find(head.buffer(), head.queryStart(), head.queryEnd(), name);
+            }
+            case PATH -> pathRange(exchange);
+        };
+    }
+
+    /** The key as a backend reads it, or null if that is how it is written. */
+    public byte @Nullable [] decoded(byte[] array, int start, int end) {
+        boolean query = key.kind() == RequestKey.Kind.QUERY;
+        for (int i = start; i < end && (query || key.kind() == RequestKey.Kind.PATH); i++) {
+            if (array[i] == '%' || query && array[i] == '+') {
+                return PercentEncoding.decodeBytes(
+                                new String(array, start, end - start, StandardCharsets.ISO_8859_1), query)
+                        .getBytes(StandardCharsets.ISO_8859_1);
+            }
+        }
+        return null;
+    }
+
+    /** Empty if the request is unauthenticated or the claim is not a single value. */
+    private byte[] claim(FilterContext exchange) {
+        Identity identity = exchange.identity();
+        String text = identity == null ? "" : Claims.text(identity.claims(), key.name());
+        return text.getBytes(StandardCharsets.UTF_8);
+    }
+
+    private long headerRange(RequestHead head) {
+        int index = head.indexOf(field, 0);
+        return index < 0 ? NONE : QueryBytes.range(head.valueStart(index), head.valueEnd(index));
+    }
+
+    private long cookieRange(RequestHead head) {
+        long range = Cookies.range(head, key.name());
+        return range < 0 || start(range) == end(range) ? NONE : range;
+    }
+
+    private long pathRange(FilterContext exchange) {
+        int parameter = exchange.route().parameterNames().indexOf(key.name());
+        if (parameter < 0 || parameter >= exchange.match().parameters()) {
+            return NONE;
+        }
+        return QueryBytes.range(
+                exchange.match().start(parameter), exchange.match().end(parameter));
+    }
+}

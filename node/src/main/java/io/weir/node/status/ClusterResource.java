@@ -1,0 +1,118 @@
+package io.weir.node.status;
+
+import io.weir.node.admin.AdminException;
+import io.weir.node.admin.AdminExtension;
+import io.weir.node.admin.AdminRequest;
+import io.weir.node.admin.AdminResponses;
+import io.weir.node.admin.AdminRole;
+import io.weir.node.admin.AdminRoutes;
+import io.weir.node.admin.AdminServices;
+import io.weir.node.cluster.ClusterView;
+import io.weir.node.health.HealthService;
+import io.weir.protocol.admin.ClusterReport;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.jspecify.annotations.Nullable;
+
+/** {@code /v1/cluster}. */
+public final class ClusterResource implements AdminExtension {
+    private static final long REVISIONS_TIMEOUT_MILLIS = 3000;
+
+    private final AdminServices ports;
+    private final HealthService health;
+
+    public ClusterResource(AdminServices ports, HealthService health) {
+        this.ports = ports;
+        this.health = health;
+    }
+
+    @Override
+    public void register(AdminRoutes routes, AdminServices unused, ActorSystem<?> system) {
+        routes.add("GET", "/v1/cluster", AdminRole.VIEWER, "the cluster members and their state", this::get)
+                .add(
+                        "DELETE",
+                        "/v1/cluster/cut-off/{name}",
+                        AdminRole.OPERATOR,
+                        "confirms that a cut-off node has stopped",
+                        this::forget);
+    }
+
+    CompletionStage<HttpResponse> get(AdminRequest call) {
+        call.allowQuery();
+        return report().thenApply(report -> AdminResponses.json(200, report));
+    }
+
+    CompletionStage<ClusterReport> report() {
+        // Members that do not reply in time are listed without a revision.
+        return ports.config()
+                .revisions()
+                .thenApply(Map::copyOf)
+                .toCompletableFuture()
+                .completeOnTimeout(Map.of(), REVISIONS_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
+                .exceptionally(failure -> Map.of())
+                .thenCombine(ports.cluster().cutOff(), this::report);
+    }
+
+    /** A permanently lost machine never replies, so an operator must confirm that no node runs there. */
+    CompletionStage<HttpResponse> forget(AdminRequest call) {
+        call.allowQuery();
+        String name = call.segment("name");
+        if (!ports.cluster().forget(name)) {
+            throw AdminException.notFound(
+                    "name", "No node of that name is cut off.", "one of cutOff in GET /v1/cluster");
+        }
+        call.attempt().changed(List.of("node " + name + ": has ended"));
+        return get(call);
+    }
+
+    ClusterReport report(Map<String, Long> told, List<String> cutOff) {
+        List<ClusterView.Node> members = ports.cluster().members();
+        Map<String, Long> revisions = new HashMap<>(told);
+        Map<String, String> views = new HashMap<>(health.viewHashes());
+        revisions.put(ports.node().name(), ports.config().live().revision());
+        views.put(ports.node().name(), health.viewHash());
+        Set<@Nullable Object> knownRevisions = new HashSet<>();
+        Set<@Nullable Object> knownViews = new HashSet<>();
+        for (ClusterView.Node member : members) {
+            knownRevisions.add(revisions.get(member.name()));
+            knownViews.add(views.get(member.name()));
+        }
+        return new ClusterReport(
+                members.stream()
+                        .filter(ClusterView.Node::leader)
+                        .map(ClusterView.Node::name)
+                        .findFirst()
+                        .orElse(""),
+                ports.cluster().isolated(),
+                agreed(knownRevisions),
+                agreed(knownViews),
+                members.stream()
+                        .map(member -> member(member, revisions.get(member.name()), views.get(member.name())))
+                        .toList(),
+                cutOff);
+    }
+
+    private static boolean agreed(Set<@Nullable Object> known) {
+        return known.size() == 1 && !known.contains(null);
+    }
+
+    private static ClusterReport.Member member(
+            ClusterView.Node node, @Nullable Long revision, @Nullable String healthView) {
+        return new ClusterReport.Member(
+                node.name(),
+                node.address(),
+                node.status(),
+                node.reachable(),
+                node.self(),
+                node.leader(),
+                revision,
+                healthView);
+    }
+}

@@ -1,0 +1,181 @@
+package io.weir.node.status;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.sun.management.UnixOperatingSystemMXBean;
+import io.weir.config.formation.NodeSettings;
+import io.weir.node.admin.AdminExtension;
+import io.weir.node.admin.AdminResponses;
+import io.weir.node.admin.AdminRole;
+import io.weir.node.admin.AdminRoutes;
+import io.weir.node.admin.AdminServices;
+import io.weir.node.cluster.NodeCalls;
+import io.weir.node.discovery.HostResolver;
+import io.weir.node.status.NodeChecks.ClockReading;
+import io.weir.protocol.admin.DiagnosticsReport;
+import io.weir.protocol.admin.DiagnosticsReport.Check;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.apache.pekko.actor.typed.ActorSystem;
+
+/** {@code /v1/diagnostics}: each node examines its machine and its connections to the others. */
+public final class DiagnosticsResource implements AdminExtension {
+    private static final NodeCalls.Topic<Time, Time> CLOCK = new NodeCalls.Topic<>("clock", Time.class, Time.class);
+    private static final NodeCalls.Topic<Time, DiagnosticsReport> CHECKS =
+            new NodeCalls.Topic<>("diagnostics", Time.class, DiagnosticsReport.class);
+    private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(3);
+    private static final Duration TIMEOUT = Duration.ofSeconds(8);
+
+    record Time(long epochMillis) {}
+
+    private final NodeCalls calls;
+    private final HostResolver resolver;
+    private final NodeSettings.Cluster cluster;
+    private final Path dataDir;
+    private final InstantSource clock;
+    private final Executor blocking;
+    private final NodeChecks judge;
+
+    public DiagnosticsResource(
+            NodeCalls calls,
+            HostResolver resolver,
+            NodeSettings.Cluster cluster,
+            Path dataDir,
+            InstantSource clock,
+            Executor blocking) {
+        this.calls = calls;
+        this.resolver = resolver;
+        this.cluster = cluster;
+        this.dataDir = dataDir;
+        this.clock = clock;
+        this.blocking = blocking;
+        this.judge = new NodeChecks(calls.self());
+    }
+
+    @Override
+    public void register(AdminRoutes routes, AdminServices ports, ActorSystem<?> system) {
+        calls.serve(CLOCK, request -> CompletableFuture.completedFuture(new Time(clock.millis())));
+        calls.serve(CHECKS, request -> calls.gather(this::readClock)
+                .thenCombineAsync(lookUpSeeds(), (peers, seeds) -> examine(ports, peers, seeds), blocking));
+        routes.add(
+                "GET",
+                "/v1/diagnostics",
+                AdminRole.VIEWER,
+                "ports, clocks, DNS, cluster TLS, file limits and disk of all nodes",
+                call -> {
+                    call.allowQuery();
+                    return calls.callAll(CHECKS, new Time(clock.millis()), TIMEOUT)
+                            .thenApply(replies -> AdminResponses.json(
+                                    200,
+                                    new DiagnosticsReport(
+                                            replies.byNode().values().stream()
+                                                    .flatMap(reply -> reply.checks().stream())
+                                                    .toList(),
+                                            replies.missing())));
+                });
+    }
+
+    private CompletionStage<ClockReading> readClock(String node) {
+        long sent = clock.millis();
+        return calls.call(node, CLOCK, new Time(sent), PROBE_TIMEOUT)
+                .thenApply(remote -> new ClockReading(sent, remote.epochMillis(), clock.millis()));
+    }
+
+    /** The errors by name. */
+    private CompletionStage<Map<String, String>> lookUpSeeds() {
+        Map<String, String> errors = new ConcurrentSkipListMap<>();
+        Stream.concat(cluster.seeds().stream().map(seed -> seed.host()), cluster.discoveryService().stream())
+                .forEach(name -> errors.put(name, "no reply in time"));
+        return CompletableFuture.supplyAsync(
+                        () -> {
+                            errors.replaceAll((name, pending) -> address(name).isPresent() ? "" : "not found");
+                            return errors;
+                        },
+                        blocking)
+                .completeOnTimeout(errors, PROBE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    private static Optional<InetAddress> address(String host) {
+        try {
+            return Optional.of(InetAddress.getByName(host));
+        } catch (UnknownHostException e) {
+            return Optional.empty();
+        }
+    }
+
+    private DiagnosticsReport examine(
+            AdminServices ports, NodeCalls.Replies<ClockReading> peers, Map<String, String> seeds) {
+        Map<String, String> names = new TreeMap<>(seeds);
+
+        ports.config().live().document().upstreams().stream()
+                .flatMap(upstream -> upstream.endpoints().stream())
+                .flatMap(endpoint -> endpoint.dnsName().stream())
+                .forEach(name -> names.put(
+                        name,
+                        resolver.lastLookup(name)
+                                .map(HostResolver.LastLookup::error)
+                                .filter(error -> !error.isEmpty())
+                                .orElse(resolver.addresses(name).isEmpty() ? "no addresses" : "")));
+        List<Check> checks = new ArrayList<>();
+        checks.add(judge.ports(
+                ports.node().listening().getAsBoolean(),
+                ports.node().listeners().get().stream()
+                        .map(listener -> listener.address())
+                        .sorted()
+                        .toList(),
+                peers.missing()));
+        checks.add(judge.clock(peers.byNode()));
+        checks.add(judge.dns(names));
+        checks.add(cluster.tls()
+                .map(tls -> certificate(tls.certificate()))
+                .orElseGet(() -> judge.plaintext(address(cluster.address().host())
+                        .filter(InetAddress::isLoopbackAddress)
+                        .isPresent())));
+        if (ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix) {
+            checks.add(judge.files(unix.getOpenFileDescriptorCount(), unix.getMaxFileDescriptorCount()));
+        }
+        checks.add(judge.disk(dataDir.toFile().getUsableSpace(), Files.isWritable(dataDir)));
+        return new DiagnosticsReport(checks, List.of());
+    }
+
+    private Check certificate(Path file) {
+        try {
+            // The file may start with the key.
+            String pem = Files.readString(file);
+            byte[] first = pem.substring(Math.max(0, pem.indexOf("-----BEGIN CERTIFICATE")))
+                    .getBytes(UTF_8);
+            X509Certificate own = (X509Certificate)
+                    CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(first));
+            return judge.certificate(
+                    own.getNotBefore().toInstant(), own.getNotAfter().toInstant(), clock.instant());
+        } catch (IOException | CertificateException e) {
+            return judge.check(
+                    "cluster-tls",
+                    true,
+                    false,
+                    file + " has no readable certificate",
+                    "restore it before the node restarts");
+        }
+    }
+}

@@ -1,0 +1,222 @@
+package io.weir.node.status;
+
+import io.weir.config.parse.Parts;
+import io.weir.node.certificates.CertificateService;
+import io.weir.node.certificates.decide.ExpiryLevel;
+import io.weir.node.health.HealthService;
+import io.weir.node.state.NodeResources;
+import io.weir.protocol.admin.AlertsReport;
+import io.weir.protocol.admin.ClusterReport;
+import io.weir.protocol.admin.ErrorsReport;
+import io.weir.protocol.admin.StatusReport.Finding;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/** Decides what counts as wrong, and words it. Pure. */
+final class Findings {
+    static final String CRITICAL = "critical";
+    static final String WARNING = "warning";
+    private static final int EXPIRY_WARNING_DAYS = 14;
+    private static final Duration RECENT_ERROR = Duration.ofMinutes(15);
+    private static final int MAX_ERRORS = 5;
+    private static final Duration ROLLBACK_TIME = Duration.ofSeconds(10);
+    private static final int MAX_ENDPOINTS = 3;
+
+    private Findings() {}
+
+    static Finding ofOutage(HealthService.Outage outage) {
+        int down = outage.reasons().size();
+        String reasons = outage.reasons().entrySet().stream()
+                .limit(MAX_ENDPOINTS)
+                .map(endpoint -> endpoint.getValue() + " (" + endpoint.getKey() + ")")
+                .collect(Collectors.joining(", ", "", down > MAX_ENDPOINTS ? ", and more" : ""));
+        return new Finding(
+                down == outage.endpoints() ? CRITICAL : WARNING,
+                "upstream",
+                outage.upstream(),
+                down + " of " + count(outage.endpoints(), "endpoint") + " down: " + reasons,
+                outage.since().toString(),
+                "");
+    }
+
+    /** The upstreams whose endpoints are all drained. */
+    static List<Finding> ofDrained(List<HealthService.EndpointHealth> endpoints) {
+        Map<String, Boolean> drained = new TreeMap<>();
+        endpoints.forEach(endpoint -> drained.merge(endpoint.upstream(), endpoint.draining(), Boolean::logicalAnd));
+        return drained.entrySet().stream()
+                .filter(Map.Entry::getValue)
+                .map(upstream -> new Finding(CRITICAL, "upstream", upstream.getKey(), "all endpoints drained", "", ""))
+                .toList();
+    }
+
+    static Finding ofPending(Parts.Pending pending, Instant now) {
+        Instant deadline = Instant.ofEpochMilli(pending.deadlineMillis());
+        boolean overdue = now.isAfter(deadline.plus(ROLLBACK_TIME));
+        return new Finding(
+                overdue ? CRITICAL : WARNING,
+                "confirmation",
+                String.join(", ", pending.parts()),
+                "change by " + pending.by() + " not confirmed: "
+                        + (overdue ? "the rollback is overdue; see the log" : "it will be rolled back at " + deadline),
+                Instant.ofEpochMilli(pending.sinceMillis()).toString(),
+                "");
+    }
+
+    static List<Finding> ofCluster(ClusterReport cluster, Map<String, Instant> lost) {
+        List<Finding> found = new ArrayList<>();
+        long newest = cluster.members().stream()
+                .mapToLong(member -> Objects.requireNonNullElse(member.revision(), 0L))
+                .max()
+                .orElse(0);
+        for (ClusterReport.Member member : cluster.members()) {
+            String name = member.name().isEmpty() ? member.address() : member.name();
+            // Unknown for healthy members too while the coordinator of the configuration is missing.
+            Long revision = member.revision();
+            if (member.self() && cluster.isolated()) {
+                found.add(ofNode(CRITICAL, name, "isolated: it cannot reach a majority and rejects changes"));
+            } else if (!member.reachable()) {
+                found.add(ofNode(CRITICAL, name, "unreachable"));
+            } else if (!member.status().equals("up")) {
+                found.add(ofNode(WARNING, name, member.status()));
+            } else if (revision != null && revision < newest) {
+                found.add(ofNode(WARNING, name, "runs revision " + revision + " instead of " + newest));
+            }
+        }
+        cluster.cutOff()
+                .forEach(name -> found.add(
+                        ofNode(WARNING, name, "removed as unreachable: it may still serve with an old configuration")));
+        lost.forEach((name, since) -> {
+            if (!cluster.cutOff().contains(name)) {
+                found.add(new Finding(
+                        WARNING, "node", name, "lost: it stopped replying and was removed", since.toString(), ""));
+            }
+        });
+        return found;
+    }
+
+    /** The nodes that use more than three quarters of something. From seven eighths they may reject new requests. */
+    static List<Finding> ofResources(Map<String, NodeResources> byNode) {
+        List<Finding> found = new ArrayList<>();
+        byNode.forEach((node, has) -> {
+            ofShare(
+                            node,
+                            has.bufferBytes() >> 20,
+                            has.maxBufferBytes() >> 20,
+                            "low on memory: %d of %d MiB of network buffers in use")
+                    .ifPresent(found::add);
+            ofShare(
+                            node,
+                            has.requests(),
+                            has.maxRequests(),
+                            "low on memory: %d of the %d requests that its heap holds are in progress")
+                    .ifPresent(found::add);
+            ofShare(node, has.sockets(), has.maxSockets(), "low on sockets: %d of %d are open")
+                    .ifPresent(found::add);
+        });
+        return found;
+    }
+
+    private static Optional<Finding> ofShare(String node, long used, long max, String text) {
+        String severity = used >= max - max / 8 ? CRITICAL : WARNING;
+        return used > max - max / 4 ? Optional.of(ofNode(severity, node, text.formatted(used, max))) : Optional.empty();
+    }
+
+    static Finding ofNode(String severity, String name, String text) {
+        return new Finding(severity, "node", name, text, "", "");
+    }
+
+    static Optional<Finding> ofCertificate(CertificateService.Status certificate, Instant now) {
+        if (!certificate.live()) {
+            return Optional.empty();
+        }
+        String reason = certificate
+                .order()
+                .map(CertificateService.Order::problem)
+                .filter(problem -> !problem.isEmpty())
+                .orElse(certificate.problem());
+        if (certificate.chain().isEmpty()) {
+            return certificate(CRITICAL, certificate, "not available", reason, "");
+        }
+        Instant end = ExpiryLevel.end(certificate.chain());
+        if (end.isBefore(now)) {
+            return certificate(CRITICAL, certificate, "expired", reason, end.toString());
+        }
+        long days = Duration.between(now, end).toDays();
+        // ACME certificates may be short-lived by design.
+        boolean renews =
+                certificate.order().filter(order -> order.failures() == 0).isPresent();
+        if (days < EXPIRY_WARNING_DAYS && !renews) {
+            return days == 0
+                    ? certificate(CRITICAL, certificate, "expires within a day", reason, "")
+                    : certificate(WARNING, certificate, "expires in " + count(days, "day"), reason, "");
+        }
+        return reason.isEmpty() ? Optional.empty() : certificate(WARNING, certificate, "needs attention", reason, "");
+    }
+
+    private static Optional<Finding> certificate(
+            String severity, CertificateService.Status certificate, String state, String reason, String since) {
+        return Optional.of(new Finding(
+                severity,
+                "certificate",
+                certificate.name(),
+                reason.isEmpty() ? state : state + ": " + reason,
+                since,
+                ""));
+    }
+
+    static List<Finding> ofAlerts(AlertsReport report) {
+        return report.alerts().stream()
+                .filter(alert -> alert.state().equals("firing"))
+                .map(alert -> new Finding(
+                        CRITICAL,
+                        "alert",
+                        alert.name(),
+                        "firing: " + alert.when() + ", now " + alert.value(),
+                        alert.since(),
+                        ""))
+                .toList();
+    }
+
+    /** The latest failures that nobody has resolved or muted. Errors that clients cause are part of normal operation. */
+    static List<Finding> ofErrors(ErrorsReport report, Instant now) {
+        return report.groups().stream()
+                .filter(group -> !group.byClient())
+                .filter(group -> group.state().equals("open") || group.state().equals("regressed"))
+                .filter(group -> Instant.parse(group.last()).isAfter(now.minus(RECENT_ERROR)))
+                .limit(MAX_ERRORS)
+                .map(Findings::ofError)
+                .toList();
+    }
+
+    private static Finding ofError(ErrorsReport.Group group) {
+        boolean regressed = group.state().equals("regressed");
+        String text =
+                (regressed ? "failing again with revision " + group.revision() : count(group.count(), "failed request"))
+                        + ": " + (group.cause().isEmpty() ? "status " + group.status() : group.cause())
+                        + (group.endpoint().isEmpty() ? "" : " (" + group.endpoint() + ")")
+                        + group.consumers().stream()
+                                .filter(affected -> affected.count() == group.count()
+                                        && !affected.consumer().isEmpty())
+                                .map(affected -> ", only for " + affected.consumer())
+                                .findFirst()
+                                .orElse("");
+        return new Finding(
+                WARNING,
+                "error",
+                group.route().isEmpty() ? "(no route)" : group.route(),
+                text,
+                regressed ? group.regressedAt() : group.first(),
+                group.id());
+    }
+
+    private static String count(long number, String noun) {
+        return number + " " + noun + (number == 1 ? "" : "s");
+    }
+}

@@ -1,0 +1,106 @@
+package io.weir.node.status;
+
+import io.weir.protocol.admin.DiagnosticsReport.Check;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+
+/** Judges what a node has measured. Pure. */
+record NodeChecks(String node) {
+    private static final long MIB = 1 << 20;
+    private static final long MIN_FILES = 16_384;
+
+    /** Another node's clock, read between two readings of this node's. In milliseconds since the epoch. */
+    record ClockReading(long sent, long remote, long received) {
+        /** The part of the difference that the time in transit cannot explain. Positive if the other clock is ahead. */
+        long offset() {
+            return remote > received ? remote - received : Math.min(0, remote - sent);
+        }
+    }
+
+    Check ports(boolean allBound, List<String> listeners, List<String> unreachable) {
+        return check(
+                "ports",
+                !allBound || !unreachable.isEmpty(),
+                false,
+                (allBound ? "" : "not all listeners are open; ")
+                        + (listeners.isEmpty() ? "no listeners" : "listens on " + String.join(", ", listeners))
+                        + (unreachable.isEmpty()
+                                ? "; reaches all members"
+                                : "; no reply from " + String.join(", ", unreachable)),
+                "check the nodes' logs and versions, and the firewall");
+    }
+
+    Check clock(Map<String, ClockReading> readings) {
+        long worst = 0;
+        String detail = "no measurable difference to other nodes";
+        for (var reading : readings.entrySet()) {
+            long offset = reading.getValue().offset();
+            if (Math.abs(offset) > worst) {
+                worst = Math.abs(offset);
+                detail = worst + (offset > 0 ? " ms behind " : " ms ahead of ") + reading.getKey();
+            }
+        }
+        return check("clock", worst > 5_000, worst > 500, detail, "synchronize the clocks with NTP");
+    }
+
+    /** @param errors by name; empty for a name that resolves */
+    Check dns(Map<String, String> errors) {
+        List<String> failed = errors.entrySet().stream()
+                .filter(name -> !name.getValue().isEmpty())
+                .map(name -> name.getKey() + ": " + name.getValue())
+                .toList();
+        return check(
+                "dns",
+                false,
+                !failed.isEmpty(),
+                failed.isEmpty() ? "all seeds and endpoints resolve" : String.join(", ", failed),
+                "check the records and the resolver");
+    }
+
+    Check plaintext(boolean loopback) {
+        return check(
+                "cluster-tls",
+                false,
+                !loopback,
+                loopback ? "off; the cluster port is on loopback" : "traffic between nodes is not encrypted",
+                "set weir.cluster.tls");
+    }
+
+    Check certificate(Instant notBefore, Instant notAfter, Instant now) {
+        Duration left = Duration.between(now, notAfter);
+        // Short-lived certificates are always near their end.
+        boolean soon = left.toDays() < 14 && left.multipliedBy(4).compareTo(Duration.between(notBefore, notAfter)) < 0;
+        return check(
+                "cluster-tls",
+                left.isNegative() || now.isBefore(notBefore),
+                soon,
+                "the certificate is valid from " + notBefore + " to " + notAfter,
+                "replace it");
+    }
+
+    Check files(long open, long limit) {
+        return check(
+                "files",
+                open > limit * 0.95,
+                open > limit * 0.8 || limit < MIN_FILES,
+                open + " of " + limit + " open",
+                "raise the limit (ulimit -n, LimitNOFILE)");
+    }
+
+    Check disk(long freeBytes, boolean writable) {
+        return check(
+                "disk",
+                !writable || freeBytes < 100 * MIB,
+                freeBytes < 1024 * MIB,
+                writable ? freeBytes / MIB + " MiB free" : "not writable",
+                "check the disk of weir.node.data-dir");
+    }
+
+    Check check(String name, boolean critical, boolean warning, String detail, String remedy) {
+        return critical || warning
+                ? new Check(node, name, critical ? "critical" : "warning", detail + "; " + remedy)
+                : new Check(node, name, "ok", detail);
+    }
+}

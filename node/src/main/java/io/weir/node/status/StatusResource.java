@@ -1,0 +1,201 @@
+package io.weir.node.status;
+
+import io.weir.config.parse.Parts;
+import io.weir.node.admin.AdminExtension;
+import io.weir.node.admin.AdminResponses;
+import io.weir.node.admin.AdminRole;
+import io.weir.node.admin.AdminRoutes;
+import io.weir.node.admin.AdminServices;
+import io.weir.node.admin.AdminStreams;
+import io.weir.node.alerts.AlertService;
+import io.weir.node.certificates.CertificateService;
+import io.weir.node.cluster.NodeCalls;
+import io.weir.node.errors.ErrorService;
+import io.weir.node.health.HealthService;
+import io.weir.node.state.NodeResources;
+import io.weir.node.usage.UsageService;
+import io.weir.protocol.admin.ClusterReport;
+import io.weir.protocol.admin.StatusReport;
+import io.weir.protocol.admin.StatusReport.Finding;
+import io.weir.protocol.admin.StatusReport.LastMinute;
+import io.weir.protocol.admin.UsageReport;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.stream.javadsl.Source;
+import org.jspecify.annotations.Nullable;
+
+/** {@code /v1/status}, the same as a stream in {@code /v1/events}, and {@code /v1/whoami}. */
+public final class StatusResource implements AdminExtension {
+    private static final NodeCalls.Topic<Integer, NodeResources> RESOURCES =
+            new NodeCalls.Topic<>("resources", Integer.class, NodeResources.class);
+    private static final Duration RESOURCES_TIMEOUT = Duration.ofSeconds(1);
+    private static final Duration TICK = Duration.ofMillis(250);
+    private static final Duration MAX_AGE = Duration.ofSeconds(2);
+    private static final Duration PART_TIMEOUT = Duration.ofSeconds(5);
+    private static final ErrorService.Query FAILURES = new ErrorService.Query(
+            Set.of("open", "regressed"),
+            Set.of("5xx", "reset"),
+            "",
+            "",
+            "",
+            Instant.EPOCH,
+            Instant.ofEpochMilli(Long.MAX_VALUE),
+            20);
+
+    private final InstantSource clock;
+    private final HealthService health;
+    private final CertificateService certificates;
+    private final Part<LastMinute> lastMinute;
+    private final Map<String, Part<List<Finding>>> checks = new TreeMap<>();
+
+    /** @param resources those of the nodes that reply, by name */
+    public StatusResource(
+            UsageService usage,
+            ErrorService errors,
+            AlertService alerts,
+            HealthService health,
+            CertificateService certificates,
+            Supplier<CompletionStage<Map<String, NodeResources>>> resources,
+            InstantSource clock) {
+        checks.put("resources", new Part<>(() -> resources.get().thenApply(Findings::ofResources)));
+        this.clock = clock;
+        this.health = health;
+        this.certificates = certificates;
+        lastMinute = new Part<>(() -> readLastMinute(usage, clock.instant()));
+        checks.put("errors", new Part<>(() -> errors.list(FAILURES)
+                .thenApply(report -> Findings.ofErrors(report, clock.instant()))));
+        checks.put("alerts", new Part<>(() -> alerts.report().thenApply(Findings::ofAlerts)));
+    }
+
+    @Override
+    public void register(AdminRoutes routes, AdminServices ports, ActorSystem<?> system) {
+        Part<ClusterReport> cluster = new Part<>(new ClusterResource(ports, health)::report);
+        checks.put(
+                "certificates",
+                new Part<>(() -> CompletableFuture.completedFuture(certificates.list().stream()
+                        .flatMap(certificate -> Findings.ofCertificate(certificate, clock.instant()).stream())
+                        .toList())));
+        routes.add("GET", "/v1/status", AdminRole.VIEWER, "members, revision, and what is wrong now", call -> {
+            call.allowQuery();
+            return refresh(cluster, Duration.ZERO).thenApply(done -> AdminResponses.json(200, report(ports, cluster)));
+        });
+        routes.add("GET", "/v1/events", AdminRole.VIEWER, "the status whenever it changes", call -> {
+            call.allowQuery();
+            return refresh(cluster, MAX_AGE).thenApply(done -> AdminStreams.events("status", changes(ports, cluster)));
+        });
+        routes.add("GET", "/v1/whoami", AdminRole.VIEWER, "the caller's name and role", call -> {
+            call.allowQuery();
+            return AdminResponses.ok(new StatusReport.Identity(
+                    call.caller().name(),
+                    call.caller().roleWord(),
+                    call.caller().part()));
+        });
+    }
+
+    /** Serves this node's figures, and returns a reader for those of all nodes that reply, by name. */
+    public static Supplier<CompletionStage<Map<String, NodeResources>>> share(
+            NodeCalls calls, Supplier<NodeResources> own) {
+        calls.serve(RESOURCES, request -> CompletableFuture.completedFuture(own.get()));
+        return () -> calls.callAll(RESOURCES, 0, RESOURCES_TIMEOUT).thenApply(NodeCalls.Replies::byNode);
+    }
+
+    /** Does not wait for the parts: a slow node or disk must not delay the report of a dead endpoint. */
+    private Source<StatusReport, ?> changes(AdminServices ports, Part<ClusterReport> cluster) {
+        return Source.tick(Duration.ZERO, TICK, MAX_AGE)
+                .map(maxAge -> {
+                    refresh(cluster, maxAge);
+                    return report(ports, cluster);
+                })
+                .dropRepeated();
+    }
+
+    private CompletionStage<Void> refresh(Part<ClusterReport> cluster, Duration maxAge) {
+        return CompletableFuture.allOf(Stream.<Part<?>>concat(Stream.of(cluster, lastMinute), checks.values().stream())
+                .map(part -> part.refresh(maxAge))
+                .toArray(CompletableFuture<?>[]::new));
+    }
+
+    private StatusReport report(AdminServices ports, Part<ClusterReport> cluster) {
+        String self = ports.node().name();
+        long revision = ports.config().live().revision();
+        ClusterReport members =
+                cluster.latest.orElseGet(() -> new ClusterResource(ports, health).report(Map.of(), List.of()));
+        List<Finding> problems =
+                new ArrayList<>(Findings.ofCluster(members, ports.cluster().lost()));
+        if (!ports.config().failure().isEmpty()) {
+            problems.add(Findings.ofNode(
+                    Findings.CRITICAL,
+                    self,
+                    "configuration not applied: " + ports.config().failure()));
+        } else if (revision == 0) {
+            problems.add(Findings.ofNode(Findings.WARNING, self, "no configuration: send one with PUT /v1/config"));
+        }
+        Parts.pendingOf(ports.config().live().configuration().text())
+                .ifPresent(pending -> problems.add(Findings.ofPending(pending, clock.instant())));
+        health.outages().forEach(outage -> problems.add(Findings.ofOutage(outage)));
+        problems.addAll(Findings.ofDrained(health.endpoints()));
+        checks.forEach((name, part) -> problems.addAll(part.latest.orElseGet(
+                () -> List.of(Findings.ofNode(Findings.WARNING, self, "cannot read the " + name + " now")))));
+        problems.sort(Comparator.comparing(Finding::severity)
+                .thenComparing(finding -> finding.kind().equals("error"))
+                .thenComparing(Finding::name)
+                .thenComparing(Finding::id));
+        return new StatusReport(
+                self, ports.node().version(), revision, members.members(), problems, lastMinute.latest.orElse(null));
+    }
+
+    private static CompletionStage<LastMinute> readLastMinute(UsageService usage, Instant now) {
+        Instant from = now.minusSeconds(60).truncatedTo(ChronoUnit.MINUTES);
+        return usage.stored(
+                        new UsageService.Query(from, now, UsageService.Selection.of(Map.of()), Optional.empty(), false))
+                .thenApply(UsageReport::total)
+                .thenApply(total -> new LastMinute(
+                        Duration.between(from, now).toSeconds(),
+                        total.requests(),
+                        total.errors(),
+                        total.clientErrors(),
+                        total.p99Millis()));
+    }
+
+    /** A part of the status that takes work to read. All clients share one reading at a time. */
+    private static final class Part<T> {
+        private final Supplier<CompletionStage<T>> read;
+        private @Nullable CompletableFuture<Void> reading;
+        private long startedNanos;
+
+        /** Empty if the last reading failed. */
+        volatile Optional<T> latest = Optional.empty();
+
+        Part(Supplier<CompletionStage<T>> read) {
+            this.read = read;
+        }
+
+        synchronized CompletableFuture<Void> refresh(Duration maxAge) {
+            if (reading == null || (reading.isDone() && System.nanoTime() - startedNanos >= maxAge.toNanos())) {
+                startedNanos = System.nanoTime();
+                reading = read.get()
+                        .thenApply(Optional::of)
+                        .toCompletableFuture()
+                        .orTimeout(PART_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+                        .exceptionally(failure -> Optional.empty())
+                        .thenAccept(value -> latest = value);
+            }
+            return reading;
+        }
+    }
+}

@@ -1,0 +1,132 @@
+package io.weir.node.support;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.FileVisitResult;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.SimpleFileVisitor;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.EnumSet;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Owner-only files (0600, directories 0700) for password hashes, tokens and the like. On file systems without POSIX
+ * permissions, the mount controls access.
+ */
+public final class PrivateFiles {
+    private static final Logger LOG = LoggerFactory.getLogger(PrivateFiles.class);
+    private static final Set<PosixFilePermission> OWNER = EnumSet.of(
+            PosixFilePermission.OWNER_READ, PosixFilePermission.OWNER_WRITE, PosixFilePermission.OWNER_EXECUTE);
+
+    private PrivateFiles() {}
+
+    /** Creation attributes that make {@code file} private from the start. */
+    public static FileAttribute<?>[] attributes(Path file) {
+        return attributes(file, "rw-------");
+    }
+
+    /** Creation attributes for a private directory or executable. */
+    public static FileAttribute<?>[] executable(Path file) {
+        return attributes(file, "rwx------");
+    }
+
+    private static FileAttribute<?>[] attributes(Path file, String permissions) {
+        return hasPermissions(file)
+                ? new FileAttribute<?>[] {
+                    PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(permissions))
+                }
+                : new FileAttribute<?>[0];
+    }
+
+    private static boolean hasPermissions(Path file) {
+        return file.getFileSystem().supportedFileAttributeViews().contains("posix");
+    }
+
+    /** Creates the directory, or recursively removes other users' permissions. Failures to change them are only logged. */
+    public static void open(Path folder) throws IOException {
+        Path parent = folder.toAbsolutePath().getParent();
+        if (parent != null) {
+            Files.createDirectories(parent);
+        }
+        if (Files.notExists(folder)) {
+            Files.createDirectory(folder, executable(folder));
+        } else if (hasPermissions(folder)) {
+            restrict(folder.toRealPath());
+        }
+    }
+
+    /** Writes the file atomically, through {@code NAME.new}. On return it survives a power failure. */
+    public static void replace(Path file, ByteBuffer... content) throws IOException {
+        Path fresh = file.resolveSibling(file.getFileName() + ".new");
+        try {
+            try (FileChannel channel = FileChannel.open(
+                    fresh,
+                    Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.TRUNCATE_EXISTING),
+                    attributes(fresh))) {
+                for (ByteBuffer part : content) {
+                    while (part.hasRemaining()) {
+                        channel.write(part);
+                    }
+                }
+                channel.force(true);
+            }
+            Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+        } finally {
+            if (Files.isRegularFile(fresh)) {
+                Files.delete(fresh);
+            }
+        }
+        try (FileChannel folder =
+                FileChannel.open(file.toAbsolutePath().resolveSibling("."), StandardOpenOption.READ)) {
+            folder.force(true);
+        }
+    }
+
+    private static void restrict(Path folder) throws IOException {
+        Files.walkFileTree(folder, new SimpleFileVisitor<>() {
+            private boolean complained;
+
+            @Override
+            public FileVisitResult preVisitDirectory(Path path, BasicFileAttributes attributes) {
+                return visitFile(path, attributes);
+            }
+
+            @Override
+            public FileVisitResult visitFile(Path path, BasicFileAttributes attributes) {
+                if (!attributes.isSymbolicLink()) {
+                    try {
+                        Set<PosixFilePermission> there = Files.getPosixFilePermissions(path);
+                        if (there.retainAll(OWNER)) {
+                            Files.setPosixFilePermissions(path, there);
+                        }
+                    } catch (IOException | UnsupportedOperationException e) {
+                        complain(path, e);
+                    }
+                }
+                return FileVisitResult.CONTINUE;
+            }
+
+            @Override
+            public FileVisitResult visitFileFailed(Path path, IOException failure) {
+                complain(path, failure);
+                return FileVisitResult.CONTINUE;
+            }
+
+            private void complain(Path path, Exception failure) {
+                if (!complained) {
+                    complained = true;
+                    LOG.warn("Other users of this machine may be able to read {}: {}", path, failure.toString());
+                }
+            }
+        });
+    }
+}

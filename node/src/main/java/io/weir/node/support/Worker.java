@@ -1,0 +1,69 @@
+package io.weir.node.support;
+
+import java.time.Duration;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** A thread whose failures are logged at most once a minute. */
+public final class Worker {
+    private static final Logger LOG = LoggerFactory.getLogger(Worker.class);
+
+    private final String name;
+    private final ScheduledExecutorService thread;
+    private long quietUntilNanos = System.nanoTime();
+
+    public Worker(String name) {
+        this.name = name;
+        thread = Executors.newSingleThreadScheduledExecutor(task -> {
+            Thread made = new Thread(task, name);
+            made.setDaemon(true);
+            return made;
+        });
+    }
+
+    public <T> CompletableFuture<T> call(Callable<T> task) {
+        return CompletableFuture.completedFuture(task)
+                .thenApplyAsync(
+                        work -> {
+                            try {
+                                return work.call();
+                            } catch (Exception e) {
+                                log(e);
+                                throw new CompletionException(e);
+                            }
+                        },
+                        thread);
+    }
+
+    public void every(Duration interval, Runnable task) {
+        thread.scheduleWithFixedDelay(
+                new RepeatedTask(name, task), interval.toMillis(), interval.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    private void log(Exception failure) {
+        if (System.nanoTime() - quietUntilNanos >= 0) {
+            quietUntilNanos = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
+            LOG.warn("a task of {} failed: {}", Thread.currentThread().getName(), failure.toString());
+        }
+    }
+
+    public Executor executor() {
+        return thread;
+    }
+
+    public void stop() {
+        thread.shutdown();
+        try {
+            thread.awaitTermination(2, TimeUnit.SECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

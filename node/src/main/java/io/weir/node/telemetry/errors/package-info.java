@@ -1,5 +1,0 @@
-/** Groups failed requests, and keeps the groups on every node. */
-@NullMarked
-package io.weir.node.telemetry.errors;
-
-import org.jspecify.annotations.NullMarked;

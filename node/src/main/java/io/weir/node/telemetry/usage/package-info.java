@@ -1,5 +1,0 @@
-/** Counts requests by minute, hour and day, copies the counts to all nodes, and reports on them (docs/usage.md). */
-@NullMarked
-package io.weir.node.telemetry.usage;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,203 @@
+package io.weir.node.usage;
+
+import io.weir.node.cluster.NodeCalls;
+import io.weir.node.state.ExchangeRecord;
+import io.weir.node.support.Worker;
+import io.weir.protocol.admin.UsageReport;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+
+/** Runs the counting, storing and copying of usage, and answers queries. */
+public final class ClusterUsage implements UsageService, AutoCloseable {
+    private static final NodeCalls.Topic<Tap, byte[]> LIVE =
+            new NodeCalls.Topic<>("usage-live", Tap.class, byte[].class);
+    private static final Duration DRAIN = Duration.ofMillis(100);
+
+    /** A request is on another node's disk after two of these. */
+    private static final Duration COPY = Duration.ofSeconds(3);
+
+    /** For time zones, and clocks of other nodes that are ahead. */
+    private static final Duration MARGIN = Duration.ofDays(1);
+
+    private static final Duration COMPACT = Duration.ofMinutes(1);
+
+    private final Worker counting = new Worker("weir-usage");
+    private final Worker disk = new Worker("weir-usage-disk");
+
+    /** Reports and compaction take turns, so that memory holds only one of them, and no file expires under a report. */
+    private final Worker reports = new Worker("weir-usage-reports");
+
+    private final UsageCollector collector;
+    private final UsageStore store;
+    private final UsageReplicator replicator;
+    private final NodeCalls calls;
+    private final InstantSource clock;
+
+    record Tap(long millis, boolean own) {}
+
+    /** Answers other nodes at once; periodic work begins with {@link #start}. */
+    public ClusterUsage(Path folder, long maxBytes, NodeCalls calls, InstantSource clock) throws IOException {
+        this.calls = calls;
+        this.clock = clock;
+        collector = new UsageCollector(clock);
+        store = new UsageStore(folder, maxBytes, clock);
+        replicator = new UsageReplicator(collector, store, calls, disk);
+        calls.serve(LIVE, wanted -> counting.call(() -> collector.openTap(wanted.own))
+                .thenApplyAsync(
+                        tap -> collector.closeTap(tap).encode(),
+                        CompletableFuture.delayedExecutor(wanted.millis, TimeUnit.MILLISECONDS, counting.executor())));
+    }
+
+    public void start() {
+        counting.every(DRAIN, collector::drain);
+        disk.every(COPY, replicator::tick);
+        reports.every(COMPACT, this::compact);
+    }
+
+    CompletableFuture<Boolean> compact() {
+        return reports.call(() -> {
+            store.compact();
+            return true;
+        });
+    }
+
+    /** Takes the requests of one event loop. */
+    public Consumer<ExchangeRecord> forLoop() {
+        return collector.forLoop();
+    }
+
+    /** Requests that could not be counted. */
+    public long dropped() {
+        return collector.dropped();
+    }
+
+    /** Hands all counts to the other nodes, before this one leaves. Never fails. */
+    public CompletionStage<List<String>> handOver() {
+        return replicator.sync();
+    }
+
+    @Override
+    public CompletionStage<UsageReport> report(Query query) {
+        int damaged = store.damaged();
+        return replicator
+                .sync()
+                .thenCompose(calls::withCutOff)
+                .thenCompose(missing -> reports.call(() -> read(query, missing)))
+                .thenCompose(report ->
+                        store.damaged() == damaged ? CompletableFuture.completedFuture(report) : report(query));
+    }
+
+    @Override
+    public CompletionStage<UsageReport> stored(Query query) {
+        return reports.call(() -> read(query, List.of()));
+    }
+
+    private UsageReport read(Query query, List<String> missing) throws IOException {
+        long first = query.from().getEpochSecond();
+        long last = query.to().minusNanos(1).getEpochSecond();
+        Instant from = Instant.ofEpochSecond(store.resolutionAt(first).floor(first));
+        Instant to = Instant.ofEpochSecond(store.resolutionAt(last).ceiling(last + 1));
+        Optional<UsageGroups.Earlier> earlier = Optional.empty();
+        if (query.compare()) {
+            UnaryOperator<Instant> back = periodBefore(from, to, query.zone());
+            earlier =
+                    Optional.of(new UsageGroups.Earlier(groups(query, from, to, back), round(back.apply(from)), from));
+        }
+        ZoneId labels = query.step().equals(Optional.of(Step.DAY)) ? query.zone() : ZoneOffset.UTC;
+        return groups(query, from, to, time -> time)
+                .report(from, to, query.step().map(step -> labels), earlier, missing);
+    }
+
+    /** Whole days are shifted in the calendar, because a change of daylight saving time gives them different lengths. */
+    private static UnaryOperator<Instant> periodBefore(Instant from, Instant to, ZoneId zone) {
+        if (Step.DAY.start(from, zone).equals(from) && Step.DAY.start(to, zone).equals(to)) {
+            long days = ChronoUnit.DAYS.between(from.atZone(zone), to.atZone(zone));
+            return time -> time.atZone(zone).minusDays(days).toInstant();
+        }
+        return time -> time.minus(Duration.between(from, to));
+    }
+
+    /** @param shift from a time of the report to the time that is counted for it */
+    private UsageGroups groups(Query query, Instant from, Instant to, UnaryOperator<Instant> shift) throws IOException {
+        UsageGroups groups = new UsageGroups(query.selection());
+        if (query.step().isEmpty()) {
+            add(groups, UsageGroups.NO_TIME, shift.apply(from), shift.apply(to));
+            return groups;
+        }
+        Step step = query.step().get();
+        // Only the steps that can have counts are visited, however long the period is.
+        Duration ahead = Duration.between(shift.apply(from), from);
+        Instant oldest = keptSince(Step.DAY).minus(MARGIN).plus(ahead);
+        Instant end = earliest(to, clock.instant().plus(MARGIN).plus(ahead));
+        for (Instant start = from.isBefore(oldest) ? oldest : from; start.isBefore(end); ) {
+            Instant label = step.start(start, query.zone());
+            Instant next = step.next(start, query.zone());
+            add(groups, label.getEpochSecond(), shift.apply(start), shift.apply(earliest(next, to)));
+            start = next;
+        }
+        return groups;
+    }
+
+    private static Instant earliest(Instant one, Instant other) {
+        return one.isBefore(other) ? one : other;
+    }
+
+    private void add(UsageGroups groups, long label, Instant from, Instant to) throws IOException {
+        for (UsageStore.Segment segment :
+                store.covering(round(from).getEpochSecond(), round(to).getEpochSecond(), Step.DAY)) {
+            Optional<UsageStore.Content> content = store.get(segment);
+            if (content.isPresent()) {
+                groups.add(label, content.get().bytes());
+            }
+        }
+    }
+
+    @Override
+    public CompletionStage<UsageReport> live(Selection selection, Duration length) {
+        return live(selection, length, false);
+    }
+
+    @Override
+    public CompletionStage<UsageReport> watch(Selection selection, Duration length) {
+        return live(selection, length, true);
+    }
+
+    private CompletionStage<UsageReport> live(Selection selection, Duration length, boolean own) {
+        Instant from = clock.instant().truncatedTo(ChronoUnit.MILLIS);
+        return calls.callAll(LIVE, new Tap(length.toMillis(), own), length.plusSeconds(2))
+                .thenCompose(replies -> reports.call(() -> {
+                    UsageGroups groups = new UsageGroups(selection);
+                    for (byte[] table : replies.byNode().values()) {
+                        groups.add(UsageGroups.NO_TIME, table);
+                    }
+                    return groups.report(
+                            from, from.plus(length), Optional.empty(), Optional.empty(), replies.missing());
+                }));
+    }
+
+    @Override
+    public Instant keptSince(Step step) {
+        return Instant.ofEpochSecond(store.keptSince(step));
+    }
+
+    /** Saves the last counts. Call after the event loops have stopped. */
+    @Override
+    public void close() {
+        replicator.save();
+        Stream.of(counting, reports, disk).forEach(Worker::stop);
+    }
+}

@@ -1,0 +1,108 @@
+package io.weir.node.usage;
+
+import io.weir.node.usage.UsageService.Step;
+import io.weir.node.usage.UsageStore.Content;
+import io.weir.node.usage.UsageStore.Segment;
+import java.security.SecureRandom;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+
+/** Counts this node's requests by minute, away from the event loops. Thread-safe; never waits for the disk. */
+final class UsageCollector {
+    /** Of minutes that wait for a disk that fails. */
+    private static final int MAX_UNSAVED_BYTES = 16 << 20;
+
+    private static final int MAX_TAPS = 16;
+
+    private final InstantSource clock;
+    private final List<UsageQueue> queues = new CopyOnWriteArrayList<>();
+    private final List<UsageTable> taps = new ArrayList<>();
+    private final List<Content> unsaved = new ArrayList<>();
+    private UsageTable current = new UsageTable();
+    private long minute;
+    private long encodedRequests;
+    private long lost;
+
+    /** Nothing else ever counts under this number, not even this node after a restart. */
+    private long origin = newOrigin();
+
+    UsageCollector(InstantSource clock) {
+        this.clock = clock;
+    }
+
+    private static long newOrigin() {
+        return new SecureRandom().nextLong() >>> 1;
+    }
+
+    UsageQueue forLoop() {
+        UsageQueue queue = new UsageQueue();
+        queues.add(queue);
+        return queue;
+    }
+
+    synchronized void drain() {
+        long now = Step.MINUTE.floor(clock.instant().getEpochSecond());
+        if (now != minute) {
+            encode();
+            origin = now < minute ? newOrigin() : origin; // a clock that was set back must not overwrite a minute
+            minute = now;
+            current = new UsageTable();
+            encodedRequests = 0;
+        }
+        queues.forEach(queue -> queue.drain(this::add));
+    }
+
+    private void add(UsageTable.Key key, long bytesIn, long bytesOut, long micros) {
+        current.add(key.with("", key.consumer()), bytesIn, bytesOut, micros);
+        for (int i = 0; i < taps.size(); i++) {
+            taps.get(i).add(key, bytesIn, bytesOut, micros);
+        }
+    }
+
+    private void encode() {
+        if (current.requests() == encodedRequests) {
+            return;
+        }
+        encodedRequests = current.requests();
+        unsaved.removeIf(old -> old.segment().start() == minute && old.segment().origin() == origin);
+        while (unsaved.stream().mapToLong(old -> old.bytes().length).sum() > MAX_UNSAVED_BYTES) {
+            lost += unsaved.remove(0).segment().requests();
+        }
+        unsaved.add(new Content(new Segment(Step.MINUTE, minute, origin, encodedRequests), current.encode()));
+    }
+
+    /** The minutes that have changed since they were {@link #saved}, up to this moment. */
+    synchronized List<Content> unsaved() {
+        drain();
+        encode();
+        return List.copyOf(unsaved);
+    }
+
+    synchronized void saved(Content content) {
+        unsaved.remove(content);
+    }
+
+    /** A table that also gets the requests from now on, with their endpoints. */
+    synchronized UsageTable openTap(boolean always) {
+        if (taps.size() >= MAX_TAPS && !always) {
+            throw new IllegalStateException("too many live reports at once");
+        }
+        drain();
+        UsageTable tap = new UsageTable();
+        taps.add(tap);
+        return tap;
+    }
+
+    synchronized UsageTable closeTap(UsageTable tap) {
+        drain();
+        taps.remove(tap);
+        return tap;
+    }
+
+    /** Requests that could not be counted. */
+    synchronized long dropped() {
+        return lost + queues.stream().mapToLong(UsageQueue::dropped).sum();
+    }
+}

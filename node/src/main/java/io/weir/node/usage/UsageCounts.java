@@ -1,0 +1,120 @@
+package io.weir.node.usage;
+
+import static com.datadoghq.sketch.ddsketch.encoding.VarEncodingHelper.decodeUnsignedVarLong;
+import static com.datadoghq.sketch.ddsketch.encoding.VarEncodingHelper.encodeUnsignedVarLong;
+
+import com.datadoghq.sketch.ddsketch.DDSketch;
+import com.datadoghq.sketch.ddsketch.encoding.Input;
+import com.datadoghq.sketch.ddsketch.encoding.Output;
+import com.datadoghq.sketch.ddsketch.mapping.CubicallyInterpolatedMapping;
+import com.datadoghq.sketch.ddsketch.mapping.IndexMapping;
+import com.datadoghq.sketch.ddsketch.store.UnboundedSizeDenseStore;
+import io.weir.protocol.admin.UsageReport;
+import java.io.IOException;
+import java.util.Arrays;
+
+/**
+ * Sums of requests, with their latencies as the bins of a DDSketch. The bins are packed into one array, because most rows have few and
+ * the library's stores take hundreds of bytes. Not thread-safe.
+ */
+final class UsageCounts {
+    /** Of microseconds, to within 2 %. Part of the stored format. */
+    private static final IndexMapping MAPPING = new CubicallyInterpolatedMapping(0.02);
+
+    private static final int COUNT_BITS = 52;
+    private static final long COUNT_MASK = (1L << COUNT_BITS) - 1;
+
+    long requests;
+    private long bytesIn;
+    private long bytesOut;
+    private long micros;
+
+    /** Ascending; the index in the high bits, the count in the low ones. */
+    private long[] bins = new long[1];
+
+    private int used;
+
+    void add(long in, long out, long latencyMicros) {
+        requests++;
+        bytesIn += in;
+        bytesOut += out;
+        micros += latencyMicros;
+        addToBin(MAPPING.index((double) Math.max(1, latencyMicros)), 1);
+    }
+
+    void add(UsageCounts other) {
+        requests += other.requests;
+        bytesIn += other.bytesIn;
+        bytesOut += other.bytesOut;
+        micros += other.micros;
+        for (int i = 0; i < other.used; i++) {
+            addToBin(other.bins[i] >>> COUNT_BITS, other.bins[i] & COUNT_MASK);
+        }
+    }
+
+    private void addToBin(long index, long count) {
+        int at = -Arrays.binarySearch(bins, 0, used, index << COUNT_BITS) - 1; // never found: no bin is empty
+        if (at == used || bins[at] >>> COUNT_BITS != index) {
+            bins = used < bins.length ? bins : Arrays.copyOf(bins, used + used / 4 + 2);
+            System.arraycopy(bins, at, bins, at + 1, used++ - at);
+            bins[at] = index << COUNT_BITS;
+        }
+        bins[at] += count;
+    }
+
+    UsageReport.Figures figures(long errors, long clientErrors) {
+        DDSketch sketch = new DDSketch(MAPPING, UnboundedSizeDenseStore::new);
+        for (int i = 0; i < used; i++) {
+            sketch.getPositiveValueStore().add((int) (bins[i] >>> COUNT_BITS), bins[i] & COUNT_MASK);
+        }
+        return new UsageReport.Figures(
+                requests,
+                errors,
+                clientErrors,
+                bytesIn,
+                bytesOut,
+                millis(micros / (double) Math.max(1, requests)),
+                percentile(sketch, 50),
+                percentile(sketch, 90),
+                percentile(sketch, 95),
+                percentile(sketch, 99));
+    }
+
+    /** By nearest rank. The library rounds ranks down, which would hide the slowest of a few requests. */
+    private double percentile(DDSketch sketch, int percent) {
+        long rank = (requests * percent + 99) / 100;
+        return requests == 0 ? 0 : millis(sketch.getValueAtQuantile(Math.min(1, (rank - 0.5) / (requests - 1))));
+    }
+
+    private static double millis(double micros) {
+        return Math.rint(micros) / 1000;
+    }
+
+    void write(Output out) throws IOException {
+        encodeUnsignedVarLong(out, bytesIn);
+        encodeUnsignedVarLong(out, bytesOut);
+        encodeUnsignedVarLong(out, micros);
+        encodeUnsignedVarLong(out, used);
+        for (int i = 0; i < used; i++) {
+            encodeUnsignedVarLong(out, (bins[i] >>> COUNT_BITS) - (i == 0 ? 0 : bins[i - 1] >>> COUNT_BITS));
+            encodeUnsignedVarLong(out, bins[i] & COUNT_MASK);
+        }
+    }
+
+    static UsageCounts read(Input in) throws IOException {
+        UsageCounts counts = new UsageCounts();
+        counts.bytesIn = decodeUnsignedVarLong(in);
+        counts.bytesOut = decodeUnsignedVarLong(in);
+        counts.micros = decodeUnsignedVarLong(in);
+        counts.used = (int) decodeUnsignedVarLong(in);
+        counts.bins = new long[counts.used];
+        long index = 0;
+        for (int i = 0; i < counts.used; i++) {
+            index += decodeUnsignedVarLong(in);
+            long count = decodeUnsignedVarLong(in);
+            counts.bins[i] = index << COUNT_BITS | count;
+            counts.requests += count;
+        }
+        return counts;
+    }
+}

@@ -1,0 +1,161 @@
+package io.weir.node.usage;
+
+import static io.weir.node.usage.UsageService.OTHER;
+
+import io.weir.config.model.EnumNames;
+import io.weir.node.usage.UsageService.Dimension;
+import io.weir.node.usage.UsageService.Selection;
+import io.weir.protocol.admin.UsageReport;
+import io.weir.protocol.admin.UsageReport.Figures;
+import io.weir.protocol.admin.UsageReport.Row;
+import java.io.IOException;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.time.format.DateTimeFormatter;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Filters, groups and ranks the rows of one report. Not thread-safe. */
+final class UsageGroups {
+    static final long NO_TIME = Long.MIN_VALUE;
+
+    /** Bounds the memory of a report. Further groups are merged. */
+    private static final int MAX_GROUPS = 50_000;
+
+    private static final Sum NOTHING = new Sum();
+
+    private final Selection selection;
+    private final Map<Group, Sum> groups = new HashMap<>();
+    private final Sum total = new Sum();
+    private long merged;
+
+    private record Group(long time, List<String> values) {}
+
+    private static final class Sum {
+        final UsageCounts counts = new UsageCounts();
+        long errors;
+        long clientErrors;
+
+        void add(String status, UsageCounts more) {
+            counts.add(more);
+            errors += status.equals("5xx") ? more.requests : 0;
+            clientErrors += status.equals("4xx") ? more.requests : 0;
+        }
+
+        Figures figures() {
+            return counts.figures(errors, clientErrors);
+        }
+    }
+
+    UsageGroups(Selection selection) {
+        this.selection = selection;
+    }
+
+    /** @param time the start of the table's step, or {@link #NO_TIME} */
+    void add(long time, byte[] table) throws IOException {
+        UsageTable.read(table, selection.uses(Dimension.CONSUMER), (key, counts) -> add(time, key, counts));
+    }
+
+    private void add(long time, UsageTable.Key key, UsageCounts counts) {
+        boolean unknown = false;
+        for (Map.Entry<Dimension, String> wanted : selection.where().entrySet()) {
+            String value = key.get(wanted.getKey());
+            if (!value.equals(wanted.getValue())) {
+                if (!value.equals(OTHER)) {
+                    return;
+                }
+                unknown = true;
+            }
+        }
+        List<String> values = selection.by().stream().map(key::get).toList();
+        if (groups.size() >= MAX_GROUPS && !groups.containsKey(new Group(time, values))) {
+            values = Collections.nCopies(values.size(), OTHER);
+        }
+        merged += unknown || values.contains(OTHER) ? counts.requests : 0;
+        if (!unknown) {
+            total.add(key.status(), counts);
+            groups.computeIfAbsent(new Group(NO_TIME, values), any -> new Sum()).add(key.status(), counts);
+            if (time != NO_TIME) {
+                groups.computeIfAbsent(new Group(time, values), any -> new Sum())
+                        .add(key.status(), counts);
+            }
+        }
+    }
+
+    /** The counts of an earlier period, with the times of the steps that they are compared with. */
+    record Earlier(UsageGroups groups, Instant from, Instant to) {}
+
+    /** @param zone in which the times of steps are written; empty for a report without steps */
+    UsageReport report(
+            Instant from, Instant to, Optional<ZoneId> zone, Optional<Earlier> earlier, List<String> missing) {
+        // A key that has fallen silent is what a comparison is looked at for.
+        earlier.ifPresent(before -> before.groups.groups.keySet().forEach(group -> groups.putIfAbsent(group, NOTHING)));
+        Map<List<String>, Integer> ranks = ranks();
+        List<Group> all = groups.keySet().stream()
+                .filter(group -> (group.time != NO_TIME) == zone.isPresent())
+                .toList();
+        List<Row> rows = all.stream()
+                .filter(group -> ranks.containsKey(group.values))
+                .sorted(Comparator.comparingLong(Group::time)
+                        .thenComparing(group -> ranks.getOrDefault(group.values, 0)))
+                .map(group -> new Row(
+                        zone.map(id -> Instant.ofEpochSecond(group.time).atZone(id))
+                                .map(DateTimeFormatter.ISO_OFFSET_DATE_TIME::format)
+                                .orElse(null),
+                        key(group),
+                        figures(group),
+                        earlier.map(before -> before.groups.figures(group)).orElse(null)))
+                .toList();
+        return new UsageReport(
+                from.toString(),
+                to.toString(),
+                total.figures(),
+                earlier.map(before -> new UsageReport.Previous(
+                                before.from.toString(), before.to.toString(), before.groups.total.figures()))
+                        .orElse(null),
+                rows,
+                all.size() - rows.size(),
+                merged,
+                missing,
+                List.of());
+    }
+
+    private Figures figures(Group group) {
+        return groups.getOrDefault(group, NOTHING).figures();
+    }
+
+    /** The top keys over the whole period. Ties go by name, so that all nodes give the same order. */
+    private Map<List<String>, Integer> ranks() {
+        record Scored(List<String> values, String name, double score) {}
+        Map<List<String>, Integer> ranks = new HashMap<>();
+        groups.keySet().stream()
+                .filter(group -> group.time == NO_TIME)
+                .map(group -> new Scored(group.values, String.join("\n", group.values), score(figures(group))))
+                .sorted(Comparator.comparingDouble(Scored::score).reversed().thenComparing(Scored::name))
+                .limit(selection.top())
+                .forEachOrdered(scored -> ranks.put(scored.values, ranks.size()));
+        return ranks;
+    }
+
+    private double score(Figures figures) {
+        return switch (selection.sort()) {
+            case REQUESTS -> (double) figures.requests();
+            case ERRORS -> (double) figures.errors();
+            case BYTES -> (double) (figures.bytesIn() + figures.bytesOut());
+            case P99 -> figures.p99Millis();
+        };
+    }
+
+    private Map<String, String> key(Group group) {
+        Map<String, String> key = new LinkedHashMap<>();
+        for (int i = 0; i < group.values.size(); i++) {
+            key.put(EnumNames.of(selection.by().get(i)), group.values.get(i));
+        }
+        return key;
+    }
+}

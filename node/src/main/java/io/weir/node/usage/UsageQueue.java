@@ -1,0 +1,113 @@
+package io.weir.node.usage;
+
+import static io.weir.node.usage.UsageService.OTHER;
+
+import io.weir.node.state.EndpointPlan;
+import io.weir.node.state.ExchangeRecord;
+import io.weir.node.state.RoutePlan;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+
+/** Passes ended requests from one event loop to one reader. It allocates only while the reader falls behind. */
+final class UsageQueue implements Consumer<ExchangeRecord> {
+    private static final int CHUNK = 1024;
+
+    /** About 20 MB, and seconds of the highest load. */
+    static final int MAX_WAITING = 256 * CHUNK;
+
+    private static final int MAX_SPARE = 16;
+    private static final int MAX_CONSUMER_LENGTH = 256;
+    private static final String[] CLASSES = {"", "1xx", "2xx", "3xx", "4xx", "5xx"};
+
+    private final Queue<Chunk> spare = new ConcurrentLinkedQueue<>();
+    private final AtomicLong written = new AtomicLong();
+    private final AtomicLong dropped = new AtomicLong();
+    private Chunk writing = new Chunk();
+    private Chunk reading = writing;
+    private volatile long read;
+
+    interface Reader {
+        void add(UsageTable.Key key, long bytesIn, long bytesOut, long micros);
+    }
+
+    private static final class Chunk {
+        static final int TEXTS = 7;
+        static final int NUMBERS = 3;
+
+        final String[] texts = new String[CHUNK * TEXTS];
+        final long[] numbers = new long[CHUNK * NUMBERS];
+        Chunk next = this;
+    }
+
+    @Override
+    public void accept(ExchangeRecord exchange) {
+        long position = written.getPlain();
+        if (position - read >= MAX_WAITING) {
+            dropped.incrementAndGet();
+            return;
+        }
+        int slot = (int) (position % CHUNK);
+        writeKey(exchange, writing.texts, slot * Chunk.TEXTS);
+        int at = slot * Chunk.NUMBERS;
+        writing.numbers[at] = exchange.bytesIn;
+        writing.numbers[at + 1] = exchange.bytesOut;
+        writing.numbers[at + 2] = exchange.startNanos == 0 ? 0 : exchange.latencyNanos();
+        if (slot == CHUNK - 1) {
+            Chunk free = spare.poll();
+            writing.next = free == null ? new Chunk() : free;
+            writing = writing.next;
+        }
+        written.setRelease(position + 1);
+    }
+
+    private static void writeKey(ExchangeRecord exchange, String[] texts, int at) {
+        RoutePlan route = exchange.route;
+        EndpointPlan endpoint = exchange.endpoint;
+        int status =
+                exchange.grpcCode == null || exchange.status != 200 ? exchange.status : exchange.grpcCode.httpStatus();
+        status = exchange.isCutOff() ? 502 : status;
+        texts[at] = route == null ? "" : Objects.requireNonNullElse(route.api(), "");
+        texts[at + 1] = route == null ? "" : route.name();
+        texts[at + 2] = endpoint != null
+                ? endpoint.upstream()
+                : route != null && status >= 500 && route.targets().upstreams().length == 1
+                        ? route.targets().upstreams()[0].name()
+                        : "";
+        texts[at + 3] = endpoint == null ? "" : endpoint.id();
+        texts[at + 4] = exchange.consumer == null ? "" : exchange.consumer.name();
+        texts[at + 5] = exchange.head == null ? "" : exchange.head.method().name();
+        texts[at + 6] = CLASSES[Math.min(5, status / 100)];
+    }
+
+    /** One thread at a time. */
+    void drain(Reader to) {
+        long end = written.getAcquire();
+        for (long position = read; position < end; position++) {
+            int slot = (int) (position % CHUNK);
+            String[] texts = reading.texts;
+            int at = slot * Chunk.TEXTS;
+            String consumer = texts[at + 4].length() > MAX_CONSUMER_LENGTH ? OTHER : texts[at + 4];
+            UsageTable.Key key = new UsageTable.Key(
+                    texts[at], texts[at + 1], texts[at + 2], texts[at + 3], consumer, texts[at + 5], texts[at + 6]);
+            at = slot * Chunk.NUMBERS;
+            to.add(key, reading.numbers[at], reading.numbers[at + 1], Math.max(0, reading.numbers[at + 2] / 1000));
+            if (slot == CHUNK - 1) {
+                Chunk done = reading;
+                reading = done.next;
+                done.next = done;
+                read = position + 1;
+                if (spare.size() < MAX_SPARE) {
+                    spare.add(done);
+                }
+            }
+        }
+        read = end;
+    }
+
+    long dropped() {
+        return dropped.get();
+    }
+}

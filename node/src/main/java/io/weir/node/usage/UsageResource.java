@@ -1,0 +1,275 @@
+package io.weir.node.usage;
+
+import static io.weir.node.usage.UsageService.OTHER;
+
+import io.weir.config.model.EnumNames;
+import io.weir.config.parse.Units;
+import io.weir.node.admin.AdminException;
+import io.weir.node.admin.AdminExtension;
+import io.weir.node.admin.AdminRequest;
+import io.weir.node.admin.AdminResponses;
+import io.weir.node.admin.AdminRole;
+import io.weir.node.admin.AdminRoutes;
+import io.weir.node.admin.AdminServices;
+import io.weir.node.usage.UsageService.Dimension;
+import io.weir.node.usage.UsageService.Selection;
+import io.weir.node.usage.UsageService.Step;
+import io.weir.protocol.admin.UsageReport;
+import io.weir.protocol.admin.UsageReport.Figures;
+import io.weir.protocol.http.value.Unicode;
+import java.time.DateTimeException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.LocalDate;
+import java.time.OffsetDateTime;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.http.javadsl.model.ContentTypes;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+
+/** {@code /v1/usage}: reports on the requests of all nodes, as JSON or CSV. */
+public final class UsageResource implements AdminExtension {
+    private static final List<Dimension> LIVE = List.of(Dimension.values());
+    private static final List<Dimension> STORED =
+            LIVE.stream().filter(dimension -> dimension != Dimension.ENDPOINT).toList();
+    private static final List<String> FIGURES = List.of(
+            "requests",
+            "errors",
+            "clientErrors",
+            "bytesIn",
+            "bytesOut",
+            "meanMillis",
+            "p50Millis",
+            "p90Millis",
+            "p95Millis",
+            "p99Millis");
+    private static final Instant LATEST = Instant.parse("9999-12-31T00:00:00Z");
+
+    private enum Format {
+        JSON,
+        CSV
+    }
+
+    private final UsageService usage;
+    private final NameCheck names;
+    private final InstantSource clock;
+
+    public UsageResource(UsageService usage, NameCheck names, InstantSource clock) {
+        this.names = names;
+        this.usage = usage;
+        this.clock = clock;
+    }
+
+    @Override
+    public void register(AdminRoutes routes, AdminServices ports, ActorSystem<?> system) {
+
+        routes.add(
+                        "GET",
+                        "/v1/usage",
+                        AdminRole.VIEWER,
+                        "requests, errors, bytes and latency of all nodes in a period",
+                        call -> report(call, names))
+                .add(
+                        "GET",
+                        "/v1/usage/live",
+                        AdminRole.VIEWER,
+                        "the same for the next seconds",
+                        call -> live(call, names));
+    }
+
+    private CompletionStage<HttpResponse> report(AdminRequest call, NameCheck names) {
+        Selection selection = selection(call, STORED, "from", "to", "step", "compare", "format", "zone");
+        Instant now = clock.instant();
+        Optional<Step> step = call.query("step").map(text -> word("step", text, List.of(Step.values())));
+        String first = call.query("from").orElse("");
+        String last = call.query("to").orElse("now");
+        ZoneId zone = zone(call);
+        Instant to = time("to", last, now, zone);
+        Instant from = call.query("from").isPresent() ? time("from", first, now, zone) : to.minus(Duration.ofHours(1));
+        if (!from.isBefore(to)) {
+            throw AdminException.badRequest("from", "The period is empty.", "a time before " + to);
+        }
+        // A time such as 24h is not meant to the minute, so it selects whole steps. The present includes the unfinished
+        // one.
+        Step whole = step.orElse(Step.MINUTE);
+        from = isDate(first) || (first.isEmpty() && isDate(last)) ? from : whole.start(from, zone);
+        to = isDate(last) ? to : to.equals(now) ? whole.next(to, zone) : whole.start(to, zone);
+        UsageService.Query query =
+                new UsageService.Query(usage.round(from), usage.round(to), selection, step, call.flag("compare"), zone);
+        step.filter(wanted -> wanted != Step.DAY).ifPresent(wanted -> checkKept(query, wanted));
+        Format format = call.query("format")
+                .map(text -> word("format", text, List.of(Format.values())))
+                .orElse(call.header("Accept").orElse("").startsWith("text/csv") ? Format.CSV : Format.JSON);
+        return usage.report(query)
+                .thenCompose(report -> checked(call, names, report))
+                .thenApply(report -> format == Format.JSON
+                        ? AdminResponses.json(200, report)
+                        : NameCheck.withHeader(csvResponse(query, report), report.unknown()));
+    }
+
+    private static CompletionStage<UsageReport> checked(AdminRequest call, NameCheck names, UsageReport report) {
+        return names.ofFilters(call, !report.rows().isEmpty(), Instant.parse(report.from()))
+                .thenApply(report::withUnknown);
+    }
+
+    /** Whether the text is a date, with or without a time. */
+    private static boolean isDate(String text) {
+        return text.matches("\\d{4}-.*");
+    }
+
+    /** The parameter {@code zone}, or else the offset of {@code from}, or of {@code to}. */
+    public static ZoneId zone(AdminRequest call) {
+        Optional<String> zone = call.query("zone").map(text -> text.replace(' ', '+'));
+        try {
+            return zone.map(ZoneId::of)
+                    .or(() -> call.query("from").or(() -> call.query("to")).flatMap(UsageResource::offset))
+                    .orElse(ZoneOffset.UTC);
+        } catch (DateTimeException e) {
+            throw AdminException.invalidValue("zone", zone.orElse(""), "a time zone such as Europe/Berlin or +06:00");
+        }
+    }
+
+    private static Optional<ZoneId> offset(String time) {
+        try {
+            return Optional.of(OffsetDateTime.parse(time.replace(' ', '+')).getOffset());
+        } catch (DateTimeException e) {
+            return Optional.empty();
+        }
+    }
+
+    private void checkKept(UsageService.Query query, Step step) {
+        long from = step.floor(query.from().getEpochSecond());
+        long first = query.compare() ? 2 * from - step.ceiling(query.to().getEpochSecond()) : from;
+        if (first < usage.keptSince(step).getEpochSecond()) {
+            throw AdminException.badRequest(
+                    "step",
+                    "Usage by " + EnumNames.of(step) + " is kept from " + usage.keptSince(step) + " on.",
+                    "a longer step or a later period");
+        }
+    }
+
+    private CompletionStage<HttpResponse> live(AdminRequest call, NameCheck names) {
+        Selection selection = selection(call, LIVE, "seconds");
+        return usage.live(selection, Duration.ofSeconds(call.number("seconds", 1, 10, 1)))
+                .thenCompose(report -> checked(call, names, report))
+                .thenApply(report -> AdminResponses.json(200, report));
+    }
+
+    private static Selection selection(AdminRequest call, List<Dimension> dimensions, String... others) {
+        call.allowQuery(Stream.of(
+                        Stream.of(others),
+                        Stream.of("by", "sort", "top"),
+                        dimensions.stream().map(EnumNames::of))
+                .flatMap(names -> names)
+                .toArray(String[]::new));
+        call.rejectRepeatedQuery();
+        Map<Dimension, String> where = new EnumMap<>(Dimension.class);
+        dimensions.forEach(dimension ->
+                call.query(EnumNames.of(dimension)).ifPresent(value -> where.put(dimension, Unicode.normalize(value))));
+        where.computeIfPresent(
+                Dimension.METHOD,
+                (dimension, method) -> method.equals(OTHER) ? method : method.toUpperCase(Locale.ROOT));
+        if (!where.getOrDefault(Dimension.STATUS, "").matches("([1-5]xx)?")) {
+            throw AdminException.badRequest("status", "Usage is counted by status class.", "1xx, 2xx, 3xx, 4xx or 5xx");
+        }
+        return new Selection(
+                Stream.of(call.query("by").orElse("").split(",", -1))
+                        .filter(text -> !text.isBlank())
+                        .map(text -> word("by", text.strip(), dimensions))
+                        .distinct()
+                        .toList(),
+                where,
+                word("sort", call.query("sort").orElse("requests"), List.of(UsageService.Sort.values())),
+                call.number("top", 1, 50_000, Integer.MAX_VALUE));
+    }
+
+    private static <E extends Enum<E>> E word(String field, String text, List<E> words) {
+        return words.stream()
+                .filter(word -> EnumNames.of(word).equals(text))
+                .findFirst()
+                .orElseThrow(() -> AdminException.invalidValue(
+                        field, text, words.stream().map(EnumNames::of).collect(Collectors.joining(", "))));
+    }
+
+    /** Reads a time, a date in {@code zone}, or how long ago. */
+    public static Instant time(String field, String text, Instant now, ZoneId zone) {
+        try {
+            Optional<Duration> ago = text.equals("now")
+                    ? Optional.of(Duration.ZERO)
+                    : text.matches("-?\\d{1,4}d")
+                            ? Optional.of(Duration.parse("P" + text).abs())
+                            : Units.duration(text.replaceFirst("^-", ""));
+            // A plus sign that was not percent-encoded arrives as a space.
+            Instant time = ago.map(now::minus)
+                    .orElseGet(() -> text.contains("T")
+                            ? OffsetDateTime.parse(text.replace(' ', '+')).toInstant()
+                            : LocalDate.parse(text).atStartOfDay(zone).toInstant());
+            if (!time.isBefore(Instant.EPOCH) && time.isBefore(LATEST)) {
+                return time;
+            }
+        } catch (DateTimeException e) {
+            // Reported below.
+        }
+        throw AdminException.badRequest(
+                field,
+                "\"" + text + "\" is not a time.",
+                "a time such as 2026-12-01T14:00:00Z, a date, or how long ago, such as 24h");
+    }
+
+    private static HttpResponse csvResponse(UsageService.Query query, UsageReport report) {
+        List<String> head = new ArrayList<>();
+        query.step().ifPresent(step -> head.add("time"));
+        query.selection().by().forEach(dimension -> head.add(EnumNames.of(dimension)));
+        head.addAll(FIGURES);
+        if (query.compare()) {
+            FIGURES.forEach(name -> head.add("previous." + name));
+        }
+        StringBuilder csv = new StringBuilder(String.join(",", head)).append("\r\n");
+        for (UsageReport.Row row : report.rows()) {
+            csv.append(Stream.of(
+                            Stream.ofNullable(row.time()),
+                            row.key().values().stream().map(UsageResource::cell),
+                            cells(row.figures()),
+                            Stream.ofNullable(row.previous()).flatMap(UsageResource::cells))
+                    .flatMap(cells -> cells)
+                    .collect(Collectors.joining(",", "", "\r\n")));
+        }
+        HttpResponse response = AdminResponses.text(200, ContentTypes.TEXT_CSV_UTF8, csv.toString())
+                .addHeader(AdminResponses.header("Weir-Period", report.from() + "/" + report.to()));
+        return report.missing().isEmpty()
+                ? response
+                : response.addHeader(AdminResponses.header("Weir-Missing", String.join(", ", report.missing())));
+    }
+
+    private static Stream<String> cells(Figures figures) {
+        return Stream.<Number>of(
+                        figures.requests(),
+                        figures.errors(),
+                        figures.clientErrors(),
+                        figures.bytesIn(),
+                        figures.bytesOut(),
+                        figures.meanMillis(),
+                        figures.p50Millis(),
+                        figures.p90Millis(),
+                        figures.p95Millis(),
+                        figures.p99Millis())
+                .map(Number::toString);
+    }
+
+    /** Spreadsheets run text that starts like a formula. Some also split cells at semicolons, whatever the quotes say. */
+    private static String cell(String text) {
+        String safe = text.replaceAll("(^|[;\t\r\n])(?=[ \"]*[-=+@])", "$1'");
+        return safe.matches("[\\w./:()-]*") ? safe : '"' + safe.replace("\"", "\"\"") + '"';
+    }
+}

@@ -1,0 +1,293 @@
+package io.weir.node.usage;
+
+import io.weir.config.model.EnumNames;
+import io.weir.node.support.PrivateFiles;
+import io.weir.node.usage.UsageService.Step;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.EnumMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * This node's copy of the counts of all nodes: one file for each period and origin. Counts only grow, so of two copies the one with more
+ * requests is the newer, and copying is idempotent. Every node sums up hours and days itself, also for origins that are gone.
+ * Thread-safe; blocks on the disk.
+ */
+final class UsageStore {
+    private static final Logger LOG = LoggerFactory.getLogger(UsageStore.class);
+
+    /** The suffix has the version of the format. */
+    private static final Pattern NAME =
+            Pattern.compile("(MINUTE|HOUR|DAY)-(\\d{1,18})-([0-9a-f]{1,16})-(\\d{1,18})\\.usage1");
+
+    private static final Map<Step, Long> KEPT_DAYS = Map.of(Step.MINUTE, 1L, Step.HOUR, 90L, Step.DAY, 731L);
+    private static final int BLOCK_BYTES = 4096;
+    private static final int MAX_LISTED = 2_000;
+
+    private final Path folder;
+    private final long maxBytes;
+    private final InstantSource clock;
+    private final Map<Step, NavigableMap<Long, Map<Long, Stored>>> periods = new EnumMap<>(Step.class);
+    private final NavigableMap<Long, Segment> changes = new TreeMap<>();
+    private final Map<Step, Long> trimmedUntil = new ConcurrentHashMap<>();
+    private final long epoch = new SecureRandom().nextLong();
+    private long sequence;
+    private volatile int damaged;
+
+    /** @param start in seconds since 1970 */
+    record Segment(Step step, long start, long origin, long requests) {}
+
+    @SuppressWarnings("ArrayRecordComponent") // compared by identity
+    record Content(Segment segment, byte[] bytes) {}
+
+    /** A position in the changes of one store since it was opened. */
+    record Cursor(long epoch, long sequence) {}
+
+    record Listing(List<Segment> segments, Cursor next, boolean more) {}
+
+    private record Stored(Segment segment, long bytes, long sequence) {}
+
+    UsageStore(Path folder, long maxBytes, InstantSource clock) throws IOException {
+        this.folder = folder;
+        this.maxBytes = maxBytes;
+        this.clock = clock;
+        PrivateFiles.open(folder);
+        try (Stream<Path> files = Files.list(folder)) {
+            for (Path file : files.toList()) {
+                open(file);
+            }
+        }
+        for (Step step : List.of(Step.MINUTE, Step.HOUR)) {
+            Step longer = longer(step);
+            Long without = of(longer).lowerKey(of(step).isEmpty() ? Long.MAX_VALUE : longer.floor(of(step).firstKey()));
+            trimmedUntil.put(step, without == null ? 0 : Math.min(without + longer.seconds, longer.floor(now())));
+        }
+    }
+
+    private void open(Path file) throws IOException {
+        Matcher name = NAME.matcher(file.getFileName().toString());
+        if (name.matches()) {
+            Segment segment = new Segment(
+                    Step.valueOf(name.group(1)),
+                    Long.parseLong(name.group(2)),
+                    Long.parseUnsignedLong(name.group(3), 16),
+                    Long.parseLong(name.group(4)));
+            if (isNewer(segment)) {
+                enter(segment, Files.size(file));
+            } else {
+                Files.delete(file);
+            }
+        } else if (file.toString().endsWith(".new")) {
+            Files.delete(file);
+        }
+    }
+
+    private long now() {
+        return clock.instant().getEpochSecond();
+    }
+
+    private static Step longer(Step step) {
+        return step == Step.MINUTE ? Step.HOUR : Step.DAY;
+    }
+
+    private static Step shorter(Step step) {
+        return step == Step.DAY ? Step.HOUR : Step.MINUTE;
+    }
+
+    private NavigableMap<Long, Map<Long, Stored>> of(Step step) {
+        return periods.computeIfAbsent(step, any -> new TreeMap<>());
+    }
+
+    private @Nullable Stored find(Segment segment) {
+        return of(segment.step).getOrDefault(segment.start, Map.of()).get(segment.origin);
+    }
+
+    private Path file(Segment segment) {
+        return folder.resolve(segment.step + "-" + segment.start + "-" + Long.toHexString(segment.origin) + "-"
+                + segment.requests + ".usage1");
+    }
+
+    private boolean isNewer(Segment segment) {
+        Stored known = find(segment);
+        return known == null || known.segment.requests < segment.requests;
+    }
+
+    synchronized boolean needs(Segment segment) {
+        return segment.start >= keptSince(segment.step) && isNewer(segment);
+    }
+
+    /** On return the segment, or a newer one, is on the disk. */
+    synchronized void put(Content content) throws IOException {
+        if (isNewer(content.segment)) {
+            PrivateFiles.replace(file(content.segment), ByteBuffer.wrap(content.bytes));
+            enter(content.segment, content.bytes.length);
+        }
+    }
+
+    private void enter(Segment segment, long bytes) throws IOException {
+        Stored old = find(segment);
+        if (old != null) {
+            delete(old);
+        }
+        changes.put(++sequence, segment);
+        of(segment.step)
+                .computeIfAbsent(segment.start, any -> new TreeMap<>())
+                .put(segment.origin, new Stored(segment, (bytes / BLOCK_BYTES + 1) * BLOCK_BYTES, sequence));
+    }
+
+    private void delete(Stored stored) throws IOException {
+        Files.deleteIfExists(file(stored.segment));
+        changes.remove(stored.sequence);
+        of(stored.segment.step).computeIfPresent(stored.segment.start, (start, origins) -> {
+            origins.remove(stored.segment.origin);
+            return origins.isEmpty() ? null : origins;
+        });
+    }
+
+    /** The newest copy of the segment. A damaged one is deleted. */
+    synchronized Optional<Content> get(Segment segment) throws IOException {
+        Stored stored = find(segment);
+        if (stored == null) {
+            return Optional.empty();
+        }
+        Path file = file(stored.segment);
+        byte[] bytes = Files.exists(file) ? Files.readAllBytes(file) : new byte[0];
+        if (UsageTable.isIntact(bytes)) {
+            return Optional.of(new Content(stored.segment, bytes));
+        }
+        LOG.warn("the usage file {} is damaged or missing; it is fetched again if another node has it", file);
+        delete(stored);
+        damaged++;
+        return Optional.empty();
+    }
+
+    /** How many files were found damaged. */
+    int damaged() {
+        return damaged;
+    }
+
+    synchronized Listing changesAfter(Cursor cursor) {
+        List<Map.Entry<Long, Segment>> found =
+                changes.tailMap(cursor.epoch == epoch ? cursor.sequence : 0, false).entrySet().stream()
+                        .limit(MAX_LISTED)
+                        .toList();
+        boolean more = found.size() == MAX_LISTED;
+        return new Listing(
+                found.stream().map(Map.Entry::getValue).toList(),
+                new Cursor(epoch, more ? found.get(MAX_LISTED - 1).getKey() : sequence),
+                more);
+    }
+
+    /** Does not block. */
+    long keptSince(Step step) {
+        return Math.max(
+                longer(step).floor(now() - KEPT_DAYS.getOrDefault(step, 0L) * Step.DAY.seconds),
+                trimmedUntil.getOrDefault(step, 0L));
+    }
+
+    /** The finest resolution that is kept for this time. */
+    Step resolutionAt(long second) {
+        return second >= keptSince(Step.MINUTE) ? Step.MINUTE : second >= keptSince(Step.HOUR) ? Step.HOUR : Step.DAY;
+    }
+
+    /** The fewest segments, none longer than {@code longest}, that contain each request of the period once. */
+    synchronized List<Segment> covering(long from, long to, Step longest) {
+        Map<Segment, List<Segment>> parts = new LinkedHashMap<>();
+        if (longest != Step.MINUTE) {
+            parts = byPeriod(covering(from, to, shorter(longest)), longest);
+        }
+        for (Map<Long, Stored> origins :
+                of(longest).subMap(from, Math.max(from, longest.floor(to))).values()) {
+            for (Stored stored : origins.values()) {
+                parts.merge(
+                        periodOf(stored.segment, longest),
+                        List.of(stored.segment),
+                        (finer, whole) -> requests(finer) > requests(whole) ? finer : whole);
+            }
+        }
+        return parts.values().stream().flatMap(List::stream).toList();
+    }
+
+    private static Segment periodOf(Segment segment, Step step) {
+        return new Segment(step, step.floor(segment.start), segment.origin, 0);
+    }
+
+    private static Map<Segment, List<Segment>> byPeriod(List<Segment> segments, Step step) {
+        return segments.stream()
+                .collect(Collectors.groupingBy(
+                        segment -> periodOf(segment, step), LinkedHashMap::new, Collectors.toList()));
+    }
+
+    private static long requests(List<Segment> segments) {
+        return segments.stream().mapToLong(Segment::requests).sum();
+    }
+
+    /** Sums up the hours and days that are over, then deletes what is too old or exceeds the disk limit. One thread at a time. */
+    void compact() throws IOException {
+        long settled = now() - Step.MINUTE.seconds;
+        for (Step step : List.of(Step.HOUR, Step.DAY)) {
+            for (var period :
+                    byPeriod(covering(0, step.floor(settled), step), step).entrySet()) {
+                if (period.getValue().get(0).step != step) {
+                    sumUp(period.getKey(), period.getValue());
+                }
+            }
+        }
+        for (Step step : Step.values()) {
+            trim(step, longer(step).floor(settled));
+        }
+    }
+
+    private void sumUp(Segment period, List<Segment> parts) throws IOException {
+        UsageTable sum = new UsageTable();
+        for (Segment part : parts) {
+            Optional<Content> content = get(part);
+            if (content.isPresent()) {
+                sum.add(content.get().bytes);
+            }
+        }
+        put(new Content(new Segment(period.step, period.start, period.origin, sum.requests()), sum.encode()));
+    }
+
+    /** @param summedUntil later segments are not part of a longer one yet, and must stay */
+    private synchronized void trim(Step step, long summedUntil) throws IOException {
+        List<Stored> newestFirst = of(step).descendingMap().values().stream()
+                .flatMap(origins -> origins.values().stream())
+                .toList();
+        long bytes = 0;
+        for (Stored stored : newestFirst) {
+            bytes += stored.bytes;
+            long until = Math.min(summedUntil, longer(step).ceiling(stored.segment.start + 1));
+            if (bytes > maxBytes / KEPT_DAYS.size() && until > keptSince(step)) {
+                trimmedUntil.put(step, until);
+                LOG.warn(
+                        "usage by {} is kept only from {} on: raise weir.usage.max-disk to keep more",
+                        EnumNames.of(step),
+                        Instant.ofEpochSecond(until));
+            }
+        }
+        for (Stored stored : newestFirst) {
+            if (stored.segment.start < keptSince(step)) {
+                delete(stored);
+            }
+        }
+    }
+}

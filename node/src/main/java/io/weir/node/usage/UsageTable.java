@@ -1,0 +1,232 @@
+package io.weir.node.usage;
+
+import static com.datadoghq.sketch.ddsketch.encoding.VarEncodingHelper.decodeUnsignedVarLong;
+import static com.datadoghq.sketch.ddsketch.encoding.VarEncodingHelper.encodeUnsignedVarLong;
+import static io.weir.node.usage.UsageService.OTHER;
+
+import com.datadoghq.sketch.ddsketch.encoding.ByteArrayInput;
+import com.datadoghq.sketch.ddsketch.encoding.GrowingByteArrayOutput;
+import com.datadoghq.sketch.ddsketch.encoding.Input;
+import com.datadoghq.sketch.ddsketch.encoding.Output;
+import io.weir.node.usage.UsageService.Dimension;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiConsumer;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The counts of one period, in bounded memory. Requests are counted twice, with and without their consumer, so that the totals of
+ * routes and of consumers both stay exact when rare combinations are merged. Not thread-safe.
+ */
+final class UsageTable {
+    static final int MAX_COMBINATIONS = 15_000;
+    static final int MAX_CONSUMER_ROWS = 40_000;
+
+    private final Rows summary = new Rows();
+    private final Rows byConsumer = new Rows();
+    private long requests;
+
+    /** An empty text means that the request had none. {@code route} is {@code API/VERSION} if there is an {@code api}. */
+    record Key(
+            String api, String route, String upstream, String endpoint, String consumer, String method, String status) {
+        String get(Dimension dimension) {
+            return switch (dimension) {
+                case API -> api;
+                case VERSION -> api.isEmpty() ? "" : route.substring(route.indexOf('/') + 1);
+                case ROUTE -> route;
+                case UPSTREAM -> upstream;
+                case ENDPOINT -> endpoint;
+                case CONSUMER -> consumer;
+                case METHOD -> method;
+                case STATUS -> status;
+            };
+        }
+
+        /** The default multiplier, 31, makes numbered routes and consumers collide. */
+        @Override
+        public int hashCode() {
+            int hash = route.hashCode() * 0x9E3779B1 + consumer.hashCode();
+            hash = hash * 0x9E3779B1 + upstream.hashCode() + endpoint.hashCode();
+            return (hash * 0x9E3779B1 + method.hashCode()) * 31 + status.hashCode();
+        }
+
+        @Override
+        public boolean equals(@Nullable Object other) {
+            return other instanceof Key key
+                    && route.equals(key.route)
+                    && consumer.equals(key.consumer)
+                    && status.equals(key.status)
+                    && method.equals(key.method)
+                    && upstream.equals(key.upstream)
+                    && endpoint.equals(key.endpoint)
+                    && api.equals(key.api);
+        }
+
+        Key with(String otherEndpoint, String otherConsumer) {
+            return new Key(api, route, upstream, otherEndpoint, otherConsumer, method, status);
+        }
+
+        private Key merged(String owner) {
+            return new Key(OTHER, OTHER, OTHER, OTHER, owner, OTHER, status);
+        }
+    }
+
+    void add(Key key, long bytesIn, long bytesOut, long micros) {
+        requests++;
+        byConsumer.of(key).add(bytesIn, bytesOut, micros);
+        summary.of(key.with(key.endpoint, "")).add(bytesIn, bytesOut, micros);
+    }
+
+    void add(byte[] encoded) throws IOException {
+        read(encoded, true, (key, counts) -> byConsumer.of(key).add(counts));
+        read(encoded, false, (key, counts) -> {
+            summary.of(key).add(counts);
+            requests += counts.requests;
+        });
+    }
+
+    long requests() {
+        return requests;
+    }
+
+    /** The length of the summary, the summary, the rows by consumer, and a checksum. */
+    byte[] encode() {
+        byte[] first = summary.encode();
+        byte[] second = byConsumer.encode();
+        ByteBuffer all = ByteBuffer.allocate(first.length + second.length + 2 * Integer.BYTES)
+                .putInt(first.length)
+                .put(first)
+                .put(second);
+        return all.putInt(checksum(all.array())).array();
+    }
+
+    static boolean isIntact(byte[] encoded) {
+        return encoded.length > 2 * Integer.BYTES
+                && ByteBuffer.wrap(encoded).getInt(encoded.length - Integer.BYTES) == checksum(encoded);
+    }
+
+    private static int checksum(byte[] encoded) {
+        CRC32C crc = new CRC32C();
+        crc.update(encoded, 0, encoded.length - Integer.BYTES);
+        return (int) crc.getValue();
+    }
+
+    static void read(byte[] encoded, boolean consumers, BiConsumer<Key, UsageCounts> to) throws IOException {
+        int start = Integer.BYTES + (consumers ? ByteBuffer.wrap(encoded).getInt() : 0);
+        Input in = ByteArrayInput.wrap(encoded, start, encoded.length - start);
+        List<String> seen = new ArrayList<>();
+        for (long left = decodeUnsignedVarLong(in); left > 0; left--) {
+            Key key = new Key(
+                    text(in, seen),
+                    text(in, seen),
+                    text(in, seen),
+                    text(in, seen),
+                    text(in, seen),
+                    text(in, seen),
+                    text(in, seen));
+            to.accept(key, UsageCounts.read(in));
+        }
+    }
+
+    /** A text is its number, followed by its characters where it first occurs. */
+    private static String text(Input in, List<String> seen) throws IOException {
+        int number = (int) decodeUnsignedVarLong(in);
+        if (number == seen.size()) {
+            char[] characters = new char[(int) decodeUnsignedVarLong(in)];
+            for (int i = 0; i < characters.length; i++) {
+                characters[i] = (char) decodeUnsignedVarLong(in);
+            }
+            seen.add(new String(characters));
+        }
+        return seen.get(number);
+    }
+
+    private static void writeText(Output out, String text, Map<String, Integer> seen) throws IOException {
+        Integer number = seen.get(text);
+        encodeUnsignedVarLong(out, number == null ? seen.size() : number);
+        if (number == null) {
+            seen.put(text, seen.size());
+            encodeUnsignedVarLong(out, text.length());
+            for (int i = 0; i < text.length(); i++) {
+                encodeUnsignedVarLong(out, text.charAt(i));
+            }
+        }
+    }
+
+    private static final class Rows {
+        private final Map<Key, UsageCounts> rows = new HashMap<>();
+        private int mergeAt = 2 * MAX_COMBINATIONS;
+
+        UsageCounts of(Key key) {
+            UsageCounts known = rows.get(key);
+            if (known != null) {
+                return known;
+            }
+            if (rows.size() >= mergeAt) {
+                mergeRarest(false, MAX_COMBINATIONS);
+                mergeRarest(true, MAX_CONSUMER_ROWS);
+                mergeAt = rows.size() + MAX_COMBINATIONS;
+            }
+            return rows.computeIfAbsent(key, any -> new UsageCounts());
+        }
+
+        /** Combinations lose all but consumer and status. Rows that have only these lose the consumer. */
+        private void mergeRarest(boolean consumers, int keep) {
+            List<Map.Entry<Key, UsageCounts>> candidates = rows.entrySet().stream()
+                    .filter(row -> row.getKey().route.equals(OTHER) == consumers)
+                    .toList();
+            if (candidates.size() <= keep) {
+                return;
+            }
+            long[] ranks = candidates.stream()
+                    .mapToLong(row -> row.getValue().requests)
+                    .sorted()
+                    .toArray();
+            int excess = ranks.length - keep;
+            long threshold = ranks[excess - 1];
+            long ties = excess
+                    - Arrays.stream(ranks).filter(rank -> rank < threshold).count();
+            Map<Key, UsageCounts> merged = new HashMap<>();
+            for (Map.Entry<Key, UsageCounts> row : candidates) {
+                UsageCounts counts = row.getValue();
+                if (counts.requests < threshold || counts.requests == threshold && ties-- > 0) {
+                    Key key = row.getKey();
+                    rows.remove(key);
+                    merged.merge(key.merged(consumers ? OTHER : key.consumer), counts, Rows::sum);
+                }
+            }
+            merged.forEach((key, counts) -> rows.merge(key, counts, Rows::sum));
+        }
+
+        private static UsageCounts sum(UsageCounts into, UsageCounts more) {
+            into.add(more);
+            return into;
+        }
+
+        byte[] encode() {
+            GrowingByteArrayOutput out = GrowingByteArrayOutput.withDefaultInitialCapacity();
+            Map<String, Integer> seen = new HashMap<>();
+            try {
+                encodeUnsignedVarLong(out, rows.size());
+                for (Map.Entry<Key, UsageCounts> row : rows.entrySet()) {
+                    Key key = row.getKey();
+                    for (String text : List.of(
+                            key.api, key.route, key.upstream, key.endpoint, key.consumer, key.method, key.status)) {
+                        writeText(out, text, seen);
+                    }
+                    row.getValue().write(out);
+                }
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+            return out.trimmedCopy();
+        }
+    }
+}

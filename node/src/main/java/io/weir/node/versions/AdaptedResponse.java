@@ -1,0 +1,264 @@
+package io.weir.node.versions;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.weir.config.adapt.AdaptationChain.AdaptationException;
+import io.weir.config.adapt.AdaptedMessage;
+import io.weir.config.adapt.AdaptedMessage.VersionOperation;
+import io.weir.config.adapt.JsonBody;
+import io.weir.config.json.BoundedJsonParser;
+import io.weir.config.json.JsonEncoding;
+import io.weir.config.model.Api;
+import io.weir.node.rewrite.ResponseHeaders;
+import io.weir.node.state.decide.LocationRewriter;
+import io.weir.policy.api.BoundedWork;
+import io.weir.policy.api.RequestIds;
+import io.weir.policy.api.ResponseTranslation;
+import io.weir.policy.api.support.ProblemText;
+import io.weir.protocol.http.ParsedResponse;
+import io.weir.protocol.http.Problem;
+import io.weir.protocol.http.value.MediaType;
+import java.io.ByteArrayOutputStream;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Translates a response from the backend's version to the client's. JSON bodies that rules need are buffered; all
+ * others are streamed.
+ */
+final class AdaptedResponse implements ResponseTranslation {
+    private static final Problem BAD_RESPONSE = Problem.of(502, "bad-answer", "Invalid upstream response");
+
+    private final AdaptedVersion version;
+    private final List<VersionOperation> operations;
+    private final String host;
+    private final boolean toHead;
+    private final RequestIds ids;
+    private final BoundedWork workers;
+    private ResponseHeaders fields = new ResponseHeaders();
+    private int status;
+    private String charset = "";
+    /** Null when not buffering. */
+    private @Nullable ByteArrayOutputStream body;
+
+    /**
+     * @param operations the request's operation in each version
+     * @param host as sent by the client
+     * @param toHead whether the request was a HEAD
+     */
+    AdaptedResponse(
+            AdaptedVersion version,
+            List<VersionOperation> operations,
+            String host,
+            boolean toHead,
+            RequestIds ids,
+            BoundedWork workers) {
+        this.version = version;
+        this.operations = operations;
+        this.host = host;
+        this.toHead = toHead;
+        this.ids = ids;
+        this.workers = workers;
+    }
+
+    @Override
+    public void onHead(ParsedResponse head, Response to) {
+        status = head.status();
+        fields = ResponseHeaders.of(head);
+        rewriteVersionHeaders();
+        boolean adapts = version.chain().readsResponse(operations, status) && (isJson() || status == 304);
+        if (adapts) {
+            fields.onBodyReplaced();
+        }
+        if (!adapts || toHead || isBodiless(status)) {
+            pass(to);
+        } else if (isCoded()) {
+            bad("The response has a content coding that was not requested", to);
+        } else if (head.headers().contentLength() > version.maxBytes()) {
+            tooLarge(to);
+        } else {
+            body = new ByteArrayOutputStream();
+        }
+    }
+
+    /** Rewrites version references in headers to the client's version. */
+    private void rewriteVersionHeaders() {
+        for (String name : new String[] {"Location", "Content-Location", "Link", "Refresh"}) {
+            String address = fields.value(name);
+            String own = address == null
+                    ? null
+                    : LocationRewriter.mapUrls(name.toLowerCase(Locale.ROOT), address, url -> version.naming()
+                            .location(url, host));
+            if (own != null && !own.equals(address)) {
+                fields.set(name, own);
+            }
+        }
+        String type = version.naming().by() == Api.By.MEDIA_TYPE ? fields.value("content-type") : null;
+        if (type != null) {
+            fields.set("Content-Type", version.naming().clientMediaTypes(type));
+        }
+        if (version.naming().by() == Api.By.HEADER) {
+            String named = fields.value(version.naming().name());
+            if (version.naming().backendVersion().equals(named)) {
+                fields.set(version.naming().name(), version.naming().clientVersion());
+            }
+        }
+    }
+
+    private boolean isJson() {
+        String field = fields.value("content-type");
+        MediaType type = field == null || status == 206 ? null : MediaType.parse(field);
+        if (type == null || !type.isJsonText() || !JsonEncoding.isKnown(type.charset())) {
+            return false;
+        }
+        charset = type.charset();
+        return true;
+    }
+
+    private boolean isCoded() {
+        String coding = fields.value("content-encoding");
+        return coding != null && !coding.toLowerCase(Locale.ROOT).equals("identity");
+    }
+
+    /** Sends the adapted head and passes the body through. */
+    private void pass(Response to) {
+        AdaptedMessage message = AdaptedMessage.response(operations, status, fields::value, null);
+        try {
+            version.chain().response(message);
+        } catch (AdaptationException e) {
+            bad(e.reason(), to);
+            return;
+        }
+        take(message);
+        if (isBodiless(message.status()) == isBodiless(status)) {
+            to.passThrough(message.status(), fields.bytes());
+        } else {
+            empty(message.status(), to);
+        }
+    }
+
+    private static boolean isBodiless(int status) {
+        return status == 204 || status == 205 || status == 304;
+    }
+
+    /** Responds without a body, whatever the backend declared. */
+    private void empty(int told, Response to) {
+        if (isBodiless(told)) {
+            fields.remove("content-length");
+        } else {
+            fields.set("Content-Length", "0");
+        }
+        to.head(told, fields.bytes());
+        to.end();
+    }
+
+    private void take(AdaptedMessage message) {
+        message.fields()
+                .forEach((name, value) ->
+                        value.ifPresentOrElse(text -> fields.set(name, text), () -> fields.remove(name)));
+    }
+
+    @Override
+    public void onData(byte[] data, Response to) {
+        ByteArrayOutputStream kept = body;
+        if (kept == null) {
+            return; // already reported as too large
+        }
+        if (kept.size() + data.length > version.maxBytes()) {
+            body = null;
+            tooLarge(to);
+        } else {
+            kept.writeBytes(data);
+        }
+    }
+
+    @Override
+    public void onEnd(byte[] trailers, Response to) {
+        ByteArrayOutputStream kept = body;
+        byte[] bytes = kept == null ? new byte[0] : kept.toByteArray();
+        if (bytes.length == 0) {
+            AdaptedMessage message = AdaptedMessage.response(operations, status, fields::value, null);
+            try {
+                version.chain().response(message);
+                take(message);
+                empty(message.status(), to);
+            } catch (AdaptationException e) {
+                bad(e.reason(), to);
+            }
+        } else if (bytes.length <= version.smallBytes()) {
+            adapted(bytes).send(to);
+        } else {
+            Executor later = to.suspend();
+            if (!workers.trySubmit(() -> adapted(bytes), later, adapted -> adapted.send(to))) {
+                later.execute(() -> problem(AdaptFilter.OVERLOADED, to));
+            }
+        }
+    }
+
+    private Deferred<Response> adapted(byte[] bytes) {
+        byte[] text = JsonEncoding.utf8(bytes, charset);
+        if (text == null) {
+            return to -> bad("The body is not in its declared encoding", to);
+        }
+        BoundedJsonParser.Result read = BoundedJsonParser.read(text, AdaptedVersion.LIMITS, true);
+        JsonNode tree = read.tree();
+        if (tree == null) {
+            Problem refused = read.refused();
+            return to -> bad(refused == null ? "The response is not JSON" : reason(refused), to);
+        }
+        AdaptedMessage message = AdaptedMessage.response(operations, status, fields::value, tree);
+        try {
+            version.chain().response(message);
+        } catch (AdaptationException e) {
+            return to -> bad(e.reason(), to);
+        }
+        JsonNode body = message.body();
+        if (body == null || !message.isModified()) {
+            return to -> send(message, bytes, to);
+        }
+        byte[] told = JsonBody.bytes(body);
+        return to -> {
+            String type = fields.value("content-type");
+            if (type != null) {
+                fields.set("Content-Type", JsonEncoding.typeOfUtf8(type));
+            }
+            send(message, told, to);
+        };
+    }
+
+    private static String reason(Problem refused) {
+        return refused.detail().isEmpty() ? refused.title() : refused.title() + ": " + refused.detail();
+    }
+
+    private void send(AdaptedMessage message, byte[] told, Response to) {
+        take(message);
+        boolean bodiless = isBodiless(message.status());
+        if (!bodiless) {
+            fields.set("Content-Length", String.valueOf(told.length));
+        }
+        to.head(message.status(), fields.bytes());
+        if (!bodiless) {
+            to.body(told);
+        }
+        to.end();
+    }
+
+    private void tooLarge(Response to) {
+        bad("The response is larger than adapt.max-body", to);
+    }
+
+    private void bad(String why, Response to) {
+        problem(BAD_RESPONSE.withDetail(why), to);
+    }
+
+    private void problem(Problem problem, Response to) {
+        byte[] json = ProblemText.json(problem, ids);
+        ResponseHeaders told = new ResponseHeaders();
+        told.set("Content-Type", "application/problem+json");
+        told.set("Content-Length", String.valueOf(json.length));
+        to.head(problem.status(), told.bytes());
+        to.body(json);
+        to.end();
+    }
+}

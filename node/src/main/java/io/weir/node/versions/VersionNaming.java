@@ -1,0 +1,221 @@
+package io.weir.node.versions;
+
+import io.weir.config.adapt.VersionPaths;
+import io.weir.config.model.Api;
+import io.weir.config.model.Route.Rewrite;
+import io.weir.node.state.decide.LocationRewriter;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** Translates version references between client and backend. Immutable. */
+final class VersionNaming {
+    private final Api.Versioning versioning;
+    private final String begin;
+    private final String clientVersion;
+    private final String backendVersion;
+    private final Optional<Rewrite> rewrite;
+    private final @Nullable LocationRewriter relocation;
+    private final VersionPaths paths;
+
+    /**
+     * @param own the client's version
+     * @param other the backend's version
+     */
+    VersionNaming(Api api, Api.Version own, Api.Version other) {
+        this.versioning = api.versioning();
+        String path = api.path();
+        this.begin = path.endsWith("/") ? path.substring(0, path.length() - 1) : path;
+        this.clientVersion = own.name();
+        this.backendVersion = other.name();
+        this.rewrite = other.rewrite();
+        this.relocation = LocationRewriter.of(other.rewrite().orElse(Rewrite.identity(true)));
+        this.paths = new VersionPaths(
+                api.chain(own).stream().flatMap(one -> one.adapt().stream()).toList());
+    }
+
+    /** Reverses the path rewrite of the backend's version; null if that keeps redirects. */
+    @Nullable
+    LocationRewriter relocation() {
+        return relocation;
+    }
+
+    Api.By by() {
+        return versioning.by();
+    }
+
+    /** The header or query parameter that carries the version. */
+    String name() {
+        return versioning.name();
+    }
+
+    String backendVersion() {
+        return backendVersion;
+    }
+
+    String clientVersion() {
+        return clientVersion;
+    }
+
+    /** The client's path after the version segment, or after the API prefix if it has none. */
+    String rest(String path) {
+        String named = begin + "/" + clientVersion;
+        if (versioning.by() == Api.By.PATH && isUnder(path, named)) {
+            return path.substring(named.length());
+        }
+        return isUnder(path, begin) ? path.substring(begin.length()) : path;
+    }
+
+    private static boolean isUnder(String path, String prefix) {
+        return path.startsWith(prefix) && (path.length() == prefix.length() || path.charAt(prefix.length()) == '/');
+    }
+
+    /** The upstream path for a request in the backend's version. */
+    String path(String rest) {
+        String path = versioning.by() == Api.By.PATH ? begin + "/" + backendVersion + rest : begin + rest;
+        return rewrite.map(rule -> rule.apply(path)).orElse(path.isEmpty() ? "/" : path);
+    }
+
+    /** The query with the backend's version, if versioning is by query. */
+    String query(String query) {
+        return versioning.by() == Api.By.QUERY ? query(query, backendVersion) : query;
+    }
+
+    private String query(String query, String version) {
+        StringBuilder out = new StringBuilder();
+        for (String parameter : query.split("&", -1)) {
+            if (!parameter.isEmpty() && !parameter.startsWith(versioning.name() + "=")) {
+                out.append(out.isEmpty() ? "" : "&").append(parameter);
+            }
+        }
+        return out.append(out.isEmpty() ? "" : "&")
+                .append(versioning.name())
+                .append('=')
+                .append(version)
+                .toString();
+    }
+
+    /** Translates media types ({@code Accept}, {@code Content-Type}) for the backend. */
+    String mediaTypes(String types) {
+        return MediaVersions.renamed(types, clientVersion, backendVersion);
+    }
+
+    /** Translates media types for the client. */
+    String clientMediaTypes(String types) {
+        return MediaVersions.renamed(types, backendVersion, clientVersion);
+    }
+
+    /**
+     * Maps a URL in a response (RFC 9110 §10.2.2) to the client's version.
+     *
+     * @param host as sent by the client
+     */
+    String location(String told, String host) {
+        String address = withClientPath(told, host);
+        int authority = address.startsWith("/") ? -1 : address.indexOf("://");
+        int start = authority < 0 ? 0 : address.indexOf('/', authority + 3);
+        if (start < 0) {
+            return address;
+        }
+        int end = address.length();
+        for (int i = start; i < end; i++) {
+            if (address.charAt(i) == '?' || address.charAt(i) == '#') {
+                end = i;
+            }
+        }
+        String path = address.substring(start, end);
+        return switch (versioning.by()) {
+            case PATH -> {
+                String named = begin + "/" + backendVersion;
+                yield isUnder(path, named)
+                        ? address.substring(0, start) + begin + "/" + clientVersion
+                                + address.substring(start + named.length())
+                        : address;
+            }
+            case QUERY -> {
+                String query = versioning.name() + "=" + backendVersion;
+                int at = address.indexOf(query, end);
+                boolean whole = at > 0
+                        && "?&".indexOf(address.charAt(at - 1)) >= 0
+                        && (at + query.length() == address.length()
+                                || "&#".indexOf(address.charAt(at + query.length())) >= 0);
+                yield whole && isUnder(path, begin)
+                        ? address.substring(0, at) + versioning.name() + "=" + clientVersion
+                                + address.substring(at + query.length())
+                        : address;
+            }
+            case HEADER, MEDIA_TYPE -> address;
+        };
+    }
+
+    /** Reverses the {@code path} rules in a URL of the backend's version on this host. */
+    private String withClientPath(String address, String host) {
+        String root = versioning.by() == Api.By.PATH ? begin + "/" + backendVersion : begin;
+        for (String origin : List.of("", "http://" + host, "https://" + host)) {
+            if (address.startsWith(origin + root + "/") && !address.startsWith("//")) {
+                int start = origin.length() + root.length();
+                int end = start;
+                while (end < address.length() && "?#".indexOf(address.charAt(end)) < 0) {
+                    end++;
+                }
+                return origin
+                        + LocationRewriter.absolute(root + paths.forLink(address.substring(start, end)))
+                        + address.substring(end);
+            }
+        }
+        return address;
+    }
+
+    /** Versions in media types: {@code application/vnd.acme.v1+json} and {@code application/json;version=v1}. */
+    static final class MediaVersions {
+        private MediaVersions() {}
+
+        /** Replaces version {@code from} with {@code to} in a list of media types or ranges. */
+        static String renamed(String types, String from, String to) {
+            StringBuilder out = new StringBuilder();
+            for (String type : types.split(",", -1)) {
+                out.append(out.isEmpty() ? "" : ",").append(one(type, from, to));
+            }
+            return out.toString();
+        }
+
+        private static String one(String type, String from, String to) {
+            int semicolon = type.indexOf(';');
+            StringBuilder out =
+                    new StringBuilder(subtype(semicolon < 0 ? type : type.substring(0, semicolon), from, to));
+            if (semicolon >= 0) {
+                for (String parameter : type.substring(semicolon + 1).split(";", -1)) {
+                    out.append(';').append(parameter(parameter, from, to));
+                }
+            }
+            return out.toString();
+        }
+
+        private static String subtype(String essence, String from, String to) {
+            int slash = essence.indexOf('/');
+            if (slash < 0
+                    || !essence.substring(slash + 1).toLowerCase(Locale.ROOT).startsWith("vnd.")) {
+                return essence;
+            }
+            int plus = essence.indexOf('+', slash);
+            int end = plus < 0 ? essence.stripTrailing().length() : plus;
+            int dot = essence.lastIndexOf('.', end - 1);
+            boolean named = dot > slash + 4 && essence.substring(dot + 1, end).equals(from);
+            return named ? essence.substring(0, dot + 1) + to + essence.substring(end) : essence;
+        }
+
+        private static String parameter(String parameter, String from, String to) {
+            int equals = parameter.indexOf('=');
+            if (equals < 0 || !parameter.substring(0, equals).strip().equalsIgnoreCase("version")) {
+                return parameter;
+            }
+            String value = parameter.substring(equals + 1).strip();
+            String before = parameter.substring(0, equals + 1);
+            if (value.equals(from)) {
+                return before + to;
+            }
+            return value.equals('"' + from + '"') ? before + '"' + to + '"' : parameter;
+        }
+    }
+}

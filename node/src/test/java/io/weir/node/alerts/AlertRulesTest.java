@@ -1,0 +1,145 @@
+package io.weir.node.alerts;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.weir.config.model.Alert;
+import io.weir.node.health.HealthService;
+import io.weir.node.state.ExchangeRecord;
+import io.weir.node.testkit.LocalCalls;
+import io.weir.node.testkit.TestErrors;
+import io.weir.node.testkit.TestUsage;
+import io.weir.node.usage.ClusterUsage;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class AlertRulesTest {
+    private static final AtomicReference<Instant> NOW = new AtomicReference<>(Instant.parse("2027-01-15T08:00:30Z"));
+    private static ClusterUsage usage;
+
+    /** Half of 100 requests failed 20 minutes ago, and a tenth of 100 just now. */
+    @BeforeAll
+    static void count(@TempDir Path folder) {
+        usage = TestUsage.open(folder, new LocalCalls("a"), NOW::get);
+        Consumer<ExchangeRecord> loop = usage.forLoop();
+        for (int failed : List.of(50, 10)) {
+            NOW.updateAndGet(time -> time.plusSeconds(1200));
+            usage.handOver().toCompletableFuture().join();
+            for (int i = 0; i < 100; i++) {
+                loop.accept(TestUsage.request(
+                        "orders", i < failed ? "acme" : "zeta", i < failed ? 500 : 200, i < failed ? 900 : 10));
+            }
+            usage.handOver().toCompletableFuture().join();
+        }
+    }
+
+    @AfterAll
+    static void stop() {
+        usage.close();
+    }
+
+    private static boolean isMet(String when, String more) {
+        List<HealthService.EndpointHealth> endpoints = Stream.of("up", "down", "drained")
+                .map(id -> new HealthService.EndpointHealth(
+                        "backend", id, 1, id.equals("up"), id.equals("drained"), 0, List.of(), List.of()))
+                .toList();
+        return new AlertSignals(
+                        usage,
+                        (policy, window) -> CompletableFuture.completedFuture(8L),
+                        () -> endpoints,
+                        () -> Map.of("shop", 10.0, "api", 80.0),
+                        NOW::get)
+                .read(TestErrors.rule(when, "[]" + more))
+                .met();
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "errors(orders) >= 10% | errors(orders) > 10%",
+                "errors(*)>29 % over 1h | errors() > 30% over 1h",
+                "errors(consumer:acme) > 9 | errors(consumer:zeta) > 0",
+                "requests(route:orders) <= 100 | requests(orders) < 100",
+                "p99(orders) > 0.8s | p50(orders) > 20ms",
+                "burn(orders, 99%) > 9 | burn(orders, 99%) > 14.4",
+                "budget(orders, 50%) < 41% | budget(orders, 50%) < 39%",
+                "limited(tight) > 7 | limited(tight) > 8",
+                "unhealthy(backend) >= 50% | unhealthy(backend) > 1",
+                "expiry(*) < 14d | expiry(*) < 9d"
+            })
+    void measuresEachSignal(String met, String notMet) {
+        assertThat(isMet(met, "")).isTrue();
+        assertThat(isMet(notMet, "")).isFalse();
+    }
+
+    @Test
+    void tooFewRequestsMeetNoCondition() {
+        assertThat(isMet("errors(orders) > 5%", ", min-requests: 100")).isTrue();
+        assertThat(isMet("errors(orders) > 5%", ", min-requests: 101")).isFalse();
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "errors > 5% | a condition such as",
+                "faults(orders) > 1 | unknown signal",
+                "errors(ordrs) > 1 | did you mean",
+                "unhealthy(orders) > 0 | no upstream",
+                "errors(orders) > 101% | up to 100%",
+                "p99(orders) > 300 | with its unit",
+                "burn(orders, 100%) > 1 | objective",
+                "errors(orders, 9%) > 1 | second argument",
+                "errors(orders) > 1 over 5s | from 1m",
+                "errors(orders) > 1 for ever | with its unit",
+                "expiry(*) < 1d over 5m | no window"
+            })
+    void rejectsInvalidConditions(String when, String message) {
+        assertThat(TestErrors.parse(when, "[]").mistakes())
+                .singleElement()
+                .asString()
+                .contains("alerts[0].when", message);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "https://hooks.example.com/s3cret | webhook: env:",
+                "{ webhook: 'https://hooks.example.com/s3cret' } | file:PATH",
+                "{ email: a@b.c } | to.smtp",
+                "{ email: a@b.c, smtp: 'smtp://u:s3cret@m' } | to.smtp",
+                "{ email: a b } | an address",
+                "{ email: a@b.c, smtp: { server: 'm:25', from: a@b.c, username: u, password: s3cret } } | file:PATH",
+                "{ email: a@b.c, smtp: { server: 'm:25', from: a@b.c, username: u, password: 'env:P', tls: none } } | unencrypted"
+            })
+    void rejectsInvalidReceiversWithoutQuotingSecrets(String to, String message) {
+        assertThat(TestErrors.parse("errors(*) > 1", to).mistakes().toString())
+                .contains(message)
+                .doesNotContain("s3cret");
+    }
+
+    @Test
+    void aNewRuleWaitsForItsWindowBeforeItReportsMissingTraffic() {
+        Alert silent = TestErrors.rule("requests(orders) < 1 over 10m", "[]");
+        Alert busy = TestErrors.rule("requests(orders) > 1 over 10m", "[]");
+        AlertSignals.Reading met = new AlertSignals.Reading(true, "");
+        AlertState early = AlertState.initial(0).observe(silent, met, 599_999);
+
+        assertThat(early.level()).isEqualTo(AlertState.Level.OK);
+        assertThat(early.observe(silent, met, 600_000).level()).isEqualTo(AlertState.Level.FIRING);
+        assertThat(AlertState.initial(0).observe(busy, met, 0).level()).isEqualTo(AlertState.Level.FIRING);
+    }
+}

@@ -1,0 +1,190 @@
+package io.weir.node.auth.token;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.weir.config.model.Credential;
+import io.weir.config.model.Credential.ClaimMapping;
+import io.weir.config.model.Credential.TokenKeys;
+import io.weir.config.model.SecretRef;
+import io.weir.node.secrets.Sealer;
+import io.weir.node.testkit.Secret;
+import io.weir.protocol.hash.Sha256;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Random;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+class SessionsTest {
+    private final AtomicLong seconds = new AtomicLong(1_000_000);
+    private final TokenClock clock = new TokenClock() {
+        @Override
+        public long nanos() {
+            return seconds.get() * 1_000_000_000;
+        }
+
+        @Override
+        public long seconds() {
+            return seconds.get();
+        }
+    };
+    private final Sessions sessions = sessions("weir", Secret.of(1));
+
+    /** An hour long, ten minutes idle. */
+    private Sessions sessions(String client, Sealer sealing) {
+        return sessions(client, sealing, Optional.empty());
+    }
+
+    private Sessions sessions(String client, Sealer sealing, Optional<Duration> refresh) {
+        Credential.Oidc policy = new Credential.Oidc(
+                "https://id.example",
+                new TokenKeys.Discovered(Optional.empty(), Optional.empty(), false),
+                client,
+                new SecretRef(SecretRef.Kind.ENV, "S"),
+                List.of("openid"),
+                Map.of(),
+                "/begin",
+                "/in",
+                "/out",
+                "/back",
+                Optional.empty(),
+                new Credential.Session("s", Duration.ofHours(1), Duration.ofMinutes(10), refresh),
+                List.of(),
+                List.of(),
+                ClaimMapping.DEFAULT,
+                Optional.empty(),
+                Optional.empty(),
+                Credential.ProviderLogout.ID_TOKEN);
+        return new Sessions(policy, sealing, clock);
+    }
+
+    private static @Nullable SessionToken open(Sessions sessions, String value) {
+        byte[] bytes = value.getBytes(StandardCharsets.ISO_8859_1);
+        return sessions.open(Sha256.of(bytes), bytes, 0, bytes.length);
+    }
+
+    private String begin(Sessions at) {
+        return Objects.requireNonNull(at.begin(
+                Map.of("sub", "ann", "groups", List.of("a", "b")), at.granted(Map.of(), ""), SessionToken.Login.NONE));
+    }
+
+    @Test
+    void aSessionIsWhatItWasMadeOf() {
+        SessionToken session = Objects.requireNonNull(open(sessions, begin(sessions)));
+        assertThat(session.claims())
+                .containsEntry("sub", "ann")
+                .containsEntry("groups", List.of("a", "b"))
+                .containsEntry("weir-session", session.id());
+        assertThat(Objects.requireNonNull(open(sessions, begin(sessions))).id()).isNotEqualTo(session.id());
+    }
+
+    @Test
+    void aSessionEndsWhenNobodyUsesIt() {
+        String value = begin(sessions);
+        seconds.addAndGet(599);
+        assertThat(open(sessions, value)).isNotNull();
+        seconds.incrementAndGet();
+        assertThat(open(sessions, value)).isNull();
+        assertThat(open(sessions("weir", Secret.of(1)), value))
+                .as("nor at another node")
+                .isNull();
+    }
+
+    @Test
+    void aSessionThatIsUsedGoesOnButNotForEver() {
+        long start = seconds.get();
+        String value = begin(sessions);
+        int renewals = 0;
+        String id = Objects.requireNonNull(open(sessions, value)).id();
+        while (true) {
+            SessionToken session = open(sessions, value);
+            if (session == null) {
+                break;
+            }
+            assertThat(session.id()).as("it stays the same session").isEqualTo(id);
+            String renewed = sessions.renewed(session);
+            if (renewed != null) {
+                renewals++;
+                value = renewed;
+            }
+            seconds.addAndGet(30);
+        }
+        assertThat(seconds.get() - start).isEqualTo(3600);
+        assertThat(renewals)
+                .as("every quarter of the idle time, while it helps")
+                .isBetween(18, 24);
+    }
+
+    @Test
+    void aSessionIsSealedForItsPolicyWithTheClustersSecret() {
+        String value = begin(sessions);
+        assertThat(open(sessions("weir", Secret.of(2, 1)), value))
+                .as("the secret before the last")
+                .isNotNull();
+        assertThat(open(sessions("weir", Secret.of(2)), value))
+                .as("another secret")
+                .isNull();
+        assertThat(open(sessions("other", Secret.of(1)), value))
+                .as("another client")
+                .isNull();
+        assertThat(value).doesNotContain("ann");
+    }
+
+    @Test
+    void whatDoesNotFitIntoOneCookieIsPackedAndWhatDoesNotFitIntoFourIsNotBegun() {
+        String noise = new Random(5)
+                .ints(16_000, 'A', 'Z')
+                .mapToObj(Character::toString)
+                .collect(Collectors.joining());
+        for (int length : new int[] {2_700, 3_000, 12_000}) {
+            String value = Objects.requireNonNull(sessions.begin(
+                    Map.of("sub", noise.substring(0, length)), SessionToken.Grant.NONE, SessionToken.Login.NONE));
+            assertThat(value.length() <= Sessions.MAX_PART_LENGTH).isEqualTo(length < 12_000);
+            SessionToken session = Objects.requireNonNull(open(sessions, value));
+            assertThat(session.claims()).containsEntry("sub", noise.substring(0, length));
+        }
+        assertThat(sessions.begin(
+                        Map.of("sub", noise, "name", noise.toLowerCase(Locale.ROOT)),
+                        SessionToken.Grant.NONE,
+                        SessionToken.Login.NONE))
+                .isNull();
+    }
+
+    @Test
+    void aSessionOfBeforeTheIssuerWasAskedAgainGoesOnAsItWas() {
+        Sessions refreshing = sessions("weir", Secret.of(1), Optional.of(Duration.ofMinutes(1)));
+        String value = begin(sessions);
+        seconds.addAndGet(90);
+        SessionToken session = Objects.requireNonNull(open(refreshing, value));
+        assertThat(refreshing.isStale(session)).isFalse();
+        assertThat(open(sessions, begin(refreshing)))
+                .as("and the other way round")
+                .isNotNull();
+        SessionToken own = Objects.requireNonNull(open(refreshing, begin(refreshing)));
+        assertThat(refreshing.isStale(own)).isFalse();
+        seconds.addAndGet(60);
+        assertThat(refreshing.isStale(own)).isTrue();
+    }
+
+    @Test
+    void noiseIsNoSession() {
+        String good = begin(sessions);
+        for (long seed = 1; seed <= 3_000; seed++) {
+            Random random = new Random(seed);
+            StringBuilder noise = new StringBuilder(random.nextBoolean() ? good : "");
+            for (int i = random.nextInt(4); i >= 0; i--) {
+                noise.insert(random.nextInt(noise.length() + 1), (char) random.nextInt(256));
+            }
+            if (!noise.toString().equals(good)) {
+                assertThat(open(sessions, noise.toString())).as("seed " + seed).isNull();
+            }
+        }
+    }
+}

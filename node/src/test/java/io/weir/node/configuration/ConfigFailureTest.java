@@ -1,0 +1,123 @@
+package io.weir.node.configuration;
+
+import static io.weir.node.configuration.ConfigNodes.document;
+import static io.weir.node.configuration.ConfigNodes.hash;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.weir.node.admin.ConfigService.Outcome;
+import io.weir.node.auth.Revocations;
+import io.weir.node.auth.revocation.ClusterRevocations;
+import io.weir.node.cluster.ReplicatedValue;
+import io.weir.node.cluster.SharedEntries;
+import io.weir.node.secrets.ClusterVault;
+import io.weir.node.secrets.Vault;
+import io.weir.node.testkit.InProcessCluster;
+import io.weir.node.testkit.Secret;
+import io.weir.policy.api.testkit.Await;
+import io.weir.protocol.cluster.ConfigMark;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import org.apache.pekko.cluster.typed.Cluster;
+import org.apache.pekko.cluster.typed.Down;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Changes while members die. */
+class ConfigFailureTest {
+    @TempDir
+    private Path directory;
+
+    @Test
+    void theClusterGoesOnWithoutTheWritersNodeAndSaysNothingFalseOfWhatWasUnderWay() throws IOException {
+        try (InProcessCluster cluster = InProcessCluster.of(3, directory)) {
+            ConfigNodes nodes = ConfigNodes.start(cluster, 3, directory, Optional.empty());
+            assertThat(nodes.put(1, document("a"), OptionalLong.of(0))).isInstanceOf(Outcome.Accepted.class);
+            var underWay = nodes.proposed(1, document("b"), OptionalLong.of(1));
+            cluster.kill(0);
+            nodes.desks.remove(0);
+            Await.until(
+                    () -> "a change goes through again",
+                    () -> nodes.put(0, document("c"), OptionalLong.empty()) instanceof Outcome.Accepted);
+            assertThat(nodes.desks.get(0).live()).isEqualTo(nodes.desks.get(1).live());
+            assertThat(nodes.desks.get(0).live().configuration()).isEqualTo(document("c"));
+            assertTrue(ConfigNodes.outcome(underWay), nodes.onDisk("node-2"));
+        }
+    }
+
+    /** What became of b, proposed from a's revision, when c is live: c follows b exactly if b was live. */
+    private static void assertTrue(Outcome told, ConfigMark live) {
+        String what = "%s, and live is %s".formatted(told, live);
+        if (told instanceof Outcome.Accepted accepted) {
+            assertThat(live.baseHash()).as(what).isEqualTo(hash("b"));
+            assertThat(live.base()).as(what).isEqualTo(accepted.revision());
+        } else if (told instanceof Outcome.Stale) {
+            assertThat(live.baseHash()).as(what).isEqualTo(hash("a"));
+        } else {
+            assertThat(told).as("nobody can say").isInstanceOf(Outcome.Unknown.class);
+        }
+    }
+
+    @Test
+    void aChangeNamesTheMemberThatCannotBeReachedUntilItIsRemoved() throws IOException {
+        try (InProcessCluster cluster = InProcessCluster.of(3, directory)) {
+            ConfigNodes nodes = ConfigNodes.start(cluster, 3, directory, Optional.empty());
+            var silent = cluster.silence(2);
+            nodes.desks.remove(2);
+            assertThat(nodes.put(0, document("a"), OptionalLong.of(0)))
+                    .as("not accepted while a member is missing, however that is noticed")
+                    .isInstanceOf(Outcome.Unavailable.class);
+            Await.until(() -> "node-3 is named as unreachable", () -> nodes.put(1, document("a"), OptionalLong.of(0))
+                    .equals(new Outcome.Unavailable("node node-3: cannot be reached")));
+            assertThat(nodes.desks.get(0).live().revision()).isZero();
+
+            cluster.remove(silent);
+            Await.until(
+                    () -> "a change goes through without it",
+                    () -> nodes.put(0, document("a"), OptionalLong.of(0)) instanceof Outcome.Accepted);
+        }
+    }
+
+    @Test
+    void theSurvivorOfThreeAcknowledgesNoChangeUntilASecondNodeHasStoredIt() throws IOException {
+        try (InProcessCluster cluster = InProcessCluster.of(3, directory)) {
+            ConfigNodes nodes = ConfigNodes.start(cluster, 3, directory, Optional.empty());
+            ClusterRevocations revocations = ClusterRevocations.start(cluster.system(0));
+            Vault vault = ClusterVault.start(cluster.system(0), Secret.of(1));
+            SharedEntries entries = SharedEntries.start(cluster.system(0), "test", 1, texts -> {});
+            nodes.stagers.get(1).hangs = true;
+            nodes.stagers.get(2).hangs = true;
+            var underWay = nodes.proposed(0, document("a"), OptionalLong.empty());
+            Await.until(
+                    () -> "the round has begun",
+                    () -> nodes.stagers.get(0).staged.get() == 1);
+
+            // The join request of a restarted node has this effect on its old incarnation.
+            var failed = List.of(cluster.silence(2), cluster.silence(1));
+            Cluster.get(cluster.system(0)).manager().tell(new Down(failed.get(0)));
+            cluster.remove(failed.get(1));
+
+            assertThat(ConfigNodes.outcome(underWay)).isNotInstanceOf(Outcome.Accepted.class);
+            var revoked = revocations.revoke(Revocations.Kind.TOKEN, "t", Optional.empty(), "test");
+            var repeated = nodes.proposed(0, document("a"), OptionalLong.empty());
+            assertThat(nodes.put(0, document("b"), OptionalLong.empty()))
+                    .isEqualTo(new Outcome.Unavailable("most nodes have failed and have not joined again yet"));
+            assertThat(ConfigNodes.outcome(repeated)).isNotInstanceOf(Outcome.Accepted.class);
+            assertThat(revoked.toCompletableFuture().join().missing()).hasSize(2);
+            assertThatThrownBy(vault.put(new Vault.RecordId("test", "a"), new byte[1])
+                            .toCompletableFuture()::join)
+                    .hasCauseInstanceOf(ReplicatedValue.NotReplicatedException.class);
+            assertThat(entries.add("a", "text").toCompletableFuture().join()).isFalse();
+
+            ConfigControl.start(
+                    cluster.grow(), "node-2", directory.resolve("node-2"), new FakeStager(), Optional.empty());
+            Await.until(
+                    () -> "a change is accepted again",
+                    () -> nodes.put(0, document("b"), OptionalLong.empty()) instanceof Outcome.Accepted);
+            assertThat(nodes.onDisk("node-2").hash()).isEqualTo(hash("b"));
+        }
+    }
+}

@@ -1,0 +1,140 @@
+package io.weir.node.configuration;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.weir.protocol.cluster.ConfigMark;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class RevisionStoreTest {
+    @TempDir
+    private Path directory;
+
+    @Test
+    void aCandidateSurvivesARestartButIsNotLive() throws IOException {
+        RevisionStore store = RevisionStore.open(directory);
+        store.keepCandidate(mark(1), "{\"weir\":1}");
+        RevisionStore again = RevisionStore.open(directory);
+        assertThat(again.live()).isEmpty();
+        assertThat(again.state().candidate()).isEqualTo(1);
+        again.commit(1);
+        assertThat(RevisionStore.open(directory).live()).contains(new RevisionStore.Stored(mark(1), "{\"weir\":1}"));
+    }
+
+    @Test
+    void documentsAreForTheNodesUserAlone() throws IOException {
+        RevisionStore.open(directory).keepCandidate(mark(1), "{}");
+        assertThat(Files.getPosixFilePermissions(directory.resolve("revision-1")))
+                .containsExactlyInAnyOrder(PosixFilePermission.OWNER_READ, PosixFilePermission.OWNER_WRITE);
+    }
+
+    @Test
+    void aBurntNumberIsRememberedAndAnAbortedOneIsNot() throws IOException {
+        RevisionStore store = RevisionStore.open(directory);
+        store.keepCandidate(mark(3), "{}");
+        store.discard(false);
+        assertThat(RevisionStore.open(directory).state()).isEqualTo(new RevisionStore.State(0, 0, 0));
+        store.keepCandidate(mark(3), "{}");
+        store.discard(true);
+        assertThat(RevisionStore.open(directory).state()).isEqualTo(new RevisionStore.State(0, 0, 3));
+    }
+
+    /** A node was changed while it was alone, and the cluster has given the same number meanwhile. */
+    @Test
+    void whatAnotherHistoryReplacesCanStillBeRead() throws IOException {
+        RevisionStore store = RevisionStore.open(directory);
+        store.adopt(new ConfigMark(1, "11111111aa", 0, "", 0, "ann"), "{}");
+        store.adopt(new ConfigMark(2, "22222222aa", 1, "11111111aa", 0, "ann"), "{\"own\":2}");
+        store.adopt(new ConfigMark(3, "33333333aa", 2, "22222222aa", 0, "ann"), "{\"own\":3}");
+
+        store.adopt(new ConfigMark(2, "22222222bb", 1, "11111111aa", 0, "bob"), "{\"other\":2}");
+
+        assertThat(store.read("2-22222222").orElseThrow().text()).isEqualTo("{\"own\":2}");
+        assertThat(store.read("../state")).isEmpty();
+        assertThat(RevisionStore.ancestors(
+                                store.kept(), store.live().orElseThrow().mark())
+                        .stream()
+                        .map(one -> one.id() + " " + one.state()))
+                .containsExactly("3 APART", "2 LIVE", "2-22222222 APART", "1 EARLIER");
+    }
+
+    @Test
+    void aDamagedEarlierRevisionIsLeftOutAndReplaced() throws IOException {
+        RevisionStore store = RevisionStore.open(directory);
+        store.adopt(new ConfigMark(1, "11111111aa", 0, "", 0, "ann"), "{}");
+        Files.writeString(directory.resolve("revision-7"), "damaged");
+
+        assertThat(store.kept()).containsOnlyKeys("1");
+        store.adopt(new ConfigMark(7, "77777777aa", 1, "11111111aa", 0, "ann"), "{}");
+        assertThat(store.kept()).containsOnlyKeys("1", "7");
+    }
+
+    @Test
+    void theLastHundredRevisionsAreKept() throws IOException {
+        RevisionStore store = RevisionStore.open(directory);
+        for (int number = 1; number <= 105; number++) {
+            store.keepCandidate(mark(number), "{}");
+            store.commit(number);
+        }
+        assertThat(Files.exists(directory.resolve("revision-5"))).isFalse();
+        assertThat(Files.exists(directory.resolve("revision-6"))).isTrue();
+        assertThat(store.read(105).mark()).isEqualTo(mark(105));
+    }
+
+    @Test
+    void aRevisionThatIsAdoptedIsLiveAndLeavesNoCandidate() throws IOException {
+        RevisionStore store = RevisionStore.open(directory);
+        store.keepCandidate(mark(3), "{}");
+        store.adopt(mark(7), "{\"weir\":1}");
+        RevisionStore again = RevisionStore.open(directory);
+        assertThat(again.state()).isEqualTo(new RevisionStore.State(7, 0, 7));
+        assertThat(again.live()).contains(new RevisionStore.Stored(mark(7), "{\"weir\":1}"));
+        assertThat(Files.exists(directory.resolve("revision-3"))).isFalse();
+    }
+
+    @Test
+    void aCommitHoldsEvenIfOldRevisionsCannotBeDeleted() throws IOException {
+        Files.createDirectories(directory.resolve("revision-1").resolve("not empty"));
+        RevisionStore store = RevisionStore.open(directory);
+        for (int number = 2; number <= 105; number++) {
+            store.keepCandidate(mark(number), "{}");
+            store.commit(number);
+        }
+        assertThat(RevisionStore.open(directory).state().live()).isEqualTo(105);
+    }
+
+    @Test
+    void aDamagedFileIsNamed() throws IOException {
+        RevisionStore store = RevisionStore.open(directory);
+        store.keepCandidate(mark(1), "{}");
+        store.commit(1);
+        Path file = directory.resolve("revision-1");
+        Files.writeString(file, Files.readString(file).replace("{}", "{ }"));
+        assertThatThrownBy(() -> RevisionStore.open(directory))
+                .isInstanceOf(IOException.class)
+                .hasMessageContaining(file.toString());
+    }
+
+    private static ConfigMark mark(long number) {
+        return new ConfigMark(number, "h" + number, number - 1, "h" + (number - 1), 0, "test");
+    }
+
+    /** A node crashed right after it had written revision 2, and the others went on without it. */
+    @Test
+    void aRevisionThatTheClusterHasSkippedIsApart() throws IOException {
+        RevisionStore store = RevisionStore.open(directory);
+        ConfigMark live = new ConfigMark(3, "h3", 1, "h1", 0, "test");
+        store.adopt(mark(1), "{}");
+        store.adopt(mark(2), "{}");
+        store.adopt(live, "{}");
+
+        assertThat(RevisionStore.ancestors(store.kept(), live))
+                .map(one -> one.id() + " " + one.state())
+                .containsExactly("3 LIVE", "2 APART", "1 EARLIER");
+    }
+}

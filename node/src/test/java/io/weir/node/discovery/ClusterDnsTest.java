@@ -1,0 +1,250 @@
+package io.weir.node.discovery;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.weir.config.formation.NodeSettings;
+import io.weir.config.model.GatewayConfig;
+import io.weir.config.parse.Configuration;
+import io.weir.node.discovery.HostResolver.Address;
+import io.weir.node.health.ClusterHealth;
+import io.weir.node.health.decide.DrainMode;
+import io.weir.node.state.Snapshots;
+import io.weir.node.testkit.Documents;
+import io.weir.node.testkit.InProcessCluster;
+import io.weir.node.testkit.Ports;
+import io.weir.node.testkit.TestBackend;
+import io.weir.node.testkit.TestDns;
+import io.weir.node.testkit.TestGateway;
+import io.weir.node.testkit.WireClient;
+import io.weir.policy.api.testkit.Await;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.xbill.DNS.Cache;
+import org.xbill.DNS.Name;
+import org.xbill.DNS.Type;
+
+class ClusterDnsTest {
+    @TempDir
+    private Path folder;
+
+    /** A gateway with a DNS server of its own. */
+    private static final class Node implements AutoCloseable {
+        final TestDns server = new TestDns();
+        final ClusterDns dns;
+        final ClusterHealth health;
+        final TestGateway gateway;
+
+        Node(InProcessCluster cluster, int index, Documents configuration) throws IOException {
+            Snapshots snapshots = new Snapshots();
+            dns = ClusterDns.start(
+                    cluster.system(index),
+                    new NodeSettings.Dns(
+                            List.of(server.address()), Duration.ZERO, Duration.ofMillis(100), Duration.ofMillis(500)),
+                    snapshots);
+            gateway = TestGateway.resolving(snapshots, dns, configuration.toString());
+            health = ClusterHealth.start(
+                    cluster.system(index),
+                    "node-" + index,
+                    snapshots,
+                    gateway.plane(),
+                    gateway.plane(),
+                    back -> {},
+                    dns);
+        }
+
+        /** The backends, or problems, of six requests. */
+        Set<String> reached() {
+            try (WireClient client = gateway.client()) {
+                return IntStream.range(0, 6)
+                        .mapToObj(i -> client.get("/"))
+                        .map(response -> response.status() == 200 ? response.body() : response.problem())
+                        .collect(Collectors.toSet());
+            }
+        }
+
+        @Override
+        public void close() {
+            gateway.close();
+            server.close();
+        }
+    }
+
+    private static void awaitReached(List<Node> nodes, String... backends) {
+        Await.until(() -> "requests reach " + List.of(backends), () -> nodes.stream()
+                .allMatch(node -> node.reached().equals(Set.of(backends))));
+    }
+
+    @Test
+    void threeNodesFollowANameTogether() throws IOException {
+        int port = Ports.lasting(1).get(0);
+        Documents configuration = Documents.toAddresses("app.test:" + port);
+        try (TestBackend two = TestBackend.at("127.0.0.2", port);
+                TestBackend three = TestBackend.at("127.0.0.3", port);
+                InProcessCluster cluster = InProcessCluster.of(3, folder);
+                Node a = new Node(cluster, 0, configuration);
+                Node b = new Node(cluster, 1, configuration);
+                Node c = new Node(cluster, 2, configuration)) {
+            List<Node> all = List.of(a, b, c);
+            assertThat(a.reached()).containsExactly("connect-failed");
+
+            // The name appears at one server only, with a TTL above the bound.
+            a.server.serve("app.test. 3600 A 127.0.0.2");
+            awaitReached(all, "127.0.0.2");
+
+            b.server.serve("app.test. 3600 A 127.0.0.3");
+            Await.until(() -> "a look-up", () -> b.dns.lastLookup("app.test")
+                    .filter(last -> last.error().isEmpty())
+                    .isPresent());
+            assertThat(b.reached()).as("the publisher's addresses count").containsExactly("127.0.0.2");
+
+            a.server.fail();
+            awaitReached(all, "127.0.0.3");
+            Await.until(() -> "connections to the old address are closed", () -> two.open() == 0);
+
+            b.server.serve("app.test. 1 A 127.0.0.2", "app.test. 1 A 127.0.0.3");
+            awaitReached(all, "127.0.0.2", "127.0.0.3");
+
+            c.server.fail();
+            long failures = b.dns.failures();
+            b.server.fail();
+            Await.until(() -> "failed look-ups", () -> b.dns.failures() > failures + 1);
+            assertThat(all).allSatisfy(node -> assertThat(node.reached()).containsOnly("127.0.0.2", "127.0.0.3"));
+
+            drain(c, three.address(), DrainMode.SESSIONS_STAY);
+            awaitReached(all, "127.0.0.2");
+            drain(c, "app.test:" + port, DrainMode.SESSIONS_STAY);
+            awaitReached(all, "no-endpoint");
+            drain(c, "app.test:" + port, DrainMode.NO);
+            awaitReached(all, "127.0.0.2", "127.0.0.3");
+
+            // Unlike a failure, the reply that there is no such name ends its addresses.
+            b.server.serve();
+            awaitReached(all, "connect-failed");
+            c.server.serve("app.test. 1 A 127.0.0.3");
+            awaitReached(all, "127.0.0.3");
+        }
+    }
+
+    private static void drain(Node node, String endpoint, DrainMode mode) {
+        assertThat(node.health
+                        .drain("backend", endpoint, mode)
+                        .toCompletableFuture()
+                        .join())
+                .isPresent();
+    }
+
+    @Test
+    void onlyThePublisherChangesTheAddressesWhileItLives() {
+        Address one = Address.of("127.0.0.1");
+        Address two = new Address("::1", 80, 5, 1);
+        var entry = new ClusterDns.Published(-7, List.of(one));
+        assertThat(entry.after(8, true, List.of(two))).isEqualTo(entry);
+        assertThat(entry.after(8, false, List.of())).isEqualTo(entry);
+        var taken = entry.after(8, false, List.of(two, one));
+        assertThat(taken).isEqualTo(new ClusterDns.Published(8, List.of(one, two)));
+        assertThat(ClusterDns.Published.parse(taken.text())).isEqualTo(taken);
+    }
+
+    @Test
+    void readsBothFamiliesAndServiceRecordsWithTheShortestTtl() throws IOException {
+        try (TestDns server = new TestDns()) {
+            server.serve(
+                    "_http._tcp.app.test. 30 SRV 1 20 8080 a.test.",
+                    "_http._tcp.app.test. 30 SRV 2 0 9090 b.test.",
+                    "a.test. 7 A 127.0.0.2",
+                    "a.test. 9 AAAA ::1",
+                    "b.test. 60 A 127.0.0.3");
+            DnsClient client = new DnsClient(List.of(server.address()), Optional.empty());
+            DnsClient.Result found = client.lookUp("srv:_http._tcp.app.test");
+            assertThat(found.addresses())
+                    .containsExactlyInAnyOrder(
+                            new Address("127.0.0.2", 8080, 20, 1),
+                            new Address("0:0:0:0:0:0:0:1", 8080, 20, 1),
+                            new Address("127.0.0.3", 9090, 0, 2));
+            assertThat(found.ttlSeconds()).isEqualTo(7);
+            assertThatThrownBy(() -> client.lookUp("other.test")).hasMessage("the name has no address");
+        }
+    }
+
+    @Test
+    void readsTheHostsFileAtEachLookup() throws IOException {
+        Path hosts = Files.writeString(
+                folder.resolve("hosts"),
+                "127.0.0.2\tother APP # one\r\n127.0.0.3 app\n# 127.0.0.4 app\n127.0.0.5 apple\n");
+        DnsClient client = new DnsClient(List.of(), Optional.of(hosts));
+        assertThat(client.lookUp("app").addresses()).extracting(Address::ip).containsExactly("127.0.0.2", "127.0.0.3");
+        Files.writeString(hosts, "127.0.0.6 app");
+        assertThat(client.lookUp("app").addresses()).extracting(Address::ip).containsExactly("127.0.0.6");
+    }
+
+    @Test
+    void findsAllRecordsOfAReplyThatWasCutWithoutTheFlag() throws IOException {
+        try (TestDns server = new TestDns()) {
+            server.serve(IntStream.rangeClosed(1, 40)
+                    .mapToObj(i -> "app.test. 1 A 127.0.1." + i)
+                    .toArray(String[]::new));
+
+            assertThat(new DnsClient(List.of(server.address()), Optional.empty())
+                            .lookUp("app.test")
+                            .addresses())
+                    .hasSize(40);
+        }
+    }
+
+    @Test
+    void asksTheNextServerAfterAFailure() throws IOException {
+        try (TestDns first = new TestDns();
+                TestDns second = new TestDns()) {
+            first.fail();
+            second.serve("app.test. 1 A 127.0.0.2");
+            DnsClient client = new DnsClient(List.of(first.address(), second.address()), Optional.empty());
+
+            assertThat(client.lookUp("app.test").addresses()).hasSize(1);
+            second.fail();
+            assertThatThrownBy(() -> client.lookUp("app.test"))
+                    .isNotInstanceOf(UnknownHostException.class)
+                    .hasMessageContaining("SERVFAIL");
+        }
+    }
+
+    @Test
+    void theSearchGoesOnAfterANameWithOtherRecords() throws IOException {
+        try (TestDns server = new TestDns()) {
+            server.serve(
+                    "_http._tcp.app.test.corp.test. 1 A 127.0.0.9",
+                    "_http._tcp.app.test. 1 SRV 1 1 80 a.test.",
+                    "a.corp.test. 1 A 127.0.0.2");
+            DnsServers servers = new DnsServers(
+                    List.of(new InetSocketAddress("127.0.0.1", server.address().port())),
+                    List.of(Name.fromString("corp.test.")),
+                    5);
+
+            assertThat(servers.query("_http._tcp.app.test", Type.SRV, new Cache()))
+                    .hasSize(1);
+            assertThat(servers.query("a", Type.A, new Cache())).hasSize(1);
+            assertThat(servers.query("a.", Type.A, new Cache())).isEmpty();
+        }
+    }
+
+    @Test
+    void aServiceNameMayEndWithADot() {
+        GatewayConfig config = Configuration.of(
+                        "weir: 1\nupstreams: [{ name: a, endpoints: ['srv:_http._tcp.app.test.'] }]")
+                .document();
+
+        assertThat(config.dnsNames()).containsExactly("srv:_http._tcp.app.test.");
+        assertThat(config.upstreams().get(0).endpoints().get(0).host()).isEqualTo("app.test");
+    }
+}

@@ -1,0 +1,256 @@
+package io.weir.node.errors;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.weir.node.errors.ErrorService.Action;
+import io.weir.node.state.ExchangeRecord;
+import io.weir.node.testkit.Allocations;
+import io.weir.node.testkit.LocalCalls;
+import io.weir.node.testkit.TestErrors;
+import io.weir.node.testkit.TestUsage;
+import io.weir.protocol.admin.ErrorsReport;
+import io.weir.protocol.admin.ErrorsReport.Group;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class ClusterErrorsTest {
+    @TempDir
+    Path folder;
+
+    private final AtomicLong now = new AtomicLong(1_800_000_000_000L);
+    private final AtomicLong revision = new AtomicLong(3);
+    private final LocalCalls callsOfA = new LocalCalls("a");
+    private final List<ClusterErrors> opened = new ArrayList<>();
+    private ClusterErrors a;
+    private ClusterErrors b;
+
+    @BeforeEach
+    void start() {
+        a = open(callsOfA);
+        b = open(callsOfA.join("b"));
+    }
+
+    @AfterEach
+    void stop() {
+        opened.forEach(ClusterErrors::close);
+    }
+
+    private ClusterErrors open(LocalCalls calls) {
+        ClusterErrors node = TestErrors.open(
+                folder.resolve(calls.self()), calls, () -> Instant.ofEpochMilli(now.get()), revision::get);
+        opened.add(node);
+        return node;
+    }
+
+    private void fail(ClusterErrors node, String consumer, int times) {
+        Consumer<ExchangeRecord> loop = node.forLoop();
+        for (int i = 0; i < times; i++) {
+            now.addAndGet(10);
+            loop.accept(TestUsage.request("orders", consumer, 502, 1));
+        }
+    }
+
+    private static List<Group> groups(ClusterErrors node, long from, long to) {
+        return node.list(new ErrorService.Query(
+                        Set.of(), Set.of(), "", "", "", Instant.ofEpochMilli(from), Instant.ofEpochMilli(to), 1000))
+                .toCompletableFuture()
+                .join()
+                .groups();
+    }
+
+    private static List<Group> groups(ClusterErrors node) {
+        return groups(node, 0, Long.MAX_VALUE);
+    }
+
+    private static ErrorsReport.Detail change(ClusterErrors node, Action action, Duration length) {
+        return node.change(groups(node).get(0).id(), action, "ann", "", length)
+                .toCompletableFuture()
+                .join()
+                .orElseThrow();
+    }
+
+    @Test
+    void groupsAreTheSameEverywhereAndOutliveNodes() {
+        fail(a, "acme", 30);
+        fail(b, "zeta", 12);
+        ErrorsReport.Detail detail = change(b, Action.COMMENT, Duration.ZERO);
+        assertThat(a.find(detail.group().id()).toCompletableFuture().join()).contains(detail);
+        assertThat(detail.samples()).hasSize(10);
+        assertThat(detail.group().minutes()).hasSize(60).endsWith(0L, 42L);
+
+        callsOfA.remove();
+        ClusterErrors restarted = open(callsOfA.join("b"));
+        fail(restarted, "zeta", 1);
+        assertThat(groups(restarted).get(0).consumers())
+                .containsExactly(new ErrorsReport.Affected("acme", 30), new ErrorsReport.Affected("zeta", 13));
+    }
+
+    @Test
+    void aDamagedFileIsReplacedByTheCopiesOfOthers() throws IOException {
+        fail(b, "", 5);
+        String id = change(b, Action.COMMENT, Duration.ZERO).group().id();
+        Files.writeString(folder.resolve("b/groups-" + id.charAt(0)), "damaged");
+        ClusterErrors restarted = open(callsOfA.join("b"));
+        fail(restarted, "", 1);
+        assertThat(groups(restarted).get(0).count()).isEqualTo(6);
+    }
+
+    @Test
+    void regressionNamesTheRevisionEvenIfTheNodeMissedTheResolve() {
+        fail(b, "", 1);
+        callsOfA.reachable(false);
+        assertThat(change(b, Action.RESOLVE, Duration.ZERO).missing()).containsExactly("a");
+        revision.set(4);
+        fail(a, "", 1);
+        revision.set(5);
+        fail(a, "", 1);
+        callsOfA.reachable(true);
+
+        assertThat(groups(b))
+                .isEqualTo(groups(a))
+                .singleElement()
+                .extracting(Group::state, Group::revision)
+                .containsExactly("regressed", 4L);
+        assertThat(change(a, Action.RESOLVE, Duration.ZERO).group().state()).isEqualTo("resolved");
+    }
+
+    @Test
+    void aMuteOutlastsErrorsAndCommentsUntilItsEnd() {
+        fail(a, "", 1);
+        change(a, Action.MUTE, Duration.ofHours(1));
+        for (int i = 0; i < 26; i++) {
+            change(b, Action.COMMENT, Duration.ZERO);
+        }
+        fail(b, "", 9);
+        assertThat(groups(a).get(0).state()).isEqualTo("muted");
+        now.addAndGet(3_600_000);
+        assertThat(groups(a).get(0).state()).isEqualTo("open");
+        now.addAndGet(Duration.ofDays(30).toMillis());
+        assertThat(groups(a)).isEmpty();
+    }
+
+    @Test
+    void aPeriodSelectsOnlyGroupsWithErrorsInIt() {
+        long start = now.get();
+        for (int i = 0; i < 3; i++) {
+            fail(a, "", 1);
+            now.addAndGet(600_000);
+        }
+        assertThat(groups(b, start + 120_000, start + 300_000)).isEmpty();
+        assertThat(groups(b, start + 540_000, start + 660_000)).hasSize(1);
+    }
+
+    @Test
+    void aFloodOfRejectionsIsBoundedAndDisplacesNoFailure() {
+        fail(a, "acme", 1);
+        Consumer<ExchangeRecord> loop = a.forLoop();
+        for (int i = 0; i < 2000; i++) {
+            ExchangeRecord denied = TestUsage.request("route-" + i, "consumer-" + i, 429, 1);
+            denied.problemType = "rate-limited";
+            now.incrementAndGet();
+            loop.accept(denied);
+        }
+        List<Group> groups = groups(b);
+        assertThat(groups).hasSize(1 + ErrorStore.MAX_REJECTIONS).isEqualTo(groups(a));
+        assertThat(groups.get(0).status()).isEqualTo(502);
+        assertThat(groups.get(1)).extracting(Group::type, Group::count).containsExactly("(other)", 2000L - 512);
+        assertThat(groups.get(1).consumers()).hasSize(ErrorGroup.MAX_CONSUMERS + 1);
+    }
+
+    @Test
+    void repeatedErrorsAllocateNothing() {
+        Queue<ErrorCollector.Cell> changed = new ArrayDeque<>();
+        ErrorCollector loop = new ErrorCollector("a", InstantSource.system(), revision::get, changed);
+        ExchangeRecord failed = TestUsage.request("orders", "acme", 502, 1);
+        assertThat(Allocations.leastOf(() -> {
+                    for (int i = 0; i < 10_000; i++) {
+                        loop.accept(failed);
+                    }
+                }))
+                .isLessThan(1000);
+        assertThat(changed).hasSize(1);
+    }
+
+    @Test
+    void countsTheDenialsOfALimitInAWindow() {
+        for (String policy : List.of("tight", "tight", "wide", "tight")) {
+            ExchangeRecord denied = TestUsage.request("orders", "", 429, 1);
+            denied.problemType = "rate-limited";
+            denied.deniedBy(policy);
+            now.addAndGet(60_000);
+            a.forLoop().accept(denied);
+        }
+        a.handOver().toCompletableFuture().join();
+        assertThat(b.limited("tight", Duration.ofMinutes(2))
+                        .toCompletableFuture()
+                        .join())
+                .isEqualTo(2);
+        assertThat(b.limited("", Duration.ofMinutes(2)).toCompletableFuture().join())
+                .isEqualTo(3);
+    }
+
+    @Test
+    void aConsumerMatchesOnlyInThePeriodOfItsOwnErrors() {
+        fail(a, "earlier", 1);
+        Instant from = Instant.ofEpochMilli(now.addAndGet(60_000));
+        groups(a);
+        fail(a, "later", 1);
+        assertThat(Stream.of("earlier", "later").filter(name -> !b.list(new ErrorService.Query(
+                                Set.of(), Set.of(), "", "", name, from, from.plusSeconds(60), 10))
+                        .toCompletableFuture()
+                        .join()
+                        .groups()
+                        .isEmpty()))
+                .containsExactly("later");
+    }
+
+    @Test
+    void aLimitIncludesItsPlans() {
+        for (String policy : List.of("plan", "plan/free", "plan/gold", "planned")) {
+            ExchangeRecord denied = TestUsage.request("orders", "acme", 429, 1);
+            denied.problemType = "rate-limited";
+            denied.deniedBy(policy);
+            a.forLoop().accept(denied);
+        }
+        assertThat(Stream.of("plan", "plan/free").map(name -> a.limited(name, Duration.ofMinutes(1))
+                        .toCompletableFuture()
+                        .join()))
+                .containsExactly(3L, 1L);
+    }
+
+    @Test
+    void neighbouringPeriodsCountEachErrorOnce() {
+        Instant start = Instant.ofEpochMilli(now.get());
+        for (int minute = 0; minute < 3; minute++) {
+            fail(a, "acme", 1);
+            groups(a);
+            now.addAndGet(60_000);
+        }
+        List<Instant> ends = List.of(start.minusSeconds(60), start, start.plusSeconds(61), start.plusSeconds(600));
+        assertThat(Stream.of(0, 1, 2).map(i -> a
+                        .list(new ErrorService.Query(Set.of(), Set.of(), "", "", "", ends.get(i), ends.get(i + 1), 10))
+                        .toCompletableFuture()
+                        .join()
+                        .groups()
+                        .stream()
+                        .map(Group::countInPeriod)
+                        .toList()))
+                .containsExactly(List.of(), List.of(1L), List.of(2L));
+    }
+}

@@ -1,0 +1,278 @@
+package io.weir.node.limits;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.weir.config.model.Policy;
+import io.weir.config.model.Policy.WhenOwnerLost;
+import io.weir.config.model.RequestKey;
+import io.weir.node.cluster.PartitionExtractor;
+import io.weir.node.limits.decide.BucketKey;
+import io.weir.node.state.Limiter;
+import io.weir.node.state.Limiter.Admission;
+import io.weir.node.state.Limiter.LimitStatus;
+import io.weir.node.testkit.Admissions;
+import io.weir.node.testkit.InProcessCluster;
+import io.weir.policy.api.testkit.Await;
+import io.weir.protocol.admin.LimitView;
+import io.weir.protocol.cluster.LimitDeskMessage;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.apache.pekko.cluster.Member;
+import org.apache.pekko.cluster.typed.Cluster;
+import org.apache.pekko.cluster.typed.Leave;
+import org.apache.pekko.serialization.jackson.JacksonObjectMapperProvider;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class ClusterLimitsTest {
+    private static final int RATE = 400;
+    private static final int BURST = 60;
+    private static final Policy.RateLimit POLICY = policy("p", RATE, BURST, WhenOwnerLost.SHARE);
+    private static final long SECOND = 1_000_000_000L;
+
+    @Test
+    void threeNodesAdmitOneBucketTogetherAndAllOfIt(@TempDir Path directory) {
+        try (InProcessCluster cluster = InProcessCluster.of(3, directory)) {
+            List<ClusterLimits> nodes = start(cluster, 3);
+            Await.until(() -> "an owner", () -> !owner(nodes.get(0), "k").isEmpty());
+            Crowd crowd = new Crowd();
+            try (crowd) {
+                nodes.forEach(node -> crowd.add(node.of(POLICY), "k", 500_000));
+                // A machine that is busy with something else gets a second chance to show it.
+                Await.until(() -> "two seconds with 95 % of the rate", () -> rateOfLast(crowd, 2) >= 0.95 * RATE);
+            }
+            assertThat(crowd.admissions().worstExcess(RATE, BURST))
+                    .as("more than one bucket")
+                    .isLessThanOrEqualTo(0);
+        }
+    }
+
+    @Test
+    void placesAllPartitionsBeforeAnybodyAsksForThem(@TempDir Path directory) {
+        try (InProcessCluster cluster = InProcessCluster.of(3, directory)) {
+            List<ClusterLimits> nodes = start(cluster, 3);
+            assertThat(nodes).allMatch(ClusterLimits::isPlaced, "there are no limits yet");
+            nodes.forEach(node -> node.live(true));
+            assertThat(nodes.get(0).isPlaced()).isFalse();
+            Await.until(() -> "owners", () -> nodes.stream().allMatch(ClusterLimits::isPlaced));
+            assertThat(nodes.stream().mapToLong(ClusterLimits::partitionsOwned).sum())
+                    .isGreaterThanOrEqualTo(BucketKey.PARTITIONS / PartitionExtractor.PARTITIONS_PER_SHARD);
+        }
+    }
+
+    @Test
+    void aNodeStaysReadyWhenAChangeBringsTheFirstLimits(@TempDir Path directory) {
+        try (InProcessCluster cluster = InProcessCluster.of(1, directory)) {
+            ClusterLimits node = start(cluster, 1).get(0);
+            node.live(false);
+            node.live(true);
+            assertThat(node.isPlaced()).isTrue();
+        }
+    }
+
+    /** On a machine that is busy a node may lose sight of an owner, so not each of them. */
+    @Test
+    void clientsThatChangeNodesHaveTheirWholeBurst(@TempDir Path directory) {
+        Policy.RateLimit slow = policy("slow", 0.001, 5, WhenOwnerLost.SHARE);
+        try (InProcessCluster cluster = InProcessCluster.of(3, directory)) {
+            List<ClusterLimits> nodes = start(cluster, 3);
+            int whole = 0;
+            for (int client = 0; client < 20; client++) {
+                byte[] key = bytes("client-" + client);
+                awaitOwner(nodes, "client-" + client, slow);
+                int admitted = 0;
+                for (int request = 0; request < 6; request++) {
+                    admitted += take(nodes.get(request % 3).of(slow), key) == Admission.ADMITTED ? 1 : 0;
+                }
+                assertThat(admitted).isLessThanOrEqualTo(5);
+                whole += admitted == 5 ? 1 : 0;
+            }
+            assertThat(whole).isGreaterThanOrEqualTo(12);
+        }
+    }
+
+    @Test
+    void refusesNobodyFarBelowTheLimitWhileANodeLeaves(@TempDir Path directory) {
+        Policy.RateLimit ten = policy("ten", 10, 10, WhenOwnerLost.SHARE);
+        try (InProcessCluster cluster = InProcessCluster.of(3, directory)) {
+            List<ClusterLimits> nodes = start(cluster, 3);
+            Crowd crowd = new Crowd();
+            try (crowd) {
+                for (int client = 0; client < 30; client++) {
+                    awaitOwner(nodes, "client-" + client, ten);
+                    crowd.add(nodes.get(client % 2).of(ten), "client-" + client, SECOND);
+                }
+                pass(System.nanoTime() + 3 * SECOND);
+                var leaving = Cluster.get(cluster.system(2));
+                leaving.manager().tell(new Leave(leaving.selfMember().address()));
+                Await.until(() -> "the node gone", () -> members(cluster) == 2);
+                pass(System.nanoTime() + 2 * SECOND);
+            }
+            assertThat(crowd.denied())
+                    .as("of some %d", crowd.admissions().between(0, Long.MAX_VALUE))
+                    .isZero();
+        }
+    }
+
+    @Test
+    void anOwnerThatDiesIsReplacedBySharesAndThenByANewOwner(@TempDir Path directory) {
+        try (InProcessCluster cluster = InProcessCluster.of(3, directory)) {
+            List<ClusterLimits> nodes = start(cluster, 3);
+            String key = keyOwnedBy(cluster, nodes, 2, POLICY);
+            Crowd crowd = new Crowd();
+            try (crowd) {
+                crowd.add(nodes.get(0).of(POLICY), key, 500_000);
+                crowd.add(nodes.get(1).of(POLICY), key, 500_000);
+                pass(System.nanoTime() + 2 * SECOND);
+                cluster.kill(2);
+                Await.until(
+                        () -> "a new owner",
+                        () -> !owner(nodes.get(0), key).isEmpty()
+                                && nodes.get(0).sharesAwake() == 0);
+                Await.until(() -> "two seconds with 95 % of the rate", () -> rateOfLast(crowd, 2) >= 0.95 * RATE);
+            }
+            Admissions admissions = crowd.admissions();
+            assertThat(admissions.worstExcess(RATE, BURST))
+                    .as("more than one bucket")
+                    .isLessThanOrEqualTo(0);
+            assertThat(nodes.get(0).counts().byShare() + nodes.get(1).counts().byShare())
+                    .isPositive();
+        }
+    }
+
+    @Test
+    void aNodeThatLeavesHandsItsBucketsOver(@TempDir Path directory) {
+        Policy.RateLimit slow = policy("slow", 0.01, 100, WhenOwnerLost.SHARE);
+        try (InProcessCluster cluster = InProcessCluster.of(3, directory)) {
+            List<ClusterLimits> nodes = start(cluster, 3);
+            String key = keyOwnedBy(cluster, nodes, 2, slow);
+            byte[] bytes = bytes(key);
+            for (int i = 0; i < 30; i++) {
+                assertThat(take(nodes.get(0).of(slow), bytes)).isEqualTo(Admission.ADMITTED);
+            }
+            String before = owner(nodes.get(0), key, slow);
+            var leaving = Cluster.get(cluster.system(2));
+            leaving.manager().tell(new Leave(leaving.selfMember().address()));
+            Await.until(() -> "another owner", () -> {
+                String now = owner(nodes.get(0), key, slow);
+                return !now.isEmpty() && !now.equals(before);
+            });
+            LimitView view =
+                    nodes.get(0).limit(slow, bytes, key).toCompletableFuture().join();
+            assertThat(view.tokens()).as("neither full nor empty").isLessThanOrEqualTo(71);
+        }
+    }
+
+    /** During a rolling update: what a node does not know it leaves out, what it does not get is 0. */
+    @Test
+    void grantsOfOtherReleasesAreUnderstood(@TempDir Path directory) throws Exception {
+        try (InProcessCluster cluster = InProcessCluster.of(1, directory)) {
+            ObjectMapper cbor =
+                    JacksonObjectMapperProvider.get(cluster.system(0)).getOrCreate("jackson-cbor", Optional.empty());
+            LimitDeskMessage.Grant grant = new LimitDeskMessage.Grant(0, bytes("k"), 1, 2, 3, 4, 5, 6);
+            ObjectNode older = (ObjectNode) cbor.readTree(cbor.writeValueAsBytes(grant));
+            older.remove("rest");
+            assertThat(cbor.treeToValue(older, LimitDeskMessage.Grant.class).rest())
+                    .isZero();
+            older.put("rest", 6).put("newer", 7);
+            assertThat(cbor.treeToValue(older, LimitDeskMessage.Grant.class).rest())
+                    .isEqualTo(6);
+        }
+    }
+
+    @Test
+    void aNodeAloneDecidesWithinBoundsBeforeItIsAMember(@TempDir Path directory) {
+        try (InProcessCluster cluster = InProcessCluster.of(1, directory)) {
+            ClusterLimits alone = ClusterLimits.start(cluster.system(0));
+            assertThat(Crowd.await(alone.of(POLICY), bytes("k"))).isEqualTo(Admission.ADMITTED);
+            LimitStatus reply = new LimitStatus();
+            Limiter limiter = alone.of(policy("two", 0.001, 2, WhenOwnerLost.SHARE));
+            assertThat(take(limiter, bytes("k"))).isEqualTo(Admission.ADMITTED);
+            assertThat(take(limiter, bytes("k"))).isEqualTo(Admission.ADMITTED);
+            assertThat(take(limiter, bytes("k"))).isEqualTo(Admission.DENIED);
+            byte[] key = bytes("k");
+            assertThat(limiter.admit(key, 0, 1, System.nanoTime(), reply)).isEqualTo(Admission.DENIED);
+            assertThat(reply.remaining()).isZero();
+            assertThat(reply.resetNanos()).as("a token takes 1000 s").isGreaterThan(900 * SECOND);
+        }
+    }
+
+    private static void awaitOwner(List<ClusterLimits> nodes, String key, Policy.RateLimit policy) {
+        Await.until(() -> "an owner of " + key, () -> !owner(nodes.get(0), key, policy)
+                .isEmpty());
+    }
+
+    private static int members(InProcessCluster cluster) {
+        int count = 0;
+        for (Member ignored : Cluster.get(cluster.system(0)).state().getMembers()) {
+            count++;
+        }
+        return count;
+    }
+
+    private static List<ClusterLimits> start(InProcessCluster cluster, int size) {
+        List<ClusterLimits> nodes = new ArrayList<>();
+        for (int i = 0; i < size; i++) {
+            nodes.add(ClusterLimits.start(cluster.system(i)));
+        }
+        return nodes;
+    }
+
+    /** A key whose partition lives on that node. */
+    private static String keyOwnedBy(
+            InProcessCluster cluster, List<ClusterLimits> nodes, int index, Policy.RateLimit policy) {
+        String address =
+                Cluster.get(cluster.system(index)).selfMember().address().hostPort();
+        for (int i = 0; i < 200; i++) {
+            String key = "key-" + i;
+            String owner = owner(nodes.get(0), key, policy);
+            if (!owner.isEmpty() && address.endsWith(owner)) {
+                return key;
+            }
+        }
+        throw new AssertionError("no partition on that node");
+    }
+
+    private static String owner(ClusterLimits node, String key) {
+        return owner(node, key, POLICY);
+    }
+
+    private static String owner(ClusterLimits node, String key, Policy.RateLimit policy) {
+        return node.limit(policy, bytes(key), key)
+                .toCompletableFuture()
+                .orTimeout(10, TimeUnit.SECONDS)
+                .join()
+                .owner();
+    }
+
+    private static Admission take(Limiter limiter, byte[] key) {
+        Admission admission = limiter.admit(key, 0, key.length, System.nanoTime(), new LimitStatus());
+        return admission == Admission.WAIT ? Crowd.await(limiter, key) : admission;
+    }
+
+    private static Policy.RateLimit policy(String name, double rate, long burst, WhenOwnerLost lost) {
+        return new Policy.RateLimit(name, new RequestKey(RequestKey.Kind.ADDRESS, ""), rate, burst, lost);
+    }
+
+    private static byte[] bytes(String text) {
+        return text.getBytes(StandardCharsets.UTF_8);
+    }
+
+    /** Admissions per second, over the last whole seconds. */
+    private static double rateOfLast(Crowd crowd, long seconds) {
+        long now = System.nanoTime();
+        return crowd.admissions().between(now - seconds * SECOND, now) / (double) seconds;
+    }
+
+    private static void pass(long untilNanos) {
+        while (System.nanoTime() - untilNanos < 0) {
+            Await.briefly();
+        }
+    }
+}

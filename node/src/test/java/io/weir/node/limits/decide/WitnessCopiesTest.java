@@ -1,0 +1,91 @@
+package io.weir.node.limits.decide;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** When a successor may use the copies of slow buckets. */
+final class WitnessCopiesTest {
+    private static final LimitSpec LIMIT = Fixture.limit(1e-4, 5);
+    private static final BucketKey KEY = BucketKey.of(LIMIT, "k");
+
+    private final Map<String, WitnessCopies> witnesses = new HashMap<>();
+    private final OwnerState owner = Fixture.owner(KEY, 0, Fixture.node("a"), Fixture.node("b"), Fixture.node("c"));
+
+    @BeforeEach
+    void spendTwoTokens() {
+        exchange(owner, 0);
+        assertThat(owner.ask(Fixture.ask(KEY, "a", 2, 0), 0)).isEmpty();
+        exchange(owner, 0);
+        assertThat(owner.pendingMessages()).hasSize(1);
+    }
+
+    private void exchange(OwnerState state, long now) {
+        for (var sent = state.copyMessages(now); !sent.isEmpty(); sent = state.copyMessages(now)) {
+            for (CopyMessage.Addressed one : sent) {
+                WitnessCopies witness = witnesses.computeIfAbsent(one.node(), name -> new WitnessCopies());
+                Optional<CopyMessage> reply = one.message() instanceof CopyMessage.Store store
+                        ? witness.store(store, now)
+                        : witness.fetch((CopyMessage.Fetch) one.message(), now);
+                reply.ifPresent(message -> state.onCopyReply(one.node(), message, now));
+            }
+        }
+    }
+
+    private long tokensOfSuccessor(long incarnation, String... members) {
+        OwnerState next = OwnerState.recover(KEY.partition(), incarnation, "b", List.of(members), Fixture.TIMES, 0);
+        exchange(next, 0);
+        return (long) next.view(KEY, Fixture.ms(600)).tokens();
+    }
+
+    @Test
+    void aSuccessorRestoresTheBucketAndItsPredecessorCanGrantNoMore() {
+        assertThat(tokensOfSuccessor(2, "b", "c")).isEqualTo(3);
+        assertThat(owner.ask(Fixture.ask(KEY, "a", 1, 1), 1)).isEmpty();
+        exchange(owner, 1);
+        assertThat(owner.pendingMessages()).isEmpty();
+    }
+
+    @Test
+    void bucketsStartEmptyIfAWitnessHasRestarted() {
+        assertThat(tokensOfSuccessor(2, "b", "c2")).isZero();
+    }
+
+    @Test
+    void bucketsStartEmptyIfAnotherOwnerCameInBetween() {
+        assertThat(tokensOfSuccessor(3, "b", "c")).isZero();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, 0", "true, 3"})
+    void copiesAreInvalidUntilAnOldNodeHasLeft(boolean left, long tokens) {
+        owner.legacyMembers(Set.of("old"));
+        owner.members(List.of("a", "b", "c", "old"), 1);
+        exchange(owner, 1);
+        if (left) {
+            owner.retired("old");
+            owner.members(Fixture.ABC, 2);
+            exchange(owner, 2);
+        }
+        assertThat(witnesses).doesNotContainKey("old");
+        assertThat(tokensOfSuccessor(2, "b", "c")).isEqualTo(tokens);
+    }
+
+    @Test
+    void tooManyBucketsInvalidateTheCopiesButAreStillGranted() {
+        for (int i = 0; i < 200; i++) {
+            owner.ask(Fixture.ask(BucketKey.of(LIMIT, i + "x".repeat(1_000)), "a", 1, 1), 1);
+        }
+        exchange(owner, 1);
+        assertThat(owner.pendingMessages()).hasSize(200);
+        assertThat(tokensOfSuccessor(2, "b", "c")).isZero();
+    }
+}

@@ -1,0 +1,173 @@
+package io.weir.node.limits.decide.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.weir.config.model.Policy;
+import io.weir.node.limits.decide.BucketKey;
+import io.weir.node.limits.decide.LimitSpec;
+import io.weir.node.limits.decide.sim.Setting.Planned;
+import io.weir.node.limits.decide.sim.Setting.WireSetting;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
+import java.util.Random;
+import java.util.SplittableRandom;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Slow limits across crashes: clients get what they had left, and no more. {@link World} checks each admission. */
+final class SlowLimitSimulationTest {
+    private static final long SECOND = Setting.SECOND;
+    private static final int SCHEDULES = Integer.getInteger("weir.schedules", 1_000);
+
+    private static LimitSpec daily(long burst) {
+        return new LimitSpec("sim", burst / 86_400.0, burst, Policy.WhenOwnerLost.SHARE);
+    }
+
+    private static final class Run {
+        final World world;
+        final List<BucketKey> keys;
+        int admitted;
+        int denied;
+        int turn;
+
+        Run(long seed, int nodes, LimitSpec limit, WireSetting wire, List<Planned> faults) {
+            keys = Setting.keys(limit, 3);
+            world = new World(
+                    new Setting(seed, nodes, keys, 0, wire, Traffic.Demand.SCRIPTED, faults),
+                    Slip.NONE,
+                    new Tally(),
+                    false);
+            world.onAdmission(() -> admitted++);
+            world.onDenial((node, key) -> denied++);
+            world.begin();
+            pass(SECOND);
+        }
+
+        void pass(long nanos) {
+            world.scheduler().runUntil(world.scheduler().now() + nanos);
+        }
+
+        void send(int key, long requests, long interval) {
+            for (long i = 0; i < requests; i++) {
+                List<SimNode> able = world.cluster().able();
+                if (!able.isEmpty()) {
+                    able.get(turn++ % able.size()).request(keys.get(key));
+                }
+                pass(interval);
+            }
+        }
+
+        SimNode owner() {
+            return Objects.requireNonNull(world.placement().ownerOr(null));
+        }
+
+        List<SimNode> others() {
+            return world.cluster().able().stream()
+                    .filter(node -> node != owner())
+                    .toList();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "OWNER_CRASH",
+                "CRASH",
+                "OWNER_LOST",
+                "JOIN OWNER_CRASH",
+                "JOIN CRASH OWNER_CRASH",
+                "JOIN OWNER_CRASH HANDOVER OWNER_CRASH"
+            })
+    void clientsGetExactlyTheirBurstBeforeDuringAndAfterTheFaults(String faults) {
+        for (long seed = 0; seed < 30; seed++) {
+            int burst = seed % 2 == 0 ? 5 : 1;
+            Run run = new Run(seed, 3 + (int) (seed % 3), daily(burst), WireSetting.QUIET, List.of());
+            int before = (burst + 1) / 2;
+            run.send(0, before, SECOND / 10);
+            for (String fault : faults.split(" ", -1)) {
+                run.pass(14 * SECOND);
+                new Chaos(run.world, new SplittableRandom(seed))
+                        .plan(List.of(new Planned(Fault.valueOf(fault), 0, 6 * SECOND)));
+            }
+            run.pass(SECOND / 10);
+            run.send(1, burst, SECOND);
+            run.pass(14 * SECOND);
+            run.send(0, burst - before, SECOND / 10);
+            run.send(2, burst, SECOND / 10);
+            assertThat(List.of(run.admitted, run.denied)).as("seed %s", seed).containsExactly(3 * burst, 0);
+            for (int key = 0; key < 3; key++) {
+                run.send(key, 3, SECOND / 10);
+            }
+            assertThat(List.of(run.admitted, run.denied)).as("seed %s", seed).containsExactly(3 * burst, 9);
+        }
+    }
+
+    @Test
+    void aStaleWitnessIsNotUsedWhenTheOtherCrashesWithTheOwner() {
+        for (long seed = 0; seed < 60; seed++) {
+            Run run = new Run(seed, 5, daily(5), WireSetting.QUIET, List.of());
+            List<SimNode> others = new ArrayList<>(run.others());
+            Collections.shuffle(others, new Random(seed));
+            run.world.wire().breakLink(run.owner(), others.get(0), 2 * SECOND);
+            run.send(0, 5, SECOND / 20);
+            assertThat(run.admitted).isEqualTo(4);
+            others.get(1).end();
+            run.owner().end();
+            run.send(0, 25, SECOND);
+            assertThat(run.admitted).isLessThanOrEqualTo(5);
+        }
+    }
+
+    @Test
+    void grantsThatNoWitnessConfirmsAreHeldBackAndCostNothing() {
+        Run run = new Run(1, 3, daily(5), WireSetting.QUIET, List.of());
+        run.others().forEach(other -> run.world.wire().breakLink(run.owner(), other, 2 * SECOND));
+        run.owner().request(run.keys.get(0));
+        run.pass(3 * SECOND / 2);
+        assertThat(run.admitted).isZero();
+        run.pass(2 * SECOND);
+        run.send(0, 6, SECOND / 10);
+        assertThat(List.of(run.admitted, run.denied)).containsExactly(5, 2);
+    }
+
+    @Test
+    void hotKeysAreStillAdmittedFromLeases() {
+        Run run = new Run(1, 3, daily(50_000), WireSetting.QUIET, List.of());
+        run.send(0, 6_000, Setting.MS / 2);
+        run.pass(SECOND);
+        assertThat(run.admitted).isEqualTo(6_000);
+        assertThat(run.world.cluster().able().stream()
+                        .mapToLong(node -> node.book().counts().asks())
+                        .sum())
+                .isLessThan(600);
+    }
+
+    @Test
+    void noScheduleAroundACrashExceedsTheLimit() {
+        long late = 0;
+        for (long seed = 0; seed < SCHEDULES; seed++) {
+            Setting drawn = Setting.draw(seed);
+            SplittableRandom random = new SplittableRandom(~seed);
+            List<Planned> faults = new ArrayList<>(drawn.faults());
+            faults.add(new Planned(
+                    seed % 3 == 0 ? Fault.OWNER_LOST : Fault.OWNER_CRASH,
+                    random.nextLong(SECOND, 6 * SECOND),
+                    6 * SECOND));
+            LimitSpec limit = new LimitSpec(
+                    "sim",
+                    seed % 2 == 0 ? 1e-4 : random.nextDouble(0.01, 1),
+                    random.nextLong(1, 100),
+                    Policy.WhenOwnerLost.SHARE);
+            Run run = new Run(seed, drawn.nodes(), limit, drawn.wire(), faults);
+            run.send(0, 60, SECOND / 10);
+            run.pass(10 * SECOND);
+            int before = run.admitted;
+            run.send(0, 120, SECOND / 50);
+            late += run.admitted - before;
+        }
+        assertThat(late).as("admitted from restored buckets").isGreaterThan(5L * SCHEDULES);
+    }
+}

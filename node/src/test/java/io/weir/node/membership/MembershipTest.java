@@ -1,0 +1,298 @@
+package io.weir.node.membership;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.typesafe.config.ConfigFactory;
+import io.weir.config.formation.NodeSettings;
+import io.weir.config.formation.NodeSettings.Profile;
+import io.weir.config.formation.NodeSettings.Transport;
+import io.weir.config.model.HostPort;
+import io.weir.config.model.Policy;
+import io.weir.config.model.RequestKey;
+import io.weir.node.cluster.ClusterView;
+import io.weir.node.cluster.DurableDataAge;
+import io.weir.node.limits.ClusterLimits;
+import io.weir.node.state.Limiter;
+import io.weir.node.state.Limiter.LimitStatus;
+import io.weir.policy.api.testkit.Await;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import org.apache.pekko.Done;
+import org.apache.pekko.cluster.typed.Cluster;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class MembershipTest {
+    private final List<Membership> started = new CopyOnWriteArrayList<>();
+
+    @TempDir
+    private Path directory;
+
+    @AfterEach
+    void endAll() {
+        started.forEach(membership -> membership.system().terminate());
+        started.forEach(membership -> Await.until(
+                () -> "a system ends",
+                () -> membership.whenEnded().toCompletableFuture().isDone()));
+    }
+
+    @Test
+    void aNodeWithoutSeedsIsAClusterOfOne() throws Exception {
+        Membership only = join(settings("only", Profile.LOCAL, 0, List.of()));
+
+        assertThat(only.view().up()).isTrue();
+        assertThat(only.view().members()).singleElement().satisfies(member -> {
+            assertThat(member.name()).isEqualTo("only");
+            assertThat(member.address()).isEqualTo("127.0.0.1:" + port(only));
+            assertThat(member.status()).isEqualTo("up");
+            assertThat(member.reachable() && member.self() && member.leader()).isTrue();
+        });
+    }
+
+    @Test
+    void aNodeWithSeedsJoinsThemAndLeavesInOrder() throws Exception {
+        Membership first = join(settings("first", Profile.LOCAL, 0, List.of()));
+        List<HostPort> seeds = List.of(new HostPort("127.0.0.1", port(first)));
+        Membership second = join(settings("second", Profile.STATIC, 0, seeds));
+        Await.until(
+                () -> "both see both: " + first.view().members(),
+                () -> names(first).equals(List.of("first", "second"))
+                        && names(second).equals(List.of("first", "second")));
+        assertThat(second.view().members().stream().filter(ClusterView.Node::self))
+                .singleElement()
+                .extracting(ClusterView.Node::name)
+                .isEqualTo("second");
+
+        CompletableFuture<Boolean> memberWhileDraining = new CompletableFuture<>();
+        second.beforeLeaving("drain", () -> {
+            memberWhileDraining.complete(second.view().up());
+            return CompletableFuture.completedFuture(Done.getInstance());
+        });
+        second.leave().toCompletableFuture().get(30, TimeUnit.SECONDS);
+
+        assertThat(memberWhileDraining).isCompletedWithValue(true);
+        Await.until(() -> "the first is alone: " + first.view().members(), () -> names(first)
+                .equals(List.of("first")));
+    }
+
+    @Test
+    void aNodeLearnsFromTheMembersWhetherItsDataIsOutdated() throws Exception {
+        Instant now = Instant.now();
+        NodeSettings settings = settings("first", Profile.LOCAL, 0, List.of());
+        Membership first =
+                Membership.start(settings, new DurableDataAge(now.minus(Duration.ofDays(30)), Optional.empty()));
+        started.add(first);
+        first.join(settings);
+        first.whenUp().toCompletableFuture().get(60, TimeUnit.SECONDS);
+        Membership second =
+                join(settings("second", Profile.STATIC, 0, List.of(new HostPort("127.0.0.1", port(first)))));
+        assertThat(second.hasOutdated(new DurableDataAge(now, Optional.of(now.minus(Duration.ofDays(20))))))
+                .isTrue();
+        assertThat(second.hasOutdated(new DurableDataAge(now, Optional.of(now.minus(Duration.ofDays(2))))))
+                .isFalse();
+    }
+
+    @Test
+    void nodesThatStartAtOnceAreOneClusterAndTheFirstSeedComesBackToIt() throws Exception {
+        List<HostPort> seeds = List.of(
+                new HostPort("127.0.0.1", freePort()),
+                new HostPort("127.0.0.1", freePort()),
+                new HostPort("127.0.0.1", freePort()));
+        List<Membership> nodes = new ArrayList<>();
+        for (HostPort seed : seeds) {
+            NodeSettings settings = settings("node-" + nodes.size(), Profile.STATIC, seed.port(), seeds);
+            nodes.add(Membership.start(settings));
+            started.add(nodes.get(nodes.size() - 1));
+            nodes.get(nodes.size() - 1).join(settings);
+        }
+        awaitEverywhere(nodes, "node-0", "node-1", "node-2");
+
+        nodes.remove(0).leave().toCompletableFuture().get(30, TimeUnit.SECONDS);
+        awaitEverywhere(nodes, "node-1", "node-2");
+        nodes.add(join(settings("node-0", Profile.STATIC, seeds.get(0).port(), seeds)));
+        awaitEverywhere(nodes, "node-0", "node-1", "node-2");
+    }
+
+    @Test
+    void aMajorityOfTheSeedsFormsTheClusterWithoutTheFirst() throws Exception {
+        List<HostPort> seeds = List.of(
+                new HostPort("127.0.0.1", freePort()),
+                new HostPort("127.0.0.1", freePort()),
+                new HostPort("127.0.0.1", freePort()));
+        List<Membership> nodes = new ArrayList<>();
+        for (int i = 2; i > 0; i--) {
+            NodeSettings settings =
+                    settings("node-" + i, Profile.STATIC, seeds.get(i).port(), seeds, Duration.ofSeconds(1));
+            Membership node = Membership.start(settings);
+            started.add(node);
+            nodes.add(node);
+            node.join(settings);
+        }
+        awaitEverywhere(nodes, "node-1", "node-2");
+        nodes.add(join(settings("node-0", Profile.STATIC, seeds.get(0).port(), seeds, Duration.ofSeconds(1))));
+        awaitEverywhere(nodes, "node-0", "node-1", "node-2");
+    }
+
+    @Test
+    void theFirstSeedFormsAClusterAloneWhenNothingRunsWhereTheOthersWouldBe() throws Exception {
+        List<HostPort> seeds = List.of(new HostPort("127.0.0.1", freePort()), new HostPort("127.0.0.1", freePort()));
+        Membership first = join(settings("first", Profile.STATIC, seeds.get(0).port(), seeds, Duration.ofSeconds(1)));
+        awaitEverywhere(List.of(first), "first");
+    }
+
+    @Test
+    void theLastSeedFormsAClusterAloneWhenItIsTold() throws Exception {
+        List<HostPort> seeds = List.of(new HostPort("127.0.0.1", freePort()), new HostPort("127.0.0.1", freePort()));
+        NodeSettings last = settings("last", Profile.STATIC, seeds.get(1).port(), seeds);
+        Membership alone = join(last.standalone());
+        Membership other = join(settings("other", Profile.STATIC, seeds.get(0).port(), seeds));
+        awaitEverywhere(List.of(alone, other), "last", "other");
+    }
+
+    /** Who leaves has nothing more to ask of owners: no region is left to take it. The bounds here are those of nobody. */
+    @Test
+    void nodesThatLeaveTogetherDoNotWaitForOwnersOfLimits() throws Exception {
+        List<HostPort> seeds = List.of(new HostPort("127.0.0.1", freePort()), new HostPort("127.0.0.1", freePort()));
+        List<Membership> nodes = new ArrayList<>();
+        List<ClusterLimits> limits = new ArrayList<>();
+        for (HostPort seed : seeds) {
+            NodeSettings settings = settings("node-" + nodes.size(), Profile.STATIC, seed.port(), seeds);
+            Membership node = Membership.start(settings);
+            started.add(node);
+            nodes.add(node);
+            limits.add(ClusterLimits.start(node.system()));
+            node.join(settings);
+        }
+        awaitEverywhere(nodes, "node-0", "node-1");
+        for (ClusterLimits limit : limits) {
+            Await.until(() -> "its owners answer", () -> isAdmittedByOwners(limit));
+        }
+
+        List<CompletableFuture<Done>> left =
+                nodes.stream().map(node -> node.leave().toCompletableFuture()).toList();
+        for (CompletableFuture<Done> one : left) {
+            one.get(60, TimeUnit.SECONDS);
+        }
+    }
+
+    private static boolean isAdmittedByOwners(ClusterLimits limits) {
+        long before = limits.counts().grants();
+        RequestKey byAddress = new RequestKey(RequestKey.Kind.ADDRESS, "");
+        Limiter limiter = limits.of(new Policy.RateLimit("any", byAddress, 100, 100, Policy.WhenOwnerLost.SHARE));
+        for (int client = 0; client < 20; client++) {
+            byte[] key = ("client-" + client).getBytes(StandardCharsets.UTF_8);
+            if (limiter.admit(key, 0, key.length, System.nanoTime(), new LimitStatus()) == Limiter.Admission.WAIT) {
+                CompletableFuture<Limiter.Admission> decided = new CompletableFuture<>();
+                limiter.await(key, 0, key.length, Runnable::run, (admission, later) -> decided.complete(admission));
+                decided.join();
+            }
+        }
+        return limits.counts().grants() > before;
+    }
+
+    private static void awaitEverywhere(List<Membership> nodes, String... names) {
+        Await.until(() -> "every node sees " + List.of(names), () -> nodes.stream()
+                .allMatch(node -> names(node).equals(List.of(names))));
+    }
+
+    @Test
+    void aTaskThatNeverEndsDoesNotKeepTheNode() throws Exception {
+        Membership only = join(settings("only", Profile.LOCAL, 0, List.of()));
+        only.beforeLeaving("stuck", CompletableFuture::new);
+        only.leave().toCompletableFuture().get(30, TimeUnit.SECONDS);
+        assertThat(only.whenEnded()).succeedsWithin(Duration.ofSeconds(10));
+    }
+
+    @Test
+    void nodesBehindANameFormOneCluster() throws Exception {
+        Membership only = join(settings("pod", Profile.KUBERNETES, freePort(), List.of()));
+        assertThat(names(only)).containsExactly("pod");
+    }
+
+    @Test
+    void aPortInUseIsNamedAndNothingIsLeftRunning() throws Exception {
+        Set<Thread> before = Thread.getAllStackTraces().keySet();
+        try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
+            assertThatThrownBy(() -> Membership.start(settings("late", Profile.LOCAL, taken.getLocalPort(), List.of())))
+                    .hasStackTraceContaining("127.0.0.1:" + taken.getLocalPort());
+        }
+        Await.until(() -> "the failed system's threads end", () -> Thread.getAllStackTraces().keySet().stream()
+                .noneMatch(
+                        thread -> !before.contains(thread) && thread.getName().startsWith("weir-")));
+    }
+
+    private Membership join(NodeSettings settings) throws Exception {
+        Membership membership = Membership.start(settings);
+        started.add(membership);
+        membership.join(settings);
+        membership.whenUp().toCompletableFuture().get(30, TimeUnit.SECONDS);
+        Await.until(() -> "the view follows", membership.view()::up);
+        return membership;
+    }
+
+    /** Of the members that are up. */
+    private static List<String> names(Membership membership) {
+        return membership.view().members().stream()
+                .filter(member -> member.status().equals("up"))
+                .map(ClusterView.Node::name)
+                .sorted()
+                .toList();
+    }
+
+    private static int port(Membership membership) {
+        return (Integer)
+                Cluster.get(membership.system()).selfMember().address().port().get();
+    }
+
+    private static int freePort() throws Exception {
+        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
+            return socket.getLocalPort();
+        }
+    }
+
+    private NodeSettings settings(String name, Profile profile, int port, List<HostPort> seeds) {
+        // Who has seeds is to find them, however slow the machine; who has a name is to give up soon.
+        Duration formAfter = Duration.ofSeconds(profile == Profile.KUBERNETES ? 1 : 60);
+        return settings(name, profile, port, seeds, formAfter);
+    }
+
+    private NodeSettings settings(String name, Profile profile, int port, List<HostPort> seeds, Duration formAfter) {
+        return new NodeSettings(
+                profile,
+                Transport.AUTO,
+                name,
+                directory.resolve(name),
+                0,
+                Optional.empty(),
+                new NodeSettings.Admin(new HostPort("127.0.0.1", 0), directory.resolve("token")),
+                new NodeSettings.Cluster(
+                        new HostPort("127.0.0.1", port),
+                        seeds,
+                        profile == Profile.KUBERNETES ? Optional.of("127.0.0.1") : Optional.empty(),
+                        formAfter,
+                        Optional.empty(),
+                        Optional.empty()),
+                new NodeSettings.AccessLog(new NodeSettings.Target.Off(), 0, 0),
+                Duration.ofMillis(500),
+                ConfigFactory.parseString(
+                        """
+                        pekko.loglevel = ERROR
+                        pekko.stdout-loglevel = OFF
+                        pekko.cluster.sharding.handoff-timeout = 10 m
+                        pekko.coordinated-shutdown.phases.cluster-sharding-shutdown-region.timeout = 10 m
+                        """));
+    }
+}

@@ -1,0 +1,168 @@
+package io.weir.node.membership;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.weir.node.state.StalenessGuard;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+final class PauseDetectorTest {
+    private final StalenessGuard configuration = new StalenessGuard();
+    private final StalenessGuard credentials = new StalenessGuard();
+    private final StalenessGuard operators = new StalenessGuard();
+    private final List<String> goneOn = new ArrayList<>();
+    private long nowMillis = 5_000;
+    private int absences;
+    private boolean configurationKnown;
+    private boolean entriesKnown;
+    private boolean isolated;
+    private PauseDetector watch = watch(false);
+
+    private PauseDetector watch(boolean refusesAlone) {
+        return new PauseDetector(configuration, credentials, operators, refusesAlone, new PauseDetector.Resync() {
+            @Override
+            public void wasAway() {
+                absences++;
+                configurationKnown = false;
+                entriesKnown = false;
+            }
+
+            @Override
+            public boolean isConfigurationSynced() {
+                return configurationKnown;
+            }
+
+            @Override
+            public boolean areEntriesSynced() {
+                return entriesKnown;
+            }
+
+            @Override
+            public boolean isIsolated() {
+                return isolated;
+            }
+        });
+    }
+
+    @BeforeEach
+    void runs() {
+        pass(500);
+    }
+
+    private long now() {
+        return TimeUnit.MILLISECONDS.toNanos(nowMillis);
+    }
+
+    private void tick() {
+        watch.tick(now(), nowMillis);
+    }
+
+    private void pass(long millis) {
+        for (long end = nowMillis + millis; nowMillis < end; nowMillis += 50) {
+            tick();
+        }
+    }
+
+    private boolean isStale(StalenessGuard freshness) {
+        return freshness.isStale(now());
+    }
+
+    @Test
+    void theFirstRequestAfterAFreezeFindsThatTheNodeWasAway() {
+        assertThat(isStale(configuration)).isFalse();
+        nowMillis += 1_900;
+        assertThat(isStale(configuration))
+                .as("shorter than a change waits for a member")
+                .isFalse();
+        nowMillis += 300;
+        assertThat(isStale(configuration)).as("before any timer").isTrue();
+        assertThat(isStale(credentials)).isTrue();
+        assertThat(isStale(operators)).isTrue();
+        assertThat(absences).isZero();
+        tick();
+        assertThat(absences).isOne();
+        assertThat(isStale(configuration)).isTrue();
+    }
+
+    @Test
+    void requestsGoOnAsSoonAsWhatTheyNeedIsKnown() {
+        nowMillis += 10_000;
+        configuration.await(now(), Runnable::run, current -> goneOn.add("open"));
+        credentials.await(now(), Runnable::run, current -> goneOn.add("credential"));
+        pass(100);
+        assertThat(goneOn).isEmpty();
+        configurationKnown = true;
+        tick();
+        assertThat(goneOn).containsExactly("open");
+        assertThat(isStale(configuration)).isFalse();
+        assertThat(isStale(credentials)).isTrue();
+        entriesKnown = true;
+        tick();
+        assertThat(goneOn).containsExactly("open", "credential");
+        assertThat(isStale(credentials)).isFalse();
+        assertThat(isStale(operators)).isFalse();
+    }
+
+    @Test
+    void whoHasWaitedForTooLongIsToldAndThoseBehindWaitOn() {
+        nowMillis += 10_000;
+        configuration.await(now(), Runnable::run, current -> goneOn.add("early"));
+        pass(3_000);
+        configuration.await(now(), Runnable::run, current -> goneOn.add("late"));
+        pass(2_000);
+        assertThat(goneOn).containsExactly("early");
+        assertThat(isStale(configuration)).isTrue();
+    }
+
+    @Test
+    void aMachineThatSleptIsNoticedByTheWallClockAlone() {
+        watch.tick(now(), nowMillis + 3_000);
+        assertThat(absences).isOne();
+    }
+
+    @Test
+    void aNodeThatWakesDoesNotTakeItselfForIsolatedUntilTheOthersHadTimeToReply() {
+        nowMillis += 10_000;
+        isolated = true;
+        pass(3_900);
+        assertThat(isStale(credentials)).isTrue();
+        pass(200);
+        assertThat(isStale(credentials)).isFalse();
+        assertThat(isStale(configuration)).isFalse();
+    }
+
+    @Test
+    void anIsolatedNodeCanRefuseCredentialsAndNothingElse() {
+        watch = watch(true);
+        pass(500);
+        isolated = true;
+        pass(6_000);
+        credentials.await(now(), Runnable::run, current -> goneOn.add("credential"));
+        tick();
+        assertThat(goneOn).as("at once").containsExactly("credential");
+        assertThat(isStale(credentials)).isTrue();
+        assertThat(isStale(configuration)).isFalse();
+        assertThat(isStale(operators)).isFalse();
+        isolated = false;
+        tick();
+        assertThat(isStale(credentials))
+                .as("it has not heard yet what is revoked")
+                .isTrue();
+        entriesKnown = true;
+        tick();
+        assertThat(isStale(credentials)).isFalse();
+    }
+
+    @Test
+    void nobodyWaitsOnANodeThatEnds() {
+        nowMillis += 10_000;
+        configuration.await(now(), Runnable::run, current -> goneOn.add("before"));
+        configuration.end();
+        configuration.await(now(), Runnable::run, current -> goneOn.add("after"));
+        assertThat(goneOn).containsExactly("before", "after");
+        assertThat(isStale(configuration)).isTrue();
+    }
+}

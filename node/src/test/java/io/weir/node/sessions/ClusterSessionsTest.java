@@ -1,0 +1,167 @@
+package io.weir.node.sessions;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.weir.node.sessions.decide.SessionTable.SessionKey;
+import io.weir.node.state.EndpointStatus;
+import io.weir.node.state.EndpointStatus.EndpointStatuses;
+import io.weir.node.testkit.InProcessCluster;
+import io.weir.node.testkit.Logged;
+import io.weir.policy.api.testkit.Await;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class ClusterSessionsTest {
+    private static final int SESSIONS = 40;
+
+    @Test
+    void allNodesFollowTheFirstProposalAlsoAfterAnOwnerDied(@TempDir Path directory) {
+        try (InProcessCluster cluster = InProcessCluster.of(3, directory)) {
+            List<ClusterSessions> nodes = new ArrayList<>();
+            for (int i = 0; i < 3; i++) {
+                nodes.add(start(cluster, i, directory));
+            }
+            for (int i = 0; i < SESSIONS; i++) {
+                String first = assign(nodes.get(i % 3), "k" + i, "a:" + i, null);
+                assertThat(first).isEqualTo("a:" + i);
+                assertThat(assign(nodes.get((i + 1) % 3), "k" + i, "b:1", null)).isEqualTo(first);
+                assertThat(nodes.get((i + 1) % 3).cached("u", "k" + i)).isEqualTo(first);
+            }
+            assertThat(count(nodes.get(0))).isEqualTo(SESSIONS);
+
+            nodes.remove(2);
+            cluster.kill(2);
+            for (int i = 0; i < SESSIONS; i++) {
+                assertThat(assign(nodes.get(0), "k" + i, "c:1", null))
+                        .as("k%d after a node died", i)
+                        .isEqualTo("a:" + i);
+            }
+        }
+    }
+
+    @Test
+    void aLostEndpointMovesOnceAndNodesThatCachedItHearOfIt(@TempDir Path directory) {
+        try (InProcessCluster cluster = InProcessCluster.of(2, directory)) {
+            ClusterSessions one = start(cluster, 0, directory);
+            ClusterSessions two = start(cluster, 1, directory);
+            assign(one, "k", "a:1", null);
+            assign(two, "k", "a:1", null);
+
+            assertThat(assign(one, "k", "b:1", "a:1")).isEqualTo("b:1");
+            Await.until(() -> "the other node hears of the move", () -> "b:1".equals(two.cached("u", "k")));
+            assertThat(assign(two, "k", "c:1", "a:1"))
+                    .as("the second proposal for the same loss follows the first")
+                    .isEqualTo("b:1");
+        }
+    }
+
+    @Test
+    void whoeverHasNotSeenTheMoveAsksTheOwnerWhenTheEndpointIsBack(@TempDir Path directory) {
+        try (InProcessCluster cluster = InProcessCluster.of(2, directory)) {
+            ClusterSessions one = start(cluster, 0, directory);
+            ClusterSessions two = start(cluster, 1, directory);
+            EndpointStatus back = new EndpointStatuses().of("u", "a:1");
+            for (String key : List.of("moved", "stayed")) {
+                assign(one, key, "a:1", null);
+                assign(two, key, "a:1", null);
+            }
+            two.returning(back);
+            assign(one, "moved", "b:1", "a:1");
+
+            assertThat(two.cached("u", "stayed")).isNull();
+            assertThat(assign(two, "moved", "c:1", null)).isEqualTo("b:1");
+            assertThat(assign(two, "stayed", "c:1", null)).isEqualTo("a:1");
+            assertThat(two.cached("u", "stayed")).isEqualTo("a:1");
+        }
+    }
+
+    @Test
+    void sessionsOutliveARestartOfTheOnlyNode(@TempDir Path directory) throws IOException {
+        try (InProcessCluster cluster = InProcessCluster.of(1, directory)) {
+            ClusterSessions node = start(cluster, 0, directory);
+            for (int i = 0; i < SESSIONS; i++) {
+                assign(node, "key-of-client-" + i, "a:" + i, null);
+            }
+            node.save();
+        }
+        assertThat(new String(Files.readAllBytes(directory.resolve("sessions-0")), StandardCharsets.ISO_8859_1))
+                .contains("a:7")
+                .doesNotContain("key-of-client");
+        for (int restart = 0; restart < 2; restart++) {
+            try (InProcessCluster cluster = InProcessCluster.of(1, directory)) {
+                ClusterSessions node = start(cluster, 0, directory);
+                for (int i = restart * 20; i < SESSIONS; i++) {
+                    assertThat(assign(node, "key-of-client-" + i, "b:1", null)).isEqualTo("a:" + i);
+                }
+                assertThat(assign(node, "another", "b:1", null)).isEqualTo("b:1");
+                node.save();
+            }
+        }
+    }
+
+    @Test
+    void whatTheClusterKnowsCountsMoreThanWhatANodeRemembersOfBefore(@TempDir Path directory) {
+        try (InProcessCluster cluster = InProcessCluster.of(1, directory)) {
+            ClusterSessions node = start(cluster, 0, directory);
+            assign(node, "moved", "a:1", null);
+            node.save();
+            assertThat(assign(node, "moved", "b:1", "a:1")).isEqualTo("b:1");
+            ClusterSessions restarted =
+                    ClusterSessions.start(cluster.grow(), upstream -> 60_000, directory.resolve("sessions-0"));
+            assertThat(assign(restarted, "moved", "c:1", null)).isEqualTo("b:1");
+        }
+    }
+
+    @Test
+    void aSessionThatWasIdleForTooLongIsForgottenAndADamagedFileCountsAsNone(@TempDir Path directory)
+            throws IOException {
+        Path file = directory.resolve("sessions");
+        SessionKey key = new SessionKey("u", "k");
+        SessionCache cache = new SessionCache(10);
+        cache.put(key, "a:1", TimeUnit.SECONDS.toNanos(60), 0);
+        SessionFile.open(file).save(cache, TimeUnit.SECONDS.toNanos(20), 100_000);
+        assertThat(SessionFile.open(file).endpoint(key, 139_000)).isEqualTo("a:1");
+        assertThat(SessionFile.open(file).endpoint(key, 141_000)).isNull();
+        assertThat(SessionFile.open(file).endpoint(new SessionKey("v", "k"), 100_000))
+                .isNull();
+
+        Files.write(file, Arrays.copyOf(Files.readAllBytes(file), 40));
+        try (Logged log = Logged.of(SessionFile.class.getName())) {
+            assertThat(SessionFile.open(file).endpoint(key, 100_000)).isNull();
+            assertThat(log.lines()).singleElement().asString().contains(file + " cannot be read");
+        }
+    }
+
+    private static ClusterSessions start(InProcessCluster cluster, int index, Path directory) {
+        return ClusterSessions.start(cluster.system(index), upstream -> 60_000, directory.resolve("sessions-" + index));
+    }
+
+    /** The owner may still be on its way after a membership change, so a proposal that only echoes is asked again. */
+    private static String assign(ClusterSessions node, String key, String proposed, @Nullable String lost) {
+        CompletableFuture<String> reply = new CompletableFuture<>();
+        for (int attempt = 0; attempt < 20 && node.cached("u", key) == null || attempt == 0; attempt++) {
+            reply = new CompletableFuture<>();
+            node.assign("u", key, proposed, lost, Runnable::run, reply::complete);
+            reply.orTimeout(10, TimeUnit.SECONDS).join();
+        }
+        return reply.join();
+    }
+
+    private static long count(ClusterSessions node) {
+        return node.sessions("u", 10)
+                .toCompletableFuture()
+                .orTimeout(10, TimeUnit.SECONDS)
+                .join()
+                .count();
+    }
+}

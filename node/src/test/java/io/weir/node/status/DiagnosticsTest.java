@@ -1,0 +1,99 @@
+package io.weir.node.status;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.weir.config.formation.NodeSettings;
+import io.weir.config.model.HostPort;
+import io.weir.node.admin.AdminClient;
+import io.weir.node.admin.FakeNode;
+import io.weir.node.cluster.NodeCalls;
+import io.weir.node.discovery.HostResolver;
+import io.weir.node.status.NodeChecks.ClockReading;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+public class DiagnosticsTest {
+    private final NodeChecks checks = new NodeChecks("a");
+
+    public static DiagnosticsResource resource(NodeCalls calls, HostResolver resolver) {
+        return new DiagnosticsResource(
+                calls,
+                resolver,
+                new NodeSettings.Cluster(
+                        new HostPort("127.0.0.1", 0),
+                        List.of(),
+                        Optional.empty(),
+                        Duration.ZERO,
+                        Optional.empty(),
+                        Optional.empty()),
+                Path.of("."),
+                InstantSource.system(),
+                Runnable::run);
+    }
+
+    @Test
+    void reportsAWrongClockAndASilentNode() throws Exception {
+        FakeNode node = new FakeNode();
+        node.logCalls.join("silent");
+        node.logCalls
+                .join("fast")
+                .serve(
+                        new NodeCalls.Topic<>("clock", DiagnosticsResource.Time.class, DiagnosticsResource.Time.class),
+                        now -> CompletableFuture.completedFuture(
+                                new DiagnosticsResource.Time(now.epochMillis() + 3_600_000)));
+        try (AdminClient admin = AdminClient.of(node)) {
+            assertThat(admin.get("/v1/diagnostics").body())
+                    .contains("ms behind fast", "no reply from silent", "MiB free")
+                    .containsIgnoringWhitespaces("\"missing\":[\"fast\",\"silent\"]");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"10000, ok", "12900, ok", "13501, warning", "9499, warning", "4000, critical"})
+    void timeInTransitIsNoClockDifference(long remote, String status) {
+        assertThat(checks.clock(Map.of("b", new ClockReading(10_000, remote, 13_000)))
+                        .status())
+                .isEqualTo(status);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"-60, 30, ok", "-80, 10, warning", "-1, 1, ok", "-90, -1, critical", "1, 90, critical"})
+    void judgesCertificatesByTheirLifetime(int fromDay, int toDay, String status) {
+        Instant now = Instant.EPOCH;
+        assertThat(checks.certificate(now.plus(Duration.ofDays(fromDay)), now.plus(Duration.ofDays(toDay)), now)
+                        .status())
+                .isEqualTo(status);
+    }
+
+    @Test
+    void judgesResources() {
+        assertThat(List.of(
+                        checks.files(100, 65_536),
+                        checks.disk(2L << 30, true),
+                        checks.plaintext(true),
+                        checks.dns(Map.of("a", ""))))
+                .allMatch(check -> check.status().equals("ok"));
+        assertThat(List.of(
+                        checks.files(100, 1024),
+                        checks.files(60_000, 65_536),
+                        checks.disk(500 << 20, true),
+                        checks.plaintext(false),
+                        checks.dns(Map.of("a", "not found"))))
+                .allMatch(check -> check.status().equals("warning"));
+        assertThat(List.of(
+                        checks.files(1020, 1024),
+                        checks.disk(1 << 20, true),
+                        checks.disk(2L << 30, false),
+                        checks.ports(false, List.of(), List.of())))
+                .allMatch(check -> check.status().equals("critical"));
+    }
+}

@@ -1,0 +1,188 @@
+package io.weir.node.status;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.weir.node.admin.AdminClient;
+import io.weir.node.admin.AdminRole;
+import io.weir.node.admin.FakeCertificates;
+import io.weir.node.admin.FakeNode;
+import io.weir.node.certificates.CertificateService;
+import io.weir.node.certificates.decide.ExpiryLevel;
+import io.weir.node.health.HealthService;
+import io.weir.node.state.NodeResources;
+import io.weir.policy.api.testkit.Await;
+import io.weir.protocol.admin.AlertsReport;
+import io.weir.protocol.admin.ClusterReport;
+import io.weir.protocol.admin.ErrorsReport;
+import io.weir.protocol.admin.StatusReport.Finding;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+@Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+class StatusResourceTest {
+    private static final Instant NOW = Instant.parse("2026-12-01T14:02:00Z");
+    private final FakeNode node = new FakeNode();
+    private final AdminClient admin = AdminClient.of(node);
+
+    @AfterEach
+    void stop() {
+        admin.close();
+    }
+
+    private static HealthService.Outage outage(String upstream, int endpoints) {
+        return new HealthService.Outage(upstream, endpoints, Map.of("b:80", "connection refused"), NOW);
+    }
+
+    @Test
+    void namesTheNodesThatAreLowOnMemoryOrSockets() {
+        long mib = 1 << 20;
+        Map<String, NodeResources> nodes = new TreeMap<>(Map.of(
+                "calm", new NodeResources(96 * mib, 128 * mib, 10, 1000, 10, 1000),
+                "crowded", new NodeResources(0, 128 * mib, 800, 1000, 900, 1000),
+                "full", new NodeResources(120 * mib, 128 * mib, 10, 1000, 10, 1000)));
+        assertThat(Findings.ofResources(nodes))
+                .map(finding -> finding.severity() + " " + finding.name() + ": " + finding.text())
+                .containsExactly(
+                        "critical crowded: low on memory: 900 of the 1000 requests that its heap holds are in progress",
+                        "warning crowded: low on sockets: 800 of 1000 are open",
+                        "critical full: low on memory: 120 of 128 MiB of network buffers in use");
+    }
+
+    @Test
+    void listsCriticalProblemsFirst() throws Exception {
+        node.outages = List.of(outage("orders", 3), outage("search", 1));
+        JsonNode status = AdminClient.json(admin.get("/v1/status"));
+        assertThat(status.path("revision").asInt()).isEqualTo(12);
+        assertThat(status.path("members")).hasSize(2);
+        assertThat(status.at("/lastMinute/seconds").asInt()).isBetween(60, 119);
+        assertThat(status.path("problems").findValuesAsText("text"))
+                .containsSubsequence(
+                        "not available: the server cannot be asked",
+                        "1 of 1 endpoint down: connection refused (b:80)",
+                        "1 of 3 endpoints down: connection refused (b:80)");
+        assertThat(status.findValuesAsText("since")).contains(NOW.toString());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void streamsChangesUntilTheTokenIsRevokedOrExpires(boolean revoked) throws Exception {
+        String secret = node.tokens.secretOf("ann", AdminRole.VIEWER);
+        try (Stream<String> body =
+                admin.lines(admin.anonymous("/v1/events").header("Authorization", "Bearer " + secret))) {
+            Iterator<String> lines = body.iterator();
+            assertThat(lines.next()).isEqualTo("event: status");
+            assertThat(lines.next()).startsWith("data: {").doesNotContain("refused");
+            node.outages = List.of(outage("orders", 3));
+            Await.until(() -> "an event with the outage", () -> lines.next().contains("refused"));
+            if (revoked) {
+                node.tokens.revoke("id-ann");
+            } else {
+                node.tokens.create("ann", AdminRole.VIEWER, Optional.of(Instant.EPOCH), "test");
+            }
+            lines.forEachRemaining(line -> {});
+        }
+    }
+
+    @Test
+    void namesTheCallerOrWhereToFindAToken() throws Exception {
+        assertThat(admin.get("/v1/whoami").body()).isEqualTo("{\"name\":\"admin\",\"role\":\"admin\"}");
+        assertThat(admin.send(admin.anonymous("/v1/whoami")).body()).contains("admin-token", "weir.admin.token-file");
+    }
+
+    @Test
+    void reportsNodes() {
+        ClusterReport cluster = new ClusterReport(
+                "a",
+                true,
+                false,
+                true,
+                List.of(
+                        new ClusterReport.Member("a", "", "up", true, true, true, 2L, null),
+                        new ClusterReport.Member("b", "", "up", false, false, false, null, null),
+                        new ClusterReport.Member("c", "", "up", true, false, false, 1L, null),
+                        new ClusterReport.Member("d", "", "up", true, false, false, 2L, null),
+                        new ClusterReport.Member("g", "", "up", true, false, false, null, null)),
+                List.of("e"));
+        assertThat(Findings.ofCluster(cluster, Map.of("e", NOW, "f", NOW)))
+                .map(finding -> finding.name() + " " + finding.text().split(":", 2)[0])
+                .containsExactly(
+                        "a isolated",
+                        "b unreachable",
+                        "c runs revision 1 instead of 2",
+                        "e removed as unreachable",
+                        "f lost");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"336,", "335, warning expires in 13 days", "23, critical expires within a day", "-1, critical expired"})
+    void reportsExpiry(int hoursLeft, String expected) {
+        List<X509Certificate> chain = FakeCertificates.SHOP.chain();
+        CertificateService.Status status = new CertificateService.Status(
+                "shop", "uploaded", chain, Optional.empty(), false, true, "", Optional.empty());
+        assertThat(Findings.ofCertificate(status, ExpiryLevel.end(chain).minus(Duration.ofHours(hoursLeft)))
+                        .map(finding -> finding.severity() + " " + finding.text()))
+                .isEqualTo(Optional.ofNullable(expected));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "500, open, 1, 3, '3 failed requests: why (b:80), only for acme'",
+        "0, open, 1, 4, 4 failed requests: why (b:80)",
+        "502, regressed, 1, 4, failing again with revision 7: why (b:80)",
+        "500, open, 16, 3,",
+        "500, muted, 1, 3,",
+        "500, resolved, 1, 3,",
+        "404, open, 1, 3,"
+    })
+    void reportsRecentUnresolvedFailures(int status, String state, int minutesAgo, long count, String expected) {
+        String time = NOW.minus(Duration.ofMinutes(minutesAgo)).toString();
+        ErrorsReport.Group group = new ErrorsReport.Group(
+                "1",
+                "type",
+                status,
+                "r",
+                "u",
+                "b:80",
+                "why",
+                state,
+                time,
+                time,
+                count,
+                7,
+                time,
+                "",
+                List.of(new ErrorsReport.Affected("acme", 3)),
+                List.of(),
+                List.of(),
+                status == 404,
+                null);
+        assertThat(Findings.ofErrors(new ErrorsReport(List.of(group), 1, List.of(), List.of()), NOW).stream()
+                        .map(Finding::text)
+                        .findAny())
+                .isEqualTo(Optional.ofNullable(expected));
+    }
+
+    @Test
+    void reportsOnlyFiringAlerts() {
+        List<AlertsReport.Alert> alerts = Stream.of("ok", "pending", "firing")
+                .map(state -> new AlertsReport.Alert(state, "errors > 5%", state, "", "7%", List.of()))
+                .toList();
+        assertThat(Findings.ofAlerts(new AlertsReport(alerts, "a")))
+                .map(Finding::name)
+                .containsExactly("firing");
+    }
+}

@@ -1,0 +1,230 @@
+package io.weir.node.usage;
+
+import static io.weir.node.testkit.TestUsage.request;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.withinPercentage;
+
+import io.weir.node.state.ExchangeRecord;
+import io.weir.node.testkit.LocalCalls;
+import io.weir.node.usage.UsageService.Dimension;
+import io.weir.node.usage.UsageService.Query;
+import io.weir.node.usage.UsageService.Selection;
+import io.weir.protocol.admin.UsageReport;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class ClusterUsageTest {
+    private static final Instant START = Instant.parse("2026-12-01T00:00:00Z");
+
+    @TempDir
+    private Path folder;
+
+    private final LocalCalls network = new LocalCalls("none");
+    private final List<ClusterUsage> opened = new ArrayList<>();
+    private volatile Instant now = START;
+    private long maxBytes = 1L << 30;
+
+    private record Node(LocalCalls calls, ClusterUsage usage, Consumer<ExchangeRecord> loop) {}
+
+    private Node start(String name) throws IOException {
+        network.remove();
+        LocalCalls calls = network.join(name);
+        ClusterUsage usage = new ClusterUsage(folder.resolve(name), maxBytes, calls, () -> now);
+        opened.add(usage);
+        return new Node(calls, usage, usage.forLoop());
+    }
+
+    @AfterEach
+    void stop() {
+        opened.forEach(ClusterUsage::close);
+    }
+
+    private UsageReport report(Node node, Dimension... by) {
+        return since(node, START, by);
+    }
+
+    private UsageReport since(Node node, Instant from, Dimension... by) {
+        return node.usage
+                .report(new Query(from, now.plusSeconds(3600), Selection.of(Map.of(), by), Optional.empty(), false))
+                .toCompletableFuture()
+                .join();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3})
+    void everyNodeCountsEachRequestOnceThroughCrashesAndCompaction(int seed) throws IOException {
+        Random random = new Random(seed);
+        List<Node> nodes = new ArrayList<>(List.of(start("a"), start("b"), start("c")));
+        List<Instant> sent = new ArrayList<>();
+        for (int round = 0; round < 40; round++) {
+            now = now.plusSeconds(random.nextInt(new int[] {30, 300, 9_000, 200_000, 4_000_000}[random.nextInt(5)]));
+            for (int i = 0; i < 3; i++) {
+                nodes.get(random.nextInt(3))
+                        .loop
+                        .accept(request("r", "c" + random.nextInt(4), 200, 1 + random.nextInt(99)));
+                sent.add(now);
+            }
+            nodes.forEach(node -> node.usage.compact().join());
+            Instant from = sent.get(random.nextInt(sent.size()));
+            UsageReport first = since(nodes.get(0), from, Dimension.CONSUMER);
+            assertThat(first.total().requests())
+                    .isEqualTo(sent.stream()
+                            .filter(time -> !time.isBefore(Instant.parse(first.from())))
+                            .count());
+            int victim = random.nextInt(3);
+            Node dead = nodes.remove(victim);
+            nodes.forEach(
+                    node -> assertThat(since(node, from, Dimension.CONSUMER)).isEqualTo(first));
+            dead.calls.remove();
+            nodes.add(start(random.nextInt(10) == 0 ? "empty-" + round : dead.calls.self()));
+            assertThat(report(nodes.get(2)).total().requests()).isEqualTo(sent.size());
+        }
+    }
+
+    @Test
+    void whatANodeHasReportedOutlivesIt() throws IOException {
+        Node first = start("a");
+        Node second = start("b");
+        first.loop.accept(request("r", "acme", 200, 1));
+        assertThat(report(first).missing()).isEmpty();
+        first.calls.reachable(false);
+        assertThat(report(second).total().requests()).isOne();
+        assertThat(report(second).missing()).containsExactly("a");
+    }
+
+    @Test
+    void percentilesAreOfAllRequestsNotAveragesOfNodes() throws IOException {
+        Node fast = start("a");
+        Node slow = start("b");
+        for (int millis = 1; millis <= 5000; millis++) {
+            (millis <= 4500 ? fast : slow).loop.accept(request("r", "", 200, millis));
+        }
+        UsageReport.Figures total = report(fast).total();
+        assertThat(total.p50Millis()).isCloseTo(2500, withinPercentage(2));
+        assertThat(total.p99Millis()).isCloseTo(4950, withinPercentage(2));
+        assertThat(total.meanMillis()).isEqualTo(2500.5);
+    }
+
+    @Test
+    void totalsOfConsumersAndRoutesStayExactWhenCombinationsAreMerged() throws IOException {
+        Node node = start("a");
+        for (int i = 0; i < 100_000; i++) {
+            node.loop.accept(request("r" + i / 10_000, "c" + i % 10_000, 200, 1));
+            node.loop.accept(request("busy", "big", 200, 1));
+        }
+        assertThat(report(node, Dimension.CONSUMER).rows().stream().skip(1))
+                .hasSize(10_000)
+                .allMatch(row -> row.figures().requests() == 10);
+        assertThat(report(node, Dimension.ROUTE).rows().stream().skip(1))
+                .hasSize(10)
+                .allMatch(row -> row.figures().requests() == 10_000);
+        UsageReport both = report(node, Dimension.CONSUMER, Dimension.ROUTE);
+        assertThat(both.rows().get(0).figures().requests()).isEqualTo(100_000);
+        assertThat(both.merged())
+                .isGreaterThan(60_000)
+                .isEqualTo(both.rows().stream()
+                        .filter(row -> row.key().containsValue("(other)"))
+                        .mapToLong(row -> row.figures().requests())
+                        .sum());
+    }
+
+    @Test
+    void aDamagedFileIsFetchedAgain() throws IOException {
+        Node first = start("a");
+        start("b");
+        first.loop.accept(request("r", "", 200, 1));
+        report(first);
+        for (Path file : files("a")) {
+            Files.writeString(file, "not what was written");
+        }
+        assertThat(report(first).total().requests()).isOne();
+    }
+
+    @Test
+    void aClockThatIsSetBackLosesNothing() throws IOException {
+        Node node = start("a");
+        int sent = 0;
+        for (int second : new int[] {10, 70, 20, 80}) {
+            now = START.plusSeconds(second);
+            node.loop.accept(request("r", "", 200, 1));
+            assertThat(report(node).total().requests()).isEqualTo(++sent);
+        }
+    }
+
+    @Test
+    void theDiskLimitCostsResolutionAndOldDaysExpire() throws IOException {
+        maxBytes = 3 * 10 * 4096;
+        Node node = start("a");
+        for (int i = 0; i < 48; i++) {
+            now = START.plusSeconds(600L * i);
+            node.loop.accept(request("r", "", 200, 1));
+            report(node);
+        }
+        node.usage.compact().join();
+        assertThat(files("a")).hasSize(7 + 6);
+        Node again = start("a");
+        UsageReport rounded = since(again, START.plusSeconds(1800));
+        assertThat(rounded.from()).isEqualTo(START.toString());
+        assertThat(rounded.total().requests()).isEqualTo(48);
+        now = START.plus(Duration.ofDays(733));
+        again.usage.compact().join();
+        assertThat(files("a")).isEmpty();
+    }
+
+    @Test
+    void aReaderThatStallsBoundsTheQueueAndIsReported() throws IOException {
+        Node node = start("a");
+        ExchangeRecord request = request("r", "", 200, 1);
+        for (int i = 0; i < UsageQueue.MAX_WAITING + 7; i++) {
+            node.loop.accept(request);
+        }
+        assertThat(node.usage.dropped()).isEqualTo(7);
+        assertThat(report(node).total().requests()).isEqualTo(UsageQueue.MAX_WAITING);
+    }
+
+    @Test
+    void aTapHasOnlyTheRequestsWhileItIsOpen() {
+        UsageCollector collector = new UsageCollector(() -> now);
+        UsageQueue loop = collector.forLoop();
+        loop.accept(request("r", "", 200, 1));
+        UsageTable tap = collector.openTap(false);
+        loop.accept(request("r", "", 200, 1));
+        collector.closeTap(tap);
+        loop.accept(request("r", "", 200, 1));
+        collector.drain();
+        assertThat(tap.requests()).isOne();
+    }
+
+    private List<Path> files(String node) throws IOException {
+        try (Stream<Path> files = Files.list(folder.resolve(node))) {
+            return files.toList();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"UPSTREAM_CLOSED, 1", "UPSTREAM_TIMEOUT, 1", "CLIENT_CLOSED, 0"})
+    void aResponseThatTheBackendCutsOffIsAnError(ExchangeRecord.Reset cause, long errors) throws IOException {
+        Node node = start("a");
+        ExchangeRecord cut = request("r", "", 200, 1);
+        cut.resetBy(cause);
+        node.loop.accept(cut);
+        assertThat(report(node).total().errors()).isEqualTo(errors);
+        assertThat(cut.reason()).isEqualTo(errors == 0 ? null : "response-aborted");
+    }
+}
