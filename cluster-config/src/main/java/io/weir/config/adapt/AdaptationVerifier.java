@@ -102,7 +102,7 @@ public final class AdaptationVerifier {
 
     private static Optional<String> difference(String at, @Nullable JsonNode expected, @Nullable JsonNode got) {
         if (expected == null || got == null || expected.getNodeType() != got.getNodeType()) {
-            return told(at, expected, got);
+            return mismatch(at, expected, got);
         }
         if (expected.isObject()) {
             return memberDifference(at, expected, got);
@@ -118,7 +118,7 @@ public final class AdaptationVerifier {
         }
         boolean same =
                 expected.isNumber() ? expected.decimalValue().compareTo(got.decimalValue()) == 0 : expected.equals(got);
-        return same ? Optional.empty() : told(at, expected, got);
+        return same ? Optional.empty() : mismatch(at, expected, got);
     }
 
     private static Optional<String> memberDifference(String at, JsonNode expected, JsonNode got) {
@@ -135,7 +135,7 @@ public final class AdaptationVerifier {
         return Optional.empty();
     }
 
-    private static Optional<String> told(String at, @Nullable JsonNode expected, @Nullable JsonNode got) {
+    private static Optional<String> mismatch(String at, @Nullable JsonNode expected, @Nullable JsonNode got) {
         String place = at.isEmpty() ? "the whole body" : at;
         return Optional.of("at " + place + " expected " + shown(expected) + ", got " + shown(got));
     }

@@ -90,15 +90,15 @@ final class AdminRequestHandler {
         if (!freshness.isStale(now)) {
             return CompletableFuture.completedFuture(Done.getInstance());
         }
-        CompletableFuture<Done> told = new CompletableFuture<>();
+        CompletableFuture<Done> caughtUp = new CompletableFuture<>();
         freshness.await(now, system.executionContext(), current -> {
             if (current) {
-                told.complete(Done.getInstance());
+                caughtUp.complete(Done.getInstance());
             } else {
-                told.completeExceptionally(new AdminException(ProblemReport.of(StalenessGuard.OUT_OF_DATE)));
+                caughtUp.completeExceptionally(new AdminException(ProblemReport.of(StalenessGuard.OUT_OF_DATE)));
             }
         });
-        return told;
+        return caughtUp;
     }
 
     private CompletionStage<HttpResponse> dispatch(

@@ -321,11 +321,11 @@ public final class AuthenticateFilter implements Filter {
             scopes.addAll(one.scopes());
             one.claims().forEach(claims::putIfAbsent);
         }
-        CredentialLifetime tenure = all.stream()
+        CredentialLifetime credentialLifetime = all.stream()
                 .map(Identity::lifetime)
                 .reduce(CredentialLifetime::and)
                 .orElse(CredentialLifetime.ENDLESS);
-        return new Identity(first.consumer(), first.method(), scopes, claims, first.requestLines(), tenure);
+        return new Identity(first.consumer(), first.method(), scopes, claims, first.requestLines(), credentialLifetime);
     }
 
     /** The challenges for a request without credentials; empty if no credential has one. */

@@ -103,20 +103,20 @@ public final class ConsumerIndex {
     }
 
     private static Key key(Consumer.ApiKey key, Identity owner, Revocations revocations) {
-        CredentialLifetime tenure = revocations
-                .tenure(Revocations.Kind.API_KEY, key.sha256())
+        CredentialLifetime credentialLifetime = revocations
+                .lifetime(Revocations.Kind.API_KEY, key.sha256())
                 .until(key.expires().map(Instant::toEpochMilli).orElse(Long.MAX_VALUE));
         return new Key(
                 key.sha256(),
                 HexFormat.of().parseHex(key.sha256()),
                 key.notBefore().map(Instant::toEpochMilli).orElse(Long.MIN_VALUE),
                 key.expires().map(Instant::toEpochMilli).orElse(Long.MAX_VALUE),
-                new Result.ValidCredential(owner.withScopes(key.scopes()).limitedTo(tenure)));
+                new Result.ValidCredential(owner.withScopes(key.scopes()).limitedTo(credentialLifetime)));
     }
 
     private Identity identity(ConsumerPlan plan, String method) {
-        CredentialLifetime tenure = revocations.tenure(Revocations.Kind.CONSUMER, plan.name());
-        return new Identity(plan, method, Set.of(), Map.of(), IdentityHeaders.lines(plan), tenure);
+        CredentialLifetime credentialLifetime = revocations.lifetime(Revocations.Kind.CONSUMER, plan.name());
+        return new Identity(plan, method, Set.of(), Map.of(), IdentityHeaders.lines(plan), credentialLifetime);
     }
 
     /** An identity for a caller that the configuration does not declare. */

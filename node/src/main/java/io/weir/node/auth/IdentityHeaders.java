@@ -49,9 +49,9 @@ public final class IdentityHeaders {
         if (!(credential instanceof Credential.ForwardAuth forward)) {
             return List.of();
         }
-        Stream<String> told = forward.responseFields().stream()
+        Stream<String> names = forward.responseFields().stream()
                 .filter(name -> forward.requestFields().stream().noneMatch(name::equalsIgnoreCase));
-        return Stream.concat(told, forward.consumerField().stream())
+        return Stream.concat(names, forward.consumerField().stream())
                 .filter(name -> !name.equalsIgnoreCase("Authorization") && !name.equalsIgnoreCase("Cookie"))
                 .toList();
     }

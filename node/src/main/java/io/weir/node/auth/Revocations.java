@@ -53,7 +53,7 @@ public interface Revocations {
     }
 
     /** Valid until the given value is revoked. */
-    default CredentialLifetime tenure(Kind kind, String value) {
+    default CredentialLifetime lifetime(Kind kind, String value) {
         return new CredentialLifetime() {
             @Override
             public boolean isRevoked() {

@@ -53,15 +53,15 @@ final class SignatureKeys {
                             key,
                             read(consumer, key, parts.ports().secrets()),
                             new Authenticator.Result.ValidCredential(
-                                    owner.withScopes(key.scopes()).limitedTo(tenure(key))));
+                                    owner.withScopes(key.scopes()).limitedTo(lifetime(key))));
                 }
             }
         }
     }
 
-    private CredentialLifetime tenure(SignatureKey key) {
+    private CredentialLifetime lifetime(SignatureKey key) {
         return revocations
-                .tenure(Revocations.Kind.SIGNATURE_KEY, key.id())
+                .lifetime(Revocations.Kind.SIGNATURE_KEY, key.id())
                 .until(millis(key.expires(), Long.MAX_VALUE));
     }
 

@@ -89,23 +89,25 @@ final class TokenIdentities {
                 : isNameOfAnother(claims, subject) ? DenialReason.NAME_OF_A_CONSUMER : DenialReason.UNKNOWN_CONSUMER;
     }
 
-    private CredentialLifetime tenure(Map<String, Object> claims, String consumer) {
-        CredentialLifetime tenure = revocations.tenure(Revocations.Kind.CONSUMER, consumer);
+    private CredentialLifetime lifetime(Map<String, Object> claims, String consumer) {
+        CredentialLifetime credentialLifetime = revocations.lifetime(Revocations.Kind.CONSUMER, consumer);
         String id = Claims.text(claims, "jti");
-        return id.isEmpty() ? tenure : tenure.and(revocations.tenure(Revocations.Kind.TOKEN, id));
+        return id.isEmpty()
+                ? credentialLifetime
+                : credentialLifetime.and(revocations.lifetime(Revocations.Kind.TOKEN, id));
     }
 
     private Identity identity(Map<String, Object> claims, String subject, @Nullable ConsumerPlan declared) {
         Set<String> groups = new LinkedHashSet<>(declared == null ? Set.of() : declared.groups());
         mapping.groups().ifPresent(claim -> groups.addAll(Claims.values(claims, claim)));
         Set<String> scopes = new LinkedHashSet<>(Claims.words(claims, mapping.scopes()));
-        ConsumerPlan told = declared == null
+        ConsumerPlan consumerPlan = declared == null
                 ? new ConsumerPlan(subject, groups, subject.getBytes(StandardCharsets.UTF_8))
                 : ConsumerPlan.declared(declared.name(), groups, declared.plan());
         boolean incomplete = mapping.groups()
                 .filter(claim -> Claims.isIncomplete(claims, claim))
                 .isPresent();
-        ConsumerPlan plan = told.knownIn(incomplete ? List.of() : keptGroups);
-        return new Identity(plan, method, scopes, claims, IdentityHeaders.lines(plan), tenure(claims, plan.name()));
+        ConsumerPlan plan = consumerPlan.knownIn(incomplete ? List.of() : keptGroups);
+        return new Identity(plan, method, scopes, claims, IdentityHeaders.lines(plan), lifetime(claims, plan.name()));
     }
 }

@@ -38,12 +38,12 @@ public final class CacheResource implements AdminExtension {
     private static final int MAX_SHOWN = 100;
     private static final int MAX_URL_LENGTH = 1024;
 
-    private final PurgeService desk;
+    private final PurgeService purgeService;
     private final Executor blocking;
 
     /** @param blocking runs cache scans, which are slow on a large cache */
-    public CacheResource(PurgeService desk, Executor blocking) {
-        this.desk = desk;
+    public CacheResource(PurgeService purgeService, Executor blocking) {
+        this.purgeService = purgeService;
         this.blocking = blocking;
     }
 
@@ -57,21 +57,21 @@ public final class CacheResource implements AdminExtension {
     CompletionStage<HttpResponse> get(AdminRequest call) {
         call.allowQuery();
         return AdminResponses.ok(new CachesReport(
-                desk.caughtUp(),
-                desk.stats().stream().map(CacheResource::report).toList()));
+                purgeService.caughtUp(),
+                purgeService.stats().stream().map(CacheResource::report).toList()));
     }
 
     CompletionStage<HttpResponse> lookup(AdminRequest call) {
         call.allowQuery("url");
         call.requiredQuery("url", ADDRESS);
         String url = address(call, "url").orElseThrow();
-        return CompletableFuture.supplyAsync(() -> desk.find(url, MAX_SHOWN), blocking)
+        return CompletableFuture.supplyAsync(() -> purgeService.find(url, MAX_SHOWN), blocking)
                 .thenApply(found -> AdminResponses.json(200, report(found)));
     }
 
     private StoredReport report(List<Caches.Found> found) {
         return new StoredReport(
-                desk.caughtUp(),
+                purgeService.caughtUp(),
                 found.stream()
                         .map(one -> new StoredReport.Answer(
                                 one.policy(),
@@ -88,7 +88,7 @@ public final class CacheResource implements AdminExtension {
     CompletionStage<HttpResponse> purge(AdminRequest call) {
         call.allowQuery("url", "prefix", "tag", "all");
         Purge purge = purgeOf(call);
-        if (desk.count() >= MAX) {
+        if (purgeService.count() >= MAX) {
             throw AdminException.of(
                     409,
                     "too-many-purges",
@@ -97,7 +97,7 @@ public final class CacheResource implements AdminExtension {
         }
         String kind = EnumNames.of(purge.kind());
         call.attempt().changed(List.of("cache: purged " + (kind + " " + purge.value()).strip()));
-        return desk.purge(purge).thenApply(CacheResource::response);
+        return purgeService.purge(purge).thenApply(CacheResource::response);
     }
 
     private static Purge purgeOf(AdminRequest call) {

@@ -25,9 +25,9 @@ final class CertificateFileWatcher {
     private final InstantSource clock;
     private final AtomicLong failures = new AtomicLong();
 
-    CertificateFileWatcher(CertificateFiles files, ActiveCertificates board, InstantSource clock) {
+    CertificateFileWatcher(CertificateFiles files, ActiveCertificates activeCertificates, InstantSource clock) {
         this.files = files;
-        this.active = board;
+        this.active = activeCertificates;
         this.clock = clock;
     }
 

@@ -36,12 +36,12 @@ import org.jspecify.annotations.Nullable;
 /** {@code /v1/certificates}: lists, uploads, deletes and orders certificates. */
 public final class CertificateResource implements AdminExtension {
     private final ActorSystem<?> system;
-    private final CertificateService desk;
+    private final CertificateService certificateService;
     private final ConfigService config;
 
-    public CertificateResource(ActorSystem<?> system, CertificateService desk, ConfigService config) {
+    public CertificateResource(ActorSystem<?> system, CertificateService certificateService, ConfigService config) {
         this.system = system;
-        this.desk = desk;
+        this.certificateService = certificateService;
         this.config = config;
     }
 
@@ -71,35 +71,37 @@ public final class CertificateResource implements AdminExtension {
 
     CompletionStage<HttpResponse> list(AdminRequest call) {
         call.allowQuery();
-        return AdminResponses.ok(
-                new CertificatesReport(desk.list().stream().map(this::report).toList()));
+        return AdminResponses.ok(new CertificatesReport(
+                certificateService.list().stream().map(this::report).toList()));
     }
 
     CompletionStage<HttpResponse> get(AdminRequest call) {
         call.allowQuery();
         String name = name(call);
-        return AdminResponses.ok(report(desk.find(name).orElseThrow(() -> unknown(name))));
+        return AdminResponses.ok(report(certificateService.find(name).orElseThrow(() -> unknown(name))));
     }
 
     CompletionStage<HttpResponse> put(AdminRequest call) {
         call.allowQuery();
         String name = name(call);
         return CertificateBody.read(call, system)
-                .thenCompose(body -> desk.upload(name, body.chain(), body.key(), body.ocsp()))
+                .thenCompose(body -> certificateService.upload(name, body.chain(), body.key(), body.ocsp()))
                 .thenApply(outcome -> response(call, name, "uploaded certificate " + name + ": kept", outcome));
     }
 
     CompletionStage<HttpResponse> delete(AdminRequest call) {
         call.allowQuery();
         String name = name(call);
-        return desk.remove(name)
+        return certificateService
+                .remove(name)
                 .thenApply(outcome -> response(call, name, "uploaded certificate " + name + ": removed", outcome));
     }
 
     CompletionStage<HttpResponse> order(AdminRequest call) {
         call.allowQuery();
         String name = name(call);
-        return desk.orderAnew(name)
+        return certificateService
+                .orderAnew(name)
                 .thenApply(outcome -> response(call, name, "certificate " + name + ": to be ordered anew", outcome));
     }
 

@@ -114,9 +114,9 @@ public final class ClusterChallenges implements AcmeChallenges {
 
     /** Delays completion, because a node takes up to 100 ms to notify its subscribers. */
     private CompletionStage<WriteQuorum> afterNotification(WriteQuorum reach) {
-        CompletableFuture<WriteQuorum> told = new CompletableFuture<>();
-        system.scheduler().scheduleOnce(TELLING, () -> told.complete(reach), system.executionContext());
-        return told;
+        CompletableFuture<WriteQuorum> published = new CompletableFuture<>();
+        system.scheduler().scheduleOnce(TELLING, () -> published.complete(reach), system.executionContext());
+        return published;
     }
 
     /** Each update also removes expired challenges. */

@@ -224,16 +224,16 @@ public final class NodeCertificates implements Certificates, AutoCloseable {
 
         private final ClusterCertificateStore kept;
         private final CertificateSources sources;
-        private final ActiveCertificates board;
+        private final ActiveCertificates activeCertificates;
 
-        StoreWatch(ClusterCertificateStore kept, CertificateSources sources, ActiveCertificates board) {
+        StoreWatch(ClusterCertificateStore kept, CertificateSources sources, ActiveCertificates activeCertificates) {
             this.kept = kept;
             this.sources = sources;
-            this.board = board;
+            this.activeCertificates = activeCertificates;
         }
 
         void look() {
-            for (CertificateSet shelf : board.sets()) {
+            for (CertificateSet shelf : activeCertificates.sets()) {
                 for (LoadedCertificate held : shelf.all()) {
                     CertificateSources.origin(held.declared().source()).ifPresent(origin -> look(held, origin));
                 }
@@ -250,7 +250,7 @@ public final class NodeCertificates implements Certificates, AutoCloseable {
                 Optional<Instant> since = kept.since(origin, name);
                 if (since.isPresent()
                         && (held.material().isEmpty() || !since.get().equals(held.since()))) {
-                    board.replace(
+                    activeCertificates.replace(
                             held,
                             sources.kept(
                                     held.declared(), kept.stored(origin, name).orElseThrow(), true));
@@ -258,7 +258,7 @@ public final class NodeCertificates implements Certificates, AutoCloseable {
                 }
             } catch (UnusableCertificateException e) {
                 if (!held.problem().equals(e.reason())) {
-                    board.replace(held, held.reloadFailed(held.marks(), e.reason()));
+                    activeCertificates.replace(held, held.reloadFailed(held.marks(), e.reason()));
                     LOG.error(
                             "certificate {}: the new one cannot be used: {}; the last good one stays",
                             name,
@@ -272,19 +272,19 @@ public final class NodeCertificates implements Certificates, AutoCloseable {
     static final class ExpiryWatch {
         private static final Logger LOG = LoggerFactory.getLogger(ExpiryWatch.class);
 
-        private final ActiveCertificates board;
+        private final ActiveCertificates activeCertificates;
         private final InstantSource clock;
         private Map<String, ExpiryLog> logs = new HashMap<>();
 
-        ExpiryWatch(ActiveCertificates board, InstantSource clock) {
-            this.board = board;
+        ExpiryWatch(ActiveCertificates activeCertificates, InstantSource clock) {
+            this.activeCertificates = activeCertificates;
             this.clock = clock;
         }
 
         void look() {
             Instant now = clock.instant();
             Map<String, ExpiryLog> next = new HashMap<>();
-            for (LoadedCertificate held : board.live().all()) {
+            for (LoadedCertificate held : activeCertificates.live().all()) {
                 held.material().ifPresent(material -> {
                     String name = held.declared().name();
                     ExpiryLog log = logs.getOrDefault(name, new ExpiryLog(LOG, name));
@@ -311,7 +311,7 @@ public final class NodeCertificates implements Certificates, AutoCloseable {
                     LOG.warn("certificate {}: {}", material.name(), problem);
                     CertificateMaterial bare =
                             new CertificateMaterial(material.name(), material.chain(), material.key(), new byte[0]);
-                    board.replace(
+                    activeCertificates.replace(
                             held,
                             new LoadedCertificate(
                                     held.declared(),

@@ -68,6 +68,6 @@ sealed interface AgentCommand {
             String member,
             String node,
             ActorRef<ConfigWriterMessage> writer,
-            LiveConfigState board,
+            LiveConfigState liveState,
             Runnable proposeInitial) {}
 }

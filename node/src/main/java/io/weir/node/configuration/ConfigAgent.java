@@ -155,7 +155,7 @@ final class ConfigAgent extends AbstractBehavior<AgentCommand> {
                     work.burn(highest),
                     (nothing, error) -> new AgentCommand.Discarded(error == null ? "" : reason(error)));
         } else if (active == live.number()) {
-            dependencies.board().caughtUp();
+            dependencies.liveState().caughtUp();
             if (active == 0) {
                 dependencies.proposeInitial().run();
             }
@@ -218,7 +218,7 @@ final class ConfigAgent extends AbstractBehavior<AgentCommand> {
         long seconds = backoff.failed(System.nanoTime()).toSeconds();
         String reason = "revision " + failed.mark().number() + " cannot be used on " + dependencies.node() + ": "
                 + failed.reason();
-        if (dependencies.board().failed(reason)) {
+        if (dependencies.liveState().failed(reason)) {
             LOG.warn("{}; retrying", reason);
         } else {
             LOG.debug("{}; next try in {} s", reason, seconds);

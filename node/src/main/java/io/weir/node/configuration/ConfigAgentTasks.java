@@ -49,7 +49,7 @@ final class ConfigAgentTasks {
     private final Executor blocking;
     private final RevisionStore store;
     private final Stager stager;
-    private final LiveConfigState board;
+    private final LiveConfigState liveState;
     private final long heapBytes;
     private final RevisionReader reader = new RevisionReader();
     private volatile MemoryEstimate liveNeed = MemoryEstimate.NONE;
@@ -57,18 +57,19 @@ final class ConfigAgentTasks {
     /** A parsed and staged revision. */
     record StagedRevision(ConfigMark mark, Configuration configuration, MemoryEstimate need, Stager.Staged staged) {}
 
-    ConfigAgentTasks(ActorSystem<?> system, RevisionStore store, Stager stager, LiveConfigState board) {
-        this(system, store, stager, board, Runtime.getRuntime().maxMemory());
+    ConfigAgentTasks(ActorSystem<?> system, RevisionStore store, Stager stager, LiveConfigState liveState) {
+        this(system, store, stager, liveState, Runtime.getRuntime().maxMemory());
     }
 
     /** @param heapBytes the maximum heap size */
-    ConfigAgentTasks(ActorSystem<?> system, RevisionStore store, Stager stager, LiveConfigState board, long heapBytes) {
+    ConfigAgentTasks(
+            ActorSystem<?> system, RevisionStore store, Stager stager, LiveConfigState liveState, long heapBytes) {
         this.heapBytes = heapBytes;
         this.system = system;
         this.blocking = system.dispatchers().lookup(DispatcherSelector.blocking());
         this.store = store;
         this.stager = stager;
-        this.board = board;
+        this.liveState = liveState;
     }
 
     RevisionStore store() {
@@ -135,7 +136,7 @@ final class ConfigAgentTasks {
 
     /** Parses configurations one at a time, across all proposers. */
     ParseResult read(String text, String fileName) {
-        return reader.read(text, fileName, board.live().document());
+        return reader.read(text, fileName, liveState.live().document());
     }
 
     CompletionStage<Void> discard(Optional<StagedRevision> former, boolean burn) {
@@ -159,7 +160,7 @@ final class ConfigAgentTasks {
     }
 
     private CompletionStage<String> fetch(String hash, ActorRef<ConfigAgentMessage> source) {
-        Optional<Configuration> own = board.proposed(hash);
+        Optional<Configuration> own = liveState.proposed(hash);
         return own.isPresent()
                 ? CompletableFuture.completedStage(own.get().text())
                 : transfer(hash, source).thenApplyAsync(text -> checked(text, hash), blocking);
@@ -167,7 +168,7 @@ final class ConfigAgentTasks {
 
     /** Transfers only the difference from a large live revision, if the source has that one too. */
     private CompletionStage<byte[]> transfer(String hash, ActorRef<ConfigAgentMessage> source) {
-        ConfigService.Live live = board.live();
+        ConfigService.Live live = liveState.live();
         String base = live.configuration().text();
         if (base.length() <= CHUNK_BYTES) {
             return part(hash, source, 0, new ByteArrayOutputStream());
@@ -218,9 +219,9 @@ final class ConfigAgentTasks {
 
     private GatewayConfig read(ConfigMark mark, String text) {
         try {
-            return board.proposed(mark.hash())
-                    .map(Configuration::document)
-                    .orElseGet(() -> read(text, "revision " + mark.number()).orThrow());
+            return liveState.proposed(mark.hash()).map(Configuration::document).orElseGet(() -> read(
+                            text, "revision " + mark.number())
+                    .orThrow());
         } catch (HeapFullException e) {
             throw new StagingException(e.reason());
         }
@@ -238,10 +239,11 @@ final class ConfigAgentTasks {
     }
 
     private StagedRevision use(StagedRevision held) {
-        ConfigService.Live before = board.live();
+        ConfigService.Live before = liveState.live();
         held.staged().activate();
         liveNeed = held.need();
-        board.activated(new ConfigService.Live(held.mark().number(), held.mark().hash(), held.configuration()));
+        liveState.activated(
+                new ConfigService.Live(held.mark().number(), held.mark().hash(), held.configuration()));
         // Diffing large configurations is slow, and the cluster is waiting for this node.
         blocking.execute(() ->
                 LOG.info(appliedLine(before, held.mark(), held.configuration().document())));

@@ -71,7 +71,7 @@ public final class ConfigControl implements ConfigService {
 
     private final ActorSystem<?> system;
     private final Executor blocking;
-    private final LiveConfigState board;
+    private final LiveConfigState liveState;
     private final ActorRef<ConfigWriterMessage> writer;
     private final ActorRef<AgentCommand> agent;
     private final ActorRef<ConfigAgentMessage> source;
@@ -80,7 +80,7 @@ public final class ConfigControl implements ConfigService {
     private ConfigControl(ActorSystem<?> system, Components parts) {
         this.system = system;
         this.blocking = system.dispatchers().lookup(DispatcherSelector.blocking());
-        this.board = parts.board();
+        this.liveState = parts.liveState();
         this.writer = parts.writer();
         this.agent = parts.agent();
         this.source = parts.source();
@@ -88,7 +88,7 @@ public final class ConfigControl implements ConfigService {
     }
 
     private record Components(
-            LiveConfigState board,
+            LiveConfigState liveState,
             ActorRef<ConfigWriterMessage> writer,
             ActorRef<AgentCommand> agent,
             ActorRef<ConfigAgentMessage> source,
@@ -106,28 +106,28 @@ public final class ConfigControl implements ConfigService {
             throws IOException {
         RevisionStore store = RevisionStore.open(dataDir.resolve("config"));
         Optional<RevisionStore.Stored> onDisk = store.live();
-        LiveConfigState board = new LiveConfigState(initial.isPresent());
+        LiveConfigState liveState = new LiveConfigState(initial.isPresent());
         for (Map.Entry<String, ConfigMark> kept : store.kept().entrySet()) {
             if (kept.getKey().equals(Long.toString(kept.getValue().number()))) {
-                board.addAncestor(kept.getValue().number(), kept.getValue().hash());
+                liveState.addAncestor(kept.getValue().number(), kept.getValue().hash());
             }
         }
         ActorRef<ConfigWriterMessage> writer = ClusterSingleton.get(system)
-                .init(SingletonActor.of(writer(board, RecentMembers.get(system)), "weir-config-writer"));
-        InitialDocument proposer = new InitialDocument(board, initial);
+                .init(SingletonActor.of(writer(liveState, RecentMembers.get(system)), "weir-config-writer"));
+        InitialDocument proposer = new InitialDocument(liveState, initial);
         AgentCommand.Dependencies around = new AgentCommand.Dependencies(
                 Cluster.get(system).selfMember().uniqueAddress().toString(),
                 nodeName,
                 writer,
-                board,
+                liveState,
                 proposer::propose);
-        ConfigAgentTasks work = new ConfigAgentTasks(system, store, stager, board);
+        ConfigAgentTasks work = new ConfigAgentTasks(system, store, stager, liveState);
         ActorRef<AgentCommand> agent =
                 system.systemActorOf(ConfigAgent.create(around, work, store, onDisk), "weir-config", Props.empty());
         ActorRef<ConfigAgentMessage> source = system.systemActorOf(
                 SystemActors.forwarding(agent, AgentCommand.Wire::new), "weir-config-source", Props.empty());
-        ConfigControl control = new ConfigControl(system, new Components(board, writer, agent, source, work));
-        proposer.desk.complete(control);
+        ConfigControl control = new ConfigControl(system, new Components(liveState, writer, agent, source, work));
+        proposer.configControl.complete(control);
         return control;
     }
 
@@ -156,7 +156,7 @@ public final class ConfigControl implements ConfigService {
         return Files.isDirectory(folder) && RevisionStore.open(folder).state().live() > 0;
     }
 
-    private static Behavior<ConfigWriterMessage> writer(LiveConfigState board, RecentMembers recent) {
+    private static Behavior<ConfigWriterMessage> writer(LiveConfigState liveState, RecentMembers recent) {
         AtomicLong restarts = new AtomicLong();
         return Behaviors.setup(context -> {
             Behavior<WriterCommand> inner = Behaviors.setup(own -> Behaviors.withTimers(timers -> {
@@ -169,7 +169,7 @@ public final class ConfigControl implements ConfigService {
                                         event -> WriterCommand.Own.MEMBERS_CHANGED),
                                 ClusterEvent.ClusterDomainEvent.class));
                 return new ConfigWriter(
-                        own, new WriterView(cluster, restarts.getAndIncrement()), recent, board::hashOf);
+                        own, new WriterView(cluster, restarts.getAndIncrement()), recent, liveState::hashOf);
             }));
             ActorRef<WriterCommand> child =
                     context.spawn(Behaviors.supervise(inner).onFailure(SupervisorStrategy.restart()), "writer");
@@ -202,7 +202,7 @@ public final class ConfigControl implements ConfigService {
                 .thenCompose(text -> {
                     byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
                     String hash = Sha256.hex(bytes);
-                    Live before = board.live();
+                    Live before = liveState.live();
                     long until = System.nanoTime()
                             + decisionTimeout(text, document)
                                     .minus(origin.waited())
@@ -211,7 +211,7 @@ public final class ConfigControl implements ConfigService {
                         return CompletableFuture.<Outcome>completedStage(
                                 new Outcome.Unavailable("the change timed out in the queue"));
                     }
-                    board.propose(hash, new Configuration(text, document));
+                    liveState.propose(hash, new Configuration(text, document));
                     agent.tell(new AgentCommand.Offer(hash, bytes));
                     List<ResourceChange> changes = ConfigDiff.between(before.document(), document);
                     ConfigMark.Note note = new ConfigMark.Note(
@@ -225,7 +225,7 @@ public final class ConfigControl implements ConfigService {
                     CompletionStage<Decided> decided =
                             ifMatch < 0 ? decide(proposal, before.revision(), true) : decide(proposal, ifMatch, false);
                     return decided.whenComplete((done, error) -> {
-                                board.withdraw(hash);
+                                liveState.withdraw(hash);
                                 agent.tell(new AgentCommand.Withdraw(hash));
                             })
                             .thenApplyAsync(done -> outcome(done, hash, before), blocking)
@@ -316,12 +316,12 @@ public final class ConfigControl implements ConfigService {
 
     @Override
     public Live live() {
-        return board.live();
+        return liveState.live();
     }
 
     @Override
     public Live newest() {
-        Live live = board.live();
+        Live live = liveState.live();
         if (live.revision() > 0) {
             return live;
         }
@@ -350,7 +350,7 @@ public final class ConfigControl implements ConfigService {
         CompletionStage<ConfigWriterMessage.Revisions> asked =
                 AskPattern.ask(writer, ConfigWriterMessage.ListRevisions::new, CONFIRM_WAIT, system.scheduler());
         return asked.thenApply(known -> known.live() >= 0
-                        && board.live().revision()
+                        && liveState.live().revision()
                                 >= known.byNode().values().stream()
                                         .mapToLong(Long::longValue)
                                         .reduce(known.live(), Math::max))
@@ -369,29 +369,30 @@ public final class ConfigControl implements ConfigService {
 
     @Override
     public boolean ready() {
-        return board.ready();
+        return liveState.ready();
     }
 
     @Override
     public String failure() {
-        return board.failure();
+        return liveState.failure();
     }
 
     /** Proposes the node's own configuration while the cluster has none. The first proposal wins. */
     private static final class InitialDocument {
-        private final LiveConfigState board;
+        private final LiveConfigState liveState;
         private final Optional<Configuration> document;
-        private final CompletableFuture<ConfigControl> desk = new CompletableFuture<>();
+        private final CompletableFuture<ConfigControl> configControl = new CompletableFuture<>();
         private final AtomicBoolean underWay = new AtomicBoolean();
 
-        InitialDocument(LiveConfigState board, Optional<Configuration> document) {
-            this.board = board;
+        InitialDocument(LiveConfigState liveState, Optional<Configuration> document) {
+            this.liveState = liveState;
             this.document = document;
         }
 
         void propose() {
             if (document.isPresent() && underWay.compareAndSet(false, true)) {
-                desk.thenCompose(control -> control.put(
+                configControl
+                        .thenCompose(control -> control.put(
                                 document.get(), 0, false, true, new Origin("weir.node.document", "", false)))
                         .whenComplete(this::ended);
             }
@@ -401,7 +402,7 @@ public final class ConfigControl implements ConfigService {
             if (outcome instanceof Outcome.Refused refused) {
                 String reason = "weir.node.document cannot be used on " + refused.node() + ": " + refused.reason();
                 LOG.error(reason);
-                board.initialRefused(reason);
+                liveState.initialRefused(reason);
             } else {
                 underWay.set(false);
             }

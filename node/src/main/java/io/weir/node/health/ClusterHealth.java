@@ -44,13 +44,13 @@ public final class ClusterHealth implements HealthService {
     /** Nodes apply a stored drain within their {@code notify-subscribers-interval}. Scripts stop the backend right after the response. */
     private static final Executor AFTER_NOTIFICATION = CompletableFuture.delayedExecutor(250, TimeUnit.MILLISECONDS);
 
-    private final HealthResults board;
+    private final HealthResults healthResults;
     private final Drains drains;
     private final HostResolver resolver;
 
-    private ClusterHealth(HealthResults board, Drains drains, HostResolver resolver) {
+    private ClusterHealth(HealthResults healthResults, Drains drains, HostResolver resolver) {
         this.resolver = resolver;
-        this.board = board;
+        this.healthResults = healthResults;
         this.drains = drains;
     }
 
@@ -67,16 +67,17 @@ public final class ClusterHealth implements HealthService {
             EndpointObservations observations,
             Consumer<EndpointStatus> returning,
             HostResolver resolver) {
-        HealthResults board = new HealthResults();
+        HealthResults healthResults = new HealthResults();
         HealthPorts ports = new HealthPorts(nodeName, probes, observations, returning);
-        ActorRef<HealthCommand> monitor = system.systemActorOf(monitor(ports, board), "weir-health", Props.empty());
+        ActorRef<HealthCommand> monitor =
+                system.systemActorOf(monitor(ports, healthResults), "weir-health", Props.empty());
         snapshots.onEndpoints(snapshot -> monitor.tell(new HealthCommand.SnapshotActivated(snapshot)));
         observations.onConsecutiveFailures(endpoint -> monitor.tell(new HealthCommand.Failing(endpoint)));
         Drains drains = Drains.start(system, drained -> monitor.tell(new HealthCommand.DrainsChanged(drained)));
-        return new ClusterHealth(board, drains, resolver);
+        return new ClusterHealth(healthResults, drains, resolver);
     }
 
-    private static Behavior<HealthCommand> monitor(HealthPorts ports, HealthResults board) {
+    private static Behavior<HealthCommand> monitor(HealthPorts ports, HealthResults healthResults) {
         return Behaviors.setup(context -> Behaviors.withTimers(timers -> {
             // An actor of its own: the receptionist cannot watch one actor both as a service and as a subscriber.
             ActorRef<HealthMessage> wire =
@@ -95,13 +96,13 @@ public final class ClusterHealth implements HealthService {
                                     ClusterEvent.ClusterDomainEvent.class, HealthCommand.MembersChanged::new),
                             ClusterEvent.ClusterDomainEvent.class));
             timers.startTimerAtFixedRate(HealthCommand.Tick.TICK, HealthMonitor.TICK);
-            return new HealthMonitor(context, ports, board, wire);
+            return new HealthMonitor(context, ports, healthResults, wire);
         }));
     }
 
     @Override
     public List<EndpointHealth> endpoints() {
-        return board.endpoints();
+        return healthResults.endpoints();
     }
 
     @Override
@@ -111,22 +112,22 @@ public final class ClusterHealth implements HealthService {
 
     @Override
     public List<Outage> outages() {
-        return board.outages();
+        return healthResults.outages();
     }
 
     @Override
     public String viewHash() {
-        return board.viewHash();
+        return healthResults.viewHash();
     }
 
     @Override
     public Map<String, String> viewHashes() {
-        return board.viewHashes();
+        return healthResults.viewHashes();
     }
 
     @Override
     public CompletionStage<Optional<ReplicationResult>> drain(String upstream, String endpoint, DrainMode drain) {
-        Set<String> names = board.namesOf(upstream, endpoint);
+        Set<String> names = healthResults.namesOf(upstream, endpoint);
         if (names.isEmpty()) {
             return CompletableFuture.completedFuture(Optional.empty());
         }

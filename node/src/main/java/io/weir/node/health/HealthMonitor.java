@@ -51,7 +51,7 @@ final class HealthMonitor extends AbstractBehavior<HealthCommand> {
     private static final int REPEAT_EVERY_TICKS = 10;
 
     private final HealthPorts ports;
-    private final HealthResults board;
+    private final HealthResults healthResults;
     private final String self;
     private final Map<String, WatchedEndpoint> watched = new TreeMap<>();
     private final Map<String, NodeHealth> observed = new HashMap<>();
@@ -72,12 +72,15 @@ final class HealthMonitor extends AbstractBehavior<HealthCommand> {
     private long ticks;
 
     HealthMonitor(
-            ActorContext<HealthCommand> context, HealthPorts ports, HealthResults board, ActorRef<HealthMessage> own) {
+            ActorContext<HealthCommand> context,
+            HealthPorts ports,
+            HealthResults healthResults,
+            ActorRef<HealthMessage> own) {
         super(context);
         this.ports = ports;
-        this.board = board;
+        this.healthResults = healthResults;
         this.own = own;
-        this.log = new EndpointLog(board::nameOf, LOG::info, LOG::warn);
+        this.log = new EndpointLog(healthResults::nameOf, LOG::info, LOG::warn);
         this.self =
                 Cluster.get(context.getSystem()).selfMember().uniqueAddress().toString();
         this.live = liveMembers();
@@ -322,7 +325,7 @@ final class HealthMonitor extends AbstractBehavior<HealthCommand> {
                 inFlight.put(key, endpoint.inFlight());
             }
         });
-        NodeLoad load = new NodeLoad(self, ports.nodeName(), board.viewHash(), inFlight);
+        NodeLoad load = new NodeLoad(self, ports.nodeName(), healthResults.viewHash(), inFlight);
         loads.put(self, load);
         HealthMessage message = HealthReportChunks.truncate(load);
         peers.forEach(peer -> peer.tell(message));
@@ -330,7 +333,7 @@ final class HealthMonitor extends AbstractBehavior<HealthCommand> {
     }
 
     private void applyLoads() {
-        board.loads(loads.values());
+        healthResults.loads(loads.values());
         watched.forEach((key, endpoint) -> {
             int elsewhere = 0;
             for (NodeLoad load : loads.values()) {
@@ -367,7 +370,7 @@ final class HealthMonitor extends AbstractBehavior<HealthCommand> {
         });
         closeConnections(verdicts);
         watched.forEach((key, endpoint) -> endpoint.setStatus(verdicts.getOrDefault(key, endpoint.status())));
-        board.verdicts(snapshot, verdicts, live);
+        healthResults.verdicts(snapshot, verdicts, live);
         log.update(verdicts, System.nanoTime());
     }
 

@@ -63,7 +63,7 @@ public final class ClusterLimits implements Limiters, LimitQuery, LimitCounters 
             EntityTypeKey.create(LimitPartitionCommand.class, "weir-limit");
 
     private final ActorSystem<?> system;
-    private final NodeLeases book;
+    private final NodeLeases nodeLeases;
     private final LimitNodeContext node;
     private final LeaseWaitQueue room;
     private final ClusterQuotas quotas;
@@ -82,8 +82,8 @@ public final class ClusterLimits implements Limiters, LimitQuery, LimitCounters 
         this.system = system;
         this.quotas = new ClusterQuotas(system, clock);
         String self = Cluster.get(system).selfMember().uniqueAddress().toString();
-        this.book = new NodeLeases(self, times, this::wakeAgent);
-        this.room = new LeaseWaitQueue(book);
+        this.nodeLeases = new NodeLeases(self, times, this::wakeAgent);
+        this.room = new LeaseWaitQueue(nodeLeases);
         this.node = new LimitNodeContext(
                 self,
                 times,
@@ -113,11 +113,11 @@ public final class ClusterLimits implements Limiters, LimitQuery, LimitCounters 
         Duration interval = Duration.ofNanos(LimitTimes.DEFAULT.ping());
         Periodic.start(
                 system, "legacy-members", interval, interval, limits::findLegacyMembers, system.executionContext());
-        ActorRef<LimitAgentCommand> desk = system.systemActorOf(limits.agent(), "weir-limit-desk", Props.empty());
-        limits.agent = desk;
+        ActorRef<LimitAgentCommand> limitAgent = system.systemActorOf(limits.agent(), "weir-limit-desk", Props.empty());
+        limits.agent = limitAgent;
         CoordinatedShutdown.get(system.classicSystem())
                 .addTask(CoordinatedShutdown.PhaseBeforeClusterShutdown(), "weir-limit-rest", () -> {
-                    desk.tell(Own.REST);
+                    limitAgent.tell(Own.REST);
                     return CompletableFuture.completedFuture(Done.getInstance());
                 });
         return limits;
@@ -134,7 +134,14 @@ public final class ClusterLimits implements Limiters, LimitQuery, LimitCounters 
             timers.startTimerAtFixedRate(Own.SWEEP, LimitAgent.SWEEP);
             self.tell(Own.PING);
             return new LimitAgent(
-                    context, book, room, new LimitPinger(system, book, node, pingWanted), called, region, wire, node);
+                    context,
+                    nodeLeases,
+                    room,
+                    new LimitPinger(system, nodeLeases, node, pingWanted),
+                    called,
+                    region,
+                    wire,
+                    node);
         }));
     }
 
@@ -173,7 +180,9 @@ public final class ClusterLimits implements Limiters, LimitQuery, LimitCounters 
     public boolean isPlaced() {
         if (!placed) {
             placed = System.nanoTime() - placeUntilNanos >= 0
-                    || book.unheard(PartitionExtractor.PARTITIONS_PER_SHARD, 1).isEmpty();
+                    || nodeLeases
+                            .unheard(PartitionExtractor.PARTITIONS_PER_SHARD, 1)
+                            .isEmpty();
         }
         return placed;
     }
@@ -181,7 +190,7 @@ public final class ClusterLimits implements Limiters, LimitQuery, LimitCounters 
     @Override
     public Limiter of(Policy.RateLimit policy) {
         findLegacyMembers();
-        return new ClusterLimiter(book, book.table(LimitSpec.of(policy)), room, this::wakeAgent);
+        return new ClusterLimiter(nodeLeases, nodeLeases.table(LimitSpec.of(policy)), room, this::wakeAgent);
     }
 
     @Override
@@ -271,12 +280,12 @@ public final class ClusterLimits implements Limiters, LimitQuery, LimitCounters 
 
     @Override
     public NodeCounts counts() {
-        return book.counts();
+        return nodeLeases.counts();
     }
 
     @Override
     public long sharesAwake() {
-        return book.lost(node.times().wake(), System.nanoTime()).size();
+        return nodeLeases.lost(node.times().wake(), System.nanoTime()).size();
     }
 
     @Override
@@ -286,13 +295,13 @@ public final class ClusterLimits implements Limiters, LimitQuery, LimitCounters 
 
     /** One limit on this node. Admission is a lookup and a compare-and-set; only {@link #await} involves the limit agent. */
     static final class ClusterLimiter implements Limiter {
-        private final NodeLeases book;
+        private final NodeLeases nodeLeases;
         private final LimitCellTable table;
         private final LeaseWaitQueue room;
         private final Runnable wakeAgent;
 
-        ClusterLimiter(NodeLeases book, LimitCellTable table, LeaseWaitQueue room, Runnable callDesk) {
-            this.book = book;
+        ClusterLimiter(NodeLeases nodeLeases, LimitCellTable table, LeaseWaitQueue room, Runnable callDesk) {
+            this.nodeLeases = nodeLeases;
             this.table = table;
             this.room = room;
             this.wakeAgent = callDesk;
@@ -330,7 +339,7 @@ public final class ClusterLimits implements Limiters, LimitQuery, LimitCounters 
 
         @Override
         public void charge(byte[] key, long tokens) {
-            book.charge(table, key, tokens, System.nanoTime());
+            nodeLeases.charge(table, key, tokens, System.nanoTime());
         }
 
         /** Time to refill a bucket that has at least {@code left} tokens. */

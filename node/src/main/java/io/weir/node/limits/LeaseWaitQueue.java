@@ -26,7 +26,7 @@ import java.util.concurrent.RejectedExecutionException;
 final class LeaseWaitQueue {
     private static final long LOOK_AGAIN_NANOS = 1_000_000_000;
 
-    private final NodeLeases book;
+    private final NodeLeases nodeLeases;
     private final ConcurrentLinkedQueue<Newcomer> newcomers = new ConcurrentLinkedQueue<>();
     private final Map<LimitCell, ArrayDeque<Waiting>> waiting = new HashMap<>();
     private final IdentityHashMap<Executor, List<Runnable>> decided = new IdentityHashMap<>();
@@ -35,8 +35,8 @@ final class LeaseWaitQueue {
 
     private record Waiting(Executor loop, Waiter waiter, long sinceNanos) {}
 
-    LeaseWaitQueue(NodeLeases book) {
-        this.book = book;
+    LeaseWaitQueue(NodeLeases nodeLeases) {
+        this.nodeLeases = nodeLeases;
     }
 
     /** Takes ownership of {@code key}. */
@@ -46,14 +46,14 @@ final class LeaseWaitQueue {
 
     void admitNewcomers(long nowNanos) {
         for (Newcomer one = newcomers.poll(); one != null; one = newcomers.poll()) {
-            LimitCell cell = book.cell(one.table(), one.key(), nowNanos);
+            LimitCell cell = nodeLeases.cell(one.table(), one.key(), nowNanos);
             if (cell == null) {
                 tell(one.waiting(), Admission.DENIED, 0, LOOK_AGAIN_NANOS);
                 continue;
             }
             ArrayDeque<Waiting> queue = waiting.computeIfAbsent(cell, unknown -> new ArrayDeque<>());
             queue.add(one.waiting());
-            book.await(cell, 1);
+            nodeLeases.await(cell, 1);
             decide(cell, nowNanos);
         }
     }
@@ -67,10 +67,10 @@ final class LeaseWaitQueue {
         while (!queue.isEmpty()) {
             long admission = cell.admit(nowNanos);
             if (admission == LimitCell.WAIT && nowNanos - queue.element().sinceNanos() < cell.maxWaitNanos(nowNanos)) {
-                book.await(cell, 0);
+                nodeLeases.await(cell, 0);
                 return;
             }
-            book.decided(cell, 1);
+            nodeLeases.decided(cell, 1);
             decide(cell, queue.remove(), admission);
         }
         waiting.remove(cell);

@@ -30,7 +30,7 @@ final class LimitAgent extends AbstractBehavior<LimitAgentCommand> {
     static final Duration TICK = Duration.ofMillis(20);
     static final Duration SWEEP = Duration.ofSeconds(1);
 
-    private final NodeLeases book;
+    private final NodeLeases nodeLeases;
     private final LeaseWaitQueue room;
     private final LimitPinger pinging;
     private final AtomicBoolean called;
@@ -43,7 +43,7 @@ final class LimitAgent extends AbstractBehavior<LimitAgentCommand> {
     /** @param called set by the sender of {@link Own#ATTEND} */
     LimitAgent(
             ActorContext<LimitAgentCommand> context,
-            NodeLeases book,
+            NodeLeases nodeLeases,
             LeaseWaitQueue room,
             LimitPinger pinging,
             AtomicBoolean called,
@@ -51,7 +51,7 @@ final class LimitAgent extends AbstractBehavior<LimitAgentCommand> {
             ActorRef<LimitDeskMessage> wire,
             LimitNodeContext node) {
         super(context);
-        this.book = book;
+        this.nodeLeases = nodeLeases;
         this.room = room;
         this.pinging = pinging;
         this.called = called;
@@ -84,15 +84,15 @@ final class LimitAgent extends AbstractBehavior<LimitAgentCommand> {
         called.set(false);
         long now = System.nanoTime();
         room.admitNewcomers(now);
-        send(book.process(now));
+        send(nodeLeases.process(now));
         room.deliver();
     }
 
     private void tick() {
         long now = System.nanoTime();
-        book.tick(now);
+        nodeLeases.tick(now);
         room.recheck(now);
-        send(book.process(now));
+        send(nodeLeases.process(now));
         room.deliver();
     }
 
@@ -130,7 +130,7 @@ final class LimitAgent extends AbstractBehavior<LimitAgentCommand> {
 
     private void sweep() {
         long now = System.nanoTime();
-        book.forgetIdle(now);
+        nodeLeases.forgetIdle(now);
         copies.forgetIdle(now);
     }
 
@@ -138,7 +138,7 @@ final class LimitAgent extends AbstractBehavior<LimitAgentCommand> {
         long now = System.nanoTime();
         List<LimitSpec> limits = LimitWire.limits(grants.terms());
         for (LimitDeskMessage.Grant grant : grants.grants()) {
-            var cell = book.granted(
+            var cell = nodeLeases.granted(
                     new LeaseMessage.Grant(
                             BucketKey.of(limits.get(grant.terms()), grant.key()),
                             grants.incarnation(),
@@ -153,7 +153,7 @@ final class LimitAgent extends AbstractBehavior<LimitAgentCommand> {
                 room.decide(cell, now);
             }
         }
-        send(book.process(now));
+        send(nodeLeases.process(now));
         room.deliver();
     }
 
@@ -221,8 +221,8 @@ final class LimitAgent extends AbstractBehavior<LimitAgentCommand> {
             }
         }
 
-        LimitMessage.Asks message(String node, ActorRef<LimitDeskMessage> desk) {
-            return new LimitMessage.Asks(node, desk, terms.list(), asks, returns);
+        LimitMessage.Asks message(String node, ActorRef<LimitDeskMessage> limitAgent) {
+            return new LimitMessage.Asks(node, limitAgent, terms.list(), asks, returns);
         }
     }
 }

@@ -167,11 +167,11 @@ final class LimitPartition {
         }
         OwnedPartitions.Owned owned =
                 new OwnedPartitions.Owned(partition, incarnation, context.getSelf(), incarnation > 1);
-        OwnerState book = book(inherited, System.nanoTime());
+        OwnerState ownerState = book(inherited, System.nanoTime());
         node.owned().add(owned);
         // Read after registering, so that pings sent from now on cover this partition.
         long since = System.nanoTime();
-        return new PartitionOwner(node, owned, book, since, context, waiting, carries).start(timers);
+        return new PartitionOwner(node, owned, ownerState, since, context, waiting, carries).start(timers);
     }
 
     private OwnerState book(Optional<LimitCarry> left, long now) {

@@ -51,7 +51,7 @@ final class LimitPinger {
     private static final int PLACE_AGAIN_ROUNDS = 20;
 
     private final ActorSystem<?> system;
-    private final NodeLeases book;
+    private final NodeLeases nodeLeases;
     private final LimitNodeContext node;
     private final Map<String, ActorRef<LimitDeskMessage>> peers;
     /** The last pings of each member that were not fenced. */
@@ -68,10 +68,10 @@ final class LimitPinger {
     private boolean sawOwner;
 
     /** @param wanted set when an extra ping is requested, to coalesce partitions that start or stop together */
-    LimitPinger(ActorSystem<?> system, NodeLeases book, LimitNodeContext node, AtomicBoolean wanted) {
+    LimitPinger(ActorSystem<?> system, NodeLeases nodeLeases, LimitNodeContext node, AtomicBoolean wanted) {
         this.wanted = wanted;
         this.system = system;
-        this.book = book;
+        this.nodeLeases = nodeLeases;
         this.node = node;
         this.peers = node.agents();
     }
@@ -100,7 +100,7 @@ final class LimitPinger {
         peers.keySet().retainAll(members);
         lastPings.keySet().retainAll(members);
         pingedNanos.keySet().retainAll(members);
-        book.members(all);
+        nodeLeases.members(all);
         node.heartbeats().members(members, System.nanoTime());
         retireIfLeaving();
     }
@@ -114,7 +114,7 @@ final class LimitPinger {
         if (status.equals(MemberStatus.leaving())
                 || status.equals(MemberStatus.exiting())
                 || status.equals(MemberStatus.down())) {
-            book.retire();
+            nodeLeases.retire();
         }
     }
 
@@ -192,7 +192,7 @@ final class LimitPinger {
         for (int i = 0; i < pings.partitions().length; i++) {
             int partition = pings.partitions()[i];
             boolean report = Arrays.binarySearch(reporting, partition) >= 0;
-            Optional<LeaseMessage.Pong> pong = book.ping(ping(pings, i, report), now);
+            Optional<LeaseMessage.Pong> pong = nodeLeases.ping(ping(pings, i, report), now);
             if (pong.isEmpty()) {
                 refused.add(partition);
             } else if (report) {
@@ -203,7 +203,7 @@ final class LimitPinger {
                 node.self(),
                 pings.fenced(),
                 serving.contains(pings.node()),
-                book.isRetired(),
+                nodeLeases.isRetired(),
                 pings.pingSent(),
                 now,
                 refused.stream().mapToInt(Integer::intValue).toArray(),
@@ -285,7 +285,7 @@ final class LimitPinger {
         pongs.reports().forEach(report -> tellOwner(pongs, report, limits));
         long age = node.heartbeats().confirmedAge(now);
         if (age < node.times().confirmed()) {
-            book.confirmed(now - age);
+            nodeLeases.confirmed(now - age);
         }
     }
 
@@ -321,7 +321,7 @@ final class LimitPinger {
         if (!placing || !canPlace()) {
             return List.of();
         }
-        List<Integer> next = book.unheard(PartitionExtractor.PARTITIONS_PER_SHARD, PLACED_AT_ONCE);
+        List<Integer> next = nodeLeases.unheard(PartitionExtractor.PARTITIONS_PER_SHARD, PLACED_AT_ONCE);
         placing = !next.isEmpty();
         // Each wake-up causes pings, and each ping calls this: repeating at once would swamp a slow cluster.
         placedInRound.values().removeIf(round -> rounds - round >= PLACE_AGAIN_ROUNDS);
@@ -346,7 +346,7 @@ final class LimitPinger {
                 Arrays.stream(pings.partitions()).forEach(claimed::set);
             }
         });
-        return book.lost(MISSING_NANOS, System.nanoTime()).stream()
+        return nodeLeases.lost(MISSING_NANOS, System.nanoTime()).stream()
                 .filter(partition -> !claimed.get(partition))
                 .toList();
     }

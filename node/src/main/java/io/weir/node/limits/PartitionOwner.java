@@ -39,7 +39,7 @@ final class PartitionOwner {
 
     private final LimitNodeContext node;
     private final OwnedPartitions.Owned owned;
-    private final OwnerState book;
+    private final OwnerState ownerState;
     private final long sinceNanos;
     private final ActorContext<LimitPartitionCommand> context;
     private final StashBuffer<LimitPartitionCommand> waiting;
@@ -55,14 +55,14 @@ final class PartitionOwner {
     PartitionOwner(
             LimitNodeContext node,
             OwnedPartitions.Owned owned,
-            OwnerState book,
+            OwnerState ownerState,
             long sinceNanos,
             ActorContext<LimitPartitionCommand> context,
             StashBuffer<LimitPartitionCommand> waiting,
             ReplicatorMessageAdapter<LimitPartitionCommand, LWWRegister<LimitCarry>> carries) {
         this.node = node;
         this.owned = owned;
-        this.book = book;
+        this.ownerState = ownerState;
         this.sinceNanos = sinceNanos;
         this.context = context;
         this.waiting = waiting;
@@ -71,11 +71,11 @@ final class PartitionOwner {
 
     Behavior<LimitPartitionCommand> start(TimerScheduler<LimitPartitionCommand> timers) {
         timers.startTimerWithFixedDelay(Own.SWEEP, SWEEP);
-        if (book.isRecovering()) {
+        if (ownerState.isRecovering()) {
             timers.startTimerWithFixedDelay(Own.TICK, RECOVERY_TICK);
         }
         node.pingSoon().run();
-        book.legacyMembers(node.legacyMembers());
+        ownerState.legacyMembers(node.legacyMembers());
         sendPending(now());
         return waiting.unstashAll(running(timers));
     }
@@ -100,17 +100,17 @@ final class PartitionOwner {
     private long now() {
         long now = System.nanoTime();
         if (owned.outdated) {
-            book.freeze();
+            ownerState.freeze();
         }
-        node.heartbeats().feed(book, sinceNanos, now);
-        book.advance(now);
+        node.heartbeats().feed(ownerState, sinceNanos, now);
+        ownerState.advance(now);
         return now;
     }
 
     private Behavior<LimitPartitionCommand> onMessage(LimitPartitionCommand.Wire wire) {
         long now = now();
         if (wire.message() instanceof LimitMessage.Asks asks) {
-            if (book.isRecovering()) {
+            if (ownerState.isRecovering()) {
                 stash(wire);
             } else {
                 reply(asks, now);
@@ -134,12 +134,13 @@ final class PartitionOwner {
         List<LimitSpec> limits = LimitWire.limits(asks.terms());
         for (LimitMessage.Back back : asks.returns()) {
             BucketKey key = BucketKey.of(limits.get(back.terms()), back.key());
-            book.returned(new LeaseMessage.Return(key, asks.node(), back.lease(), back.tokens()), now);
+            ownerState.returned(new LeaseMessage.Return(key, asks.node(), back.lease(), back.tokens()), now);
         }
         List<LimitDeskMessage.Grant> grants = new ArrayList<>();
         for (LimitMessage.Ask ask : asks.asks()) {
             BucketKey key = BucketKey.of(limits.get(ask.terms()), ask.key());
-            book.ask(
+            ownerState
+                    .ask(
                             new LeaseMessage.Ask(
                                     key,
                                     asks.node(),
@@ -153,26 +154,28 @@ final class PartitionOwner {
                     .ifPresent(grant -> grants.add(wire(ask.terms(), grant)));
         }
         if (!grants.isEmpty()) {
-            asks.desk().tell(new LimitDeskMessage.Grants(book.incarnation(), asks.terms(), grants));
+            asks.desk().tell(new LimitDeskMessage.Grants(ownerState.incarnation(), asks.terms(), grants));
         }
         sendPending(now);
     }
 
     private Behavior<LimitPartitionCommand> onCopyReply(LimitPartitionCommand.CopyReply received) {
         long now = now();
-        book.onCopyReply(received.member(), received.reply(), now);
+        ownerState.onCopyReply(received.member(), received.reply(), now);
         sendPending(now);
         return Behaviors.same();
     }
 
     private void sendPending(long now) {
-        book.copyMessages(now).forEach(one -> node.send(one.node(), one.message()));
-        for (OwnerState.Reply reply : book.pendingMessages()) {
-            ActorRef<LimitDeskMessage> desk = node.agents().get(reply.node());
-            if (desk != null) {
+        ownerState.copyMessages(now).forEach(one -> node.send(one.node(), one.message()));
+        for (OwnerState.Reply reply : ownerState.pendingMessages()) {
+            ActorRef<LimitDeskMessage> limitAgent = node.agents().get(reply.node());
+            if (limitAgent != null) {
                 LeaseMessage.Grant grant = reply.grant();
-                desk.tell(new LimitDeskMessage.Grants(
-                        book.incarnation(), List.of(LimitWire.terms(grant.key().limit())), List.of(wire(0, grant))));
+                limitAgent.tell(new LimitDeskMessage.Grants(
+                        ownerState.incarnation(),
+                        List.of(LimitWire.terms(grant.key().limit())),
+                        List.of(wire(0, grant))));
             }
         }
     }
@@ -191,11 +194,11 @@ final class PartitionOwner {
 
     private void inspect(LimitMessage.Inspect inspect, long now) {
         BucketKey key = BucketKey.of(LimitWire.limit(inspect.terms()), inspect.key());
-        if (inspect.reset() && !book.reset(key, now)) {
+        if (inspect.reset() && !ownerState.reset(key, now)) {
             return; // the caller times out
         }
         sendPending(now);
-        OwnerState.View view = book.view(key, now);
+        OwnerState.View view = ownerState.view(key, now);
         List<LimitMessage.BucketLease> leases = view.leases().stream()
                 .map(lease -> new LimitMessage.BucketLease(
                         lease.node(), lease.tokens(), TimeUnit.NANOSECONDS.toMillis(lease.endsInNanos())))
@@ -205,13 +208,13 @@ final class PartitionOwner {
 
     private Behavior<LimitPartitionCommand> onPong(
             LimitPartitionCommand.PongReceived replied, TimerScheduler<LimitPartitionCommand> timers) {
-        book.onPong(replied.pong(), System.nanoTime());
+        ownerState.onPong(replied.pong(), System.nanoTime());
         return recovered(timers);
     }
 
     private Behavior<LimitPartitionCommand> recovered(TimerScheduler<LimitPartitionCommand> timers) {
         sendPending(now());
-        if (book.isRecovering() || !owned.reporting) {
+        if (ownerState.isRecovering() || !owned.reporting) {
             return Behaviors.same();
         }
         owned.reporting = false;
@@ -221,7 +224,7 @@ final class PartitionOwner {
 
     private Behavior<LimitPartitionCommand> sweep() {
         long now = now();
-        book.forgetIdle(now);
+        ownerState.forgetIdle(now);
         sendPending(now);
         return Behaviors.same();
     }
@@ -230,7 +233,7 @@ final class PartitionOwner {
         long now = now();
         node.owned().remove(owned);
         node.pingSoon().run();
-        Optional<HandoverState> carry = book.carry(now).filter(HandoverState::fitsInMessage);
+        Optional<HandoverState> carry = ownerState.carry(now).filter(HandoverState::fitsInMessage);
         if (carry.isEmpty() || owned.outdated) {
             return Behaviors.stopped();
         }

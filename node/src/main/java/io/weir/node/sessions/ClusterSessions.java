@@ -158,9 +158,9 @@ public final class ClusterSessions implements SessionService, SessionQuery {
 
     private CompletionStage<SessionsView> gather(String upstream, int max, Receptionist.Listing listing) {
         CompletionStage<SessionsView> sum = CompletableFuture.completedFuture(new SessionsView(upstream, 0, List.of()));
-        for (ActorRef<SessionDeskMessage> desk : listing.getServiceInstances(SessionAgent.KEY)) {
+        for (ActorRef<SessionDeskMessage> sessionAgent : listing.getServiceInstances(SessionAgent.KEY)) {
             CompletionStage<SessionDeskMessage.Owned> part = AskPattern.ask(
-                    desk,
+                    sessionAgent,
                     (ActorRef<SessionDeskMessage.Owned> replyTo) ->
                             new SessionDeskMessage.ListOwned(upstream, max, replyTo),
                     OWNER_BOUND,

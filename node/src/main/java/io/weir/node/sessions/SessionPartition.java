@@ -100,7 +100,7 @@ final class SessionPartition {
         }
         asked = true;
         recalling.addAll(agents);
-        agents.forEach(desk -> desk.tell(new SessionDeskMessage.Recall(partition, self)));
+        agents.forEach(sessionAgent -> sessionAgent.tell(new SessionDeskMessage.Recall(partition, self)));
         return Behaviors.same();
     }
 
@@ -173,10 +173,10 @@ final class SessionPartition {
     private boolean replicate(SessionMessage.Session session) {
         sequence++;
         boolean somebody = false;
-        for (ActorRef<SessionDeskMessage> desk : agents) {
+        for (ActorRef<SessionDeskMessage> sessionAgent : agents) {
             // A reference within this node has no host.
-            if (desk.path().address().hasGlobalScope()) {
-                desk.tell(new SessionDeskMessage.Remember(session, sequence, self));
+            if (sessionAgent.path().address().hasGlobalScope()) {
+                sessionAgent.tell(new SessionDeskMessage.Remember(session, sequence, self));
                 somebody = true;
             }
         }
@@ -192,7 +192,7 @@ final class SessionPartition {
         return Behaviors.same();
     }
 
-    private void refresh(SessionMessage.Session session, ActorRef<SessionDeskMessage> desk) {
+    private void refresh(SessionMessage.Session session, ActorRef<SessionDeskMessage> sessionAgent) {
         SessionKey key = new SessionKey(session.upstream(), session.key());
         long idleNanos = TimeUnit.MILLISECONDS.toNanos(session.idleMillis());
         Result held = table.refresh(key, session.endpoint(), idleNanos, System.nanoTime());
@@ -201,7 +201,7 @@ final class SessionPartition {
             replicate(holds);
         }
         if (!held.endpoint().equals(session.endpoint())) {
-            desk.tell(new SessionDeskMessage.Remember(holds, 0, self));
+            sessionAgent.tell(new SessionDeskMessage.Remember(holds, 0, self));
         }
     }
 

@@ -24,12 +24,12 @@ import org.jspecify.annotations.Nullable;
 public final class StickyFilter implements Filter {
     static final int MAX_KEY_BYTES = 512;
 
-    private final SessionService desk;
+    private final SessionService sessionService;
     private final Map<Sticky.Learned, KeyReader> readers = new HashMap<>();
     private final Map<Sticky.Learned, SessionLearner.IssuedKey> issuedKeys = new HashMap<>();
 
-    public StickyFilter(SessionService desk, UpstreamPlan[] targets, byte[] routeKey) {
-        this.desk = desk;
+    public StickyFilter(SessionService sessionService, UpstreamPlan[] targets, byte[] routeKey) {
+        this.sessionService = sessionService;
         for (UpstreamPlan target : targets) {
             Sticky.Learned learned = learned(target);
             if (learned != null) {
@@ -54,12 +54,12 @@ public final class StickyFilter implements Filter {
         String key = sessionKey(exchange);
         SessionLearner.IssuedKey issued = issuedKeys.get(learned(upstream));
         if (issued != null) {
-            new SessionLearner(desk, exchange, issued, key).watch();
+            new SessionLearner(sessionService, exchange, issued, key).watch();
         }
         if (key == null) {
             return Outcome.CONTINUE;
         }
-        String cached = desk.cached(upstream.name(), key);
+        String cached = sessionService.cached(upstream.name(), key);
         if (cached != null && Eligibility.keepsSession(upstream, cached)) {
             exchange.stickTo(cached);
             return Outcome.CONTINUE;
@@ -85,7 +85,8 @@ public final class StickyFilter implements Filter {
     public Outcome explain(FilterContext context, Consumer<String> note) {
         CoreContext exchange = CoreContext.of(context);
         String key = sessionKey(exchange);
-        String cached = key == null ? null : desk.cached(exchange.upstream().name(), key);
+        String cached =
+                key == null ? null : sessionService.cached(exchange.upstream().name(), key);
         if (cached != null) {
             exchange.stickTo(cached);
             note.accept("the sticky session is at " + cached);
@@ -103,7 +104,7 @@ public final class StickyFilter implements Filter {
             String proposed,
             @Nullable String lost,
             boolean again) {
-        desk.assign(upstream.name(), key, proposed, lost, exchange.loop(), assigned -> {
+        sessionService.assign(upstream.name(), key, proposed, lost, exchange.loop(), assigned -> {
             boolean kept = assigned.equals(proposed) || Eligibility.keepsSession(upstream, assigned);
             if (!kept && again) {
                 assign(exchange, upstream, key, proposed, assigned, false);

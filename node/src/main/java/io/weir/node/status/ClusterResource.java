@@ -72,9 +72,9 @@ public final class ClusterResource implements AdminExtension {
         return get(call);
     }
 
-    ClusterReport report(Map<String, Long> told, List<String> cutOff) {
+    ClusterReport report(Map<String, Long> reported, List<String> cutOff) {
         List<ClusterView.Node> members = ports.cluster().members();
-        Map<String, Long> revisions = new HashMap<>(told);
+        Map<String, Long> revisions = new HashMap<>(reported);
         Map<String, String> views = new HashMap<>(health.viewHashes());
         revisions.put(ports.node().name(), ports.config().live().revision());
         views.put(ports.node().name(), health.viewHash());

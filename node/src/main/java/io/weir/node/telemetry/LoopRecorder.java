@@ -43,7 +43,7 @@ final class LoopRecorder implements TrafficRecorder {
     private final CardinalityLimit names;
     private final Queue<SeriesCounters> all;
     private final List<Consumer<ExchangeRecord>> observers;
-    private final VersionCallerTracker book;
+    private final VersionCallerTracker callerTracker;
     private final RequestRecorder requests;
     private final AccessLog.@Nullable ForLoop log;
 
@@ -88,21 +88,21 @@ final class LoopRecorder implements TrafficRecorder {
     /**
      * @param names limits name labels; shared by all loops
      * @param methods limits gRPC method and GraphQL operation labels; shared
-     * @param book tracks version callers; shared
+     * @param callerTracker tracks version callers; shared
      * @param all passes new counters to the collector; shared and thread-safe
      */
     LoopRecorder(
             RequestRecorder requests,
             CardinalityLimit names,
             CardinalityLimit methods,
-            VersionCallerTracker book,
+            VersionCallerTracker callerTracker,
             Queue<SeriesCounters> all,
             AccessLog.@Nullable ForLoop log,
             List<Consumer<ExchangeRecord>> observers) {
         this.observers = observers;
         this.requests = requests;
         this.names = names;
-        this.book = book;
+        this.callerTracker = callerTracker;
         this.all = all;
         this.log = log;
         routesByName = new CountersByName("route ", name -> new SeriesCounters(Series.ROUTE, name), names, all);
@@ -186,7 +186,7 @@ final class LoopRecorder implements TrafficRecorder {
             return known;
         }
         String api = plan.api();
-        VersionCounters made = new VersionCounters(api == null ? "" : api, version, plan.name(), book, all);
+        VersionCounters made = new VersionCounters(api == null ? "" : api, version, plan.name(), callerTracker, all);
         versions.put(plan.name(), made);
         return made;
     }

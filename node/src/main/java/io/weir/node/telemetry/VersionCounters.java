@@ -18,7 +18,7 @@ final class VersionCounters {
 
     private final String api;
     private final String version;
-    private final VersionCallerTracker book;
+    private final VersionCallerTracker callerTracker;
     private final VersionCallerTracker.Page page;
     private final Queue<SeriesCounters> all;
     private final Map<String, CallerCounter> consumers = new HashMap<>();
@@ -27,11 +27,12 @@ final class VersionCounters {
     private @Nullable CallerCounter otherNetworks;
 
     /** @param name {@code api/version} */
-    VersionCounters(String api, String version, String name, VersionCallerTracker book, Queue<SeriesCounters> all) {
+    VersionCounters(
+            String api, String version, String name, VersionCallerTracker callerTracker, Queue<SeriesCounters> all) {
         this.api = api;
         this.version = version;
-        this.book = book;
-        this.page = book.page(name);
+        this.callerTracker = callerTracker;
+        this.page = callerTracker.page(name);
         this.all = all;
     }
 
@@ -59,7 +60,7 @@ final class VersionCounters {
             return other;
         }
         String label = consumer.declared() ? consumer.name() : UNDECLARED;
-        boolean own = book.labels().admits(api + '/' + version + ' ' + label);
+        boolean own = callerTracker.labels().admits(api + '/' + version + ' ' + label);
         CallerCounter tally = tally(own ? label : CardinalityLimit.OTHER, caller);
         consumers.put(consumer.name(), tally);
         return tally;
@@ -81,21 +82,21 @@ final class VersionCounters {
     private CallerCounter tally(String label, CallerStats caller) {
         SeriesCounters metrics = new SeriesCounters(SeriesCounters.Series.VERSION_CALLER, api, version, label);
         CallerCounter tally = new CallerCounter(metrics, new PaddedCounters(1));
-        book.read(tally, caller);
+        callerTracker.read(tally, caller);
         all.add(metrics);
         return tally;
     }
 
     /** One caller's requests to one version on one loop, counted separately for metrics and the {@link VersionCallerTracker}. */
-    record CallerCounter(SeriesCounters metrics, PaddedCounters book) {
+    record CallerCounter(SeriesCounters metrics, PaddedCounters callers) {
         void add() {
             metrics.add(Metric.VERSION_REQUESTS, 1);
-            book.add(0, 1);
+            callers.add(0, 1);
         }
 
         /** The count since the last call. Only for the {@link VersionCallerTracker}. */
         long take() {
-            return book.take(0);
+            return callers.take(0);
         }
     }
 }

@@ -105,7 +105,7 @@ public final class ClusterTokens implements AdminTokens {
     private void usedElsewhere(String id, String text) {
         if (!text.isEmpty()) {
             Instant then = Instant.ofEpochMilli(Long.parseLong(text));
-            used.merge(id, then, (known, told) -> told.isAfter(known) ? told : known);
+            used.merge(id, then, (known, reported) -> reported.isAfter(known) ? reported : known);
         }
     }
 

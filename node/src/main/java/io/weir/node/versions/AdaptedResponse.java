@@ -143,13 +143,13 @@ final class AdaptedResponse implements ResponseTranslation {
     }
 
     /** Responds without a body, whatever the backend declared. */
-    private void empty(int told, Response to) {
-        if (isBodiless(told)) {
+    private void empty(int newStatus, Response to) {
+        if (isBodiless(newStatus)) {
             fields.remove("content-length");
         } else {
             fields.set("Content-Length", "0");
         }
-        to.head(told, fields.bytes());
+        to.head(newStatus, fields.bytes());
         to.end();
     }
 
@@ -217,13 +217,13 @@ final class AdaptedResponse implements ResponseTranslation {
         if (body == null || !message.isModified()) {
             return to -> send(message, bytes, to);
         }
-        byte[] told = JsonBody.bytes(body);
+        byte[] adaptedBody = JsonBody.bytes(body);
         return to -> {
             String type = fields.value("content-type");
             if (type != null) {
                 fields.set("Content-Type", JsonEncoding.typeOfUtf8(type));
             }
-            send(message, told, to);
+            send(message, adaptedBody, to);
         };
     }
 
@@ -231,15 +231,15 @@ final class AdaptedResponse implements ResponseTranslation {
         return refused.detail().isEmpty() ? refused.title() : refused.title() + ": " + refused.detail();
     }
 
-    private void send(AdaptedMessage message, byte[] told, Response to) {
+    private void send(AdaptedMessage message, byte[] adaptedBody, Response to) {
         take(message);
         boolean bodiless = isBodiless(message.status());
         if (!bodiless) {
-            fields.set("Content-Length", String.valueOf(told.length));
+            fields.set("Content-Length", String.valueOf(adaptedBody.length));
         }
         to.head(message.status(), fields.bytes());
         if (!bodiless) {
-            to.body(told);
+            to.body(adaptedBody);
         }
         to.end();
     }
@@ -254,10 +254,10 @@ final class AdaptedResponse implements ResponseTranslation {
 
     private void problem(Problem problem, Response to) {
         byte[] json = ProblemText.json(problem, ids);
-        ResponseHeaders told = new ResponseHeaders();
-        told.set("Content-Type", "application/problem+json");
-        told.set("Content-Length", String.valueOf(json.length));
-        to.head(problem.status(), told.bytes());
+        ResponseHeaders headers = new ResponseHeaders();
+        headers.set("Content-Type", "application/problem+json");
+        headers.set("Content-Length", String.valueOf(json.length));
+        to.head(problem.status(), headers.bytes());
         to.body(json);
         to.end();
     }

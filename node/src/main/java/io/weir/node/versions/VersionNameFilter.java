@@ -68,12 +68,12 @@ public final class VersionNameFilter implements Filter {
         if (accepted == null || accepted.indexOf(',') < 0) {
             return;
         }
-        String told = accepted;
+        String translated = accepted;
         for (String other : others) {
-            told = MediaVersions.renamed(told, other, chosen);
+            translated = MediaVersions.renamed(translated, other, chosen);
         }
-        if (!told.equals(accepted)) {
-            exchange.request().setHeader(ACCEPT, told);
+        if (!translated.equals(accepted)) {
+            exchange.request().setHeader(ACCEPT, translated);
         }
     }
 }

@@ -111,8 +111,8 @@ final class VersionNaming {
      *
      * @param host as sent by the client
      */
-    String location(String told, String host) {
-        String address = withClientPath(told, host);
+    String location(String url, String host) {
+        String address = withClientPath(url, host);
         int authority = address.startsWith("/") ? -1 : address.indexOf("://");
         int start = authority < 0 ? 0 : address.indexOf('/', authority + 3);
         if (start < 0) {

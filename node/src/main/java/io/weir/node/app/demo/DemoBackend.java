@@ -93,14 +93,14 @@ public final class DemoBackend implements AutoCloseable {
     }
 
     private Map<String, Object> describe(HttpExchange exchange) {
-        Map<String, Object> told = new LinkedHashMap<>();
-        told.put("backend", name);
-        told.put("method", exchange.getRequestMethod());
-        told.put("path", exchange.getRequestURI().toString());
+        Map<String, Object> echo = new LinkedHashMap<>();
+        echo.put("backend", name);
+        echo.put("method", exchange.getRequestMethod());
+        echo.put("path", exchange.getRequestURI().toString());
         Map<String, String> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
         exchange.getRequestHeaders().forEach((field, values) -> headers.put(field, String.join(", ", values)));
-        told.put("headers", headers);
-        return told;
+        echo.put("headers", headers);
+        return echo;
     }
 
     private void echo(HttpExchange exchange) throws IOException {

@@ -20,8 +20,8 @@ public final class ClusterReplays implements ReplayDetector {
 
     private final AtomicInteger remembered;
 
-    private ClusterReplays(ActorRef<ReplayCommand> desk, AtomicInteger remembered) {
-        this.agent = desk;
+    private ClusterReplays(ActorRef<ReplayCommand> replayAgent, AtomicInteger remembered) {
+        this.agent = replayAgent;
         this.remembered = remembered;
     }
 
@@ -32,9 +32,9 @@ public final class ClusterReplays implements ReplayDetector {
     /** @param longestWait timeout for a silent member that is not known to be gone */
     public static ClusterReplays start(ActorSystem<?> system, Duration longestWait) {
         AtomicInteger remembered = new AtomicInteger();
-        ActorRef<ReplayCommand> desk =
+        ActorRef<ReplayCommand> replayAgent =
                 system.systemActorOf(ReplayAgent.create(longestWait, remembered), "weir-replay-desk", Props.empty());
-        return new ClusterReplays(desk, remembered);
+        return new ClusterReplays(replayAgent, remembered);
     }
 
     /** Number of marks stored on this node. */

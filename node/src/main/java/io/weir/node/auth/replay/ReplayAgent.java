@@ -64,15 +64,15 @@ final class ReplayAgent {
      */
     static Behavior<ReplayCommand> create(Duration longestWait, AtomicInteger remembered) {
         return Behaviors.setup(context -> Behaviors.withTimers(timers -> {
-            ReplayAgent desk = new ReplayAgent(context, longestWait, remembered);
-            context.getSystem().receptionist().tell(Receptionist.register(KEY, desk.self));
+            ReplayAgent replayAgent = new ReplayAgent(context, longestWait, remembered);
+            context.getSystem().receptionist().tell(Receptionist.register(KEY, replayAgent.self));
             // A separate actor, because the receptionist cannot watch one as both service and subscriber.
             ActorRef<Receptionist.Listing> listings =
                     context.spawn(SystemActors.forwarding(context.getSelf(), ReplayCommand.Agents::new), "listings");
             context.getSystem().receptionist().tell(Receptionist.subscribe(KEY, listings));
             timers.startTimerWithFixedDelay(ReplayCommand.Own.LOOK_AT_TIME, LOOK_AT_TIME);
             timers.startTimerWithFixedDelay(ReplayCommand.Own.FORGET, FORGET);
-            return desk.serving();
+            return replayAgent.serving();
         }));
     }
 
@@ -96,9 +96,9 @@ final class ReplayAgent {
     /** Remote agents only; a local reference has no host. */
     private static Map<Address, ActorRef<ReplayMessage>> byAddress(Set<ActorRef<ReplayMessage>> found) {
         Map<Address, ActorRef<ReplayMessage>> desks = new HashMap<>();
-        for (ActorRef<ReplayMessage> desk : found) {
-            if (desk.path().address().hasGlobalScope()) {
-                desks.put(desk.path().address(), desk);
+        for (ActorRef<ReplayMessage> replayAgent : found) {
+            if (replayAgent.path().address().hasGlobalScope()) {
+                desks.put(replayAgent.path().address(), replayAgent);
             }
         }
         return desks;
@@ -139,10 +139,10 @@ final class ReplayAgent {
         Set<Member> unreachable = state.getUnreachable();
         int asked = 0;
         for (Member member : state.getMembers()) {
-            ActorRef<ReplayMessage> desk = agents.get(member.address());
+            ActorRef<ReplayMessage> replayAgent = agents.get(member.address());
             boolean gone = member.status().equals(MemberStatus.down()) || unreachable.contains(member);
-            if (desk != null && !gone) {
-                desk.tell(question);
+            if (replayAgent != null && !gone) {
+                replayAgent.tell(question);
                 asked++;
             }
         }

@@ -53,13 +53,14 @@ public final class RevocationResource implements AdminExtension {
             Arrays.stream(Kind.values()).map(EnumNames::of).collect(Collectors.joining(", "));
 
     private final ActorSystem<?> system;
-    private final RevocationService desk;
+    private final RevocationService revocationService;
     private final ConfigService config;
     private final NameCheck names;
 
-    public RevocationResource(ActorSystem<?> system, ConfigService config, RevocationService desk, NameCheck names) {
+    public RevocationResource(
+            ActorSystem<?> system, ConfigService config, RevocationService revocationService, NameCheck names) {
         this.system = system;
-        this.desk = desk;
+        this.revocationService = revocationService;
         this.config = config;
         this.names = names;
     }
@@ -81,13 +82,13 @@ public final class RevocationResource implements AdminExtension {
         Optional<Kind> kind = call.query("kind").map(word -> kind(word));
         String after = call.query("after").orElse("");
         int max = call.number("limit", 1, MAX_LISTED, USUALLY_LISTED);
-        List<Revocation> page = desk.list(kind, after, max);
+        List<Revocation> page = revocationService.list(kind, after, max);
         Map<Target, List<String>> matches =
                 matches(page.stream().map(Target::of).collect(Collectors.toSet()));
         List<RevocationsReport.Revocation> listed = page.stream()
                 .map(one -> report(one, matches.getOrDefault(Target.of(one), List.of())))
                 .toList();
-        return AdminResponses.ok(new RevocationsReport(desk.count(), listed));
+        return AdminResponses.ok(new RevocationsReport(revocationService.count(), listed));
     }
 
     CompletionStage<HttpResponse> revoke(AdminRequest call) {
@@ -97,7 +98,10 @@ public final class RevocationResource implements AdminExtension {
             Kind kind = kind(body.text("kind", MAX_VALUE_LENGTH, KINDS));
             String value = value(kind, body);
             Optional<Instant> expires = body.future("expires", now).or(() -> defaultExpiry(kind, now));
-            if (desk.count() >= MAX && desk.find(desk.idOf(kind, value)).isEmpty()) {
+            if (revocationService.count() >= MAX
+                    && revocationService
+                            .find(revocationService.idOf(kind, value))
+                            .isEmpty()) {
                 throw AdminException.of(
                         409,
                         "too-many-revocations",
@@ -106,7 +110,8 @@ public final class RevocationResource implements AdminExtension {
                                 + ". Remove those that are not needed, or rotate the signing key of the tokens.");
             }
             call.attempt().changed(List.of("revocation of " + EnumNames.of(kind) + " " + value + ": added"));
-            return desk.revoke(kind, value, expires, call.caller().name())
+            return revocationService
+                    .revoke(kind, value, expires, call.caller().name())
                     .thenCompose(spread -> revoked(new Target(kind, value), spread));
         });
     }
@@ -119,7 +124,7 @@ public final class RevocationResource implements AdminExtension {
 
     /** A revocation that matches nothing is kept, because the credential may be configured later, or return with a rollback. */
     private CompletionStage<HttpResponse> revoked(Target target, ReplicationResult spread) {
-        String id = desk.idOf(target.kind, target.value);
+        String id = revocationService.idOf(target.kind, target.value);
         int status = status(id, "added", spread);
         List<String> configured = matches(Set.of(target)).getOrDefault(target, List.of());
         return unknown(target, configured).thenApply(unknown -> {
@@ -177,11 +182,12 @@ public final class RevocationResource implements AdminExtension {
     CompletionStage<HttpResponse> restore(AdminRequest call) {
         call.allowQuery();
         String id = call.segment("id");
-        if (desk.find(id).isEmpty()) {
+        if (revocationService.find(id).isEmpty()) {
             throw AdminException.notFound("id", "There is no such revocation.", "an id of GET /v1/revocations");
         }
         call.attempt().changed(List.of("revocation " + id + ": removed"));
-        return desk.restore(id)
+        return revocationService
+                .restore(id)
                 .thenApply(spread -> AdminResponses.json(
                         status(id, "removed", spread),
                         new RevocationsReport.Applied(

@@ -159,7 +159,7 @@ final class KeySource implements IssuerKeys {
     }
 
     private void ended(long began, @Nullable Fetched fetched, @Nullable Throwable failure) {
-        List<Runnable> told;
+        List<Runnable> waiters;
         synchronized (this) {
             if (fetched != null) {
                 keys = fetched.keys();
@@ -170,14 +170,14 @@ final class KeySource implements IssuerKeys {
                 schedule = schedule.failed(began);
             }
             fetching = false;
-            told = new ArrayList<>(waiting);
+            waiters = new ArrayList<>(waiting);
             waiting.clear();
         }
         counters.count(fetched != null);
         if (fetched == null) {
             LOG.warn("the keys of {} cannot be fetched: {}", name, reason(failure));
         }
-        told.forEach(Runnable::run);
+        waiters.forEach(Runnable::run);
     }
 
     static String reason(@Nullable Throwable failure) {

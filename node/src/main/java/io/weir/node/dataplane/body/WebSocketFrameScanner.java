@@ -70,10 +70,10 @@ public final class WebSocketFrameScanner {
         if (head == 0) {
             opcode = b & 0xf;
         } else if (head == 1) {
-            int told = b & 0x7f;
-            lengthEnd = MIN_HEAD_LENGTH + (told == EIGHT_BYTES ? 8 : told == TWO_BYTES ? 2 : 0);
+            int declared = b & 0x7f;
+            lengthEnd = MIN_HEAD_LENGTH + (declared == EIGHT_BYTES ? 8 : declared == TWO_BYTES ? 2 : 0);
             headLength = lengthEnd + (b < 0 ? MASK : 0);
-            left = told < TWO_BYTES ? told : 0;
+            left = declared < TWO_BYTES ? declared : 0;
         } else if (head < lengthEnd) {
             left = left << 8 | b & 0xff;
         }

@@ -110,8 +110,8 @@ final class BufferedRequestBody implements RequestBody {
         if (translations.isEmpty() || !(exchange.route().action() instanceof Action.Forward)) {
             return false;
         }
-        long told = exchange.request.headers().contentLength();
-        return bytes() != null || told >= 0 && told <= TranslatedRequestBody.PART;
+        long declared = exchange.request.headers().contentLength();
+        return bytes() != null || declared >= 0 && declared <= TranslatedRequestBody.PART;
     }
 
     @Override
@@ -289,9 +289,9 @@ final class BufferedRequestBody implements RequestBody {
         private void isDone() {
             done = true;
             translated.close();
-            Runnable told = then;
-            if (told != null) {
-                told.run();
+            Runnable callback = then;
+            if (callback != null) {
+                callback.run();
             }
         }
     }
@@ -387,9 +387,9 @@ final class BufferedRequestBody implements RequestBody {
 
         /** Completes the body and returns the callback to run. */
         Runnable finish() {
-            Runnable told = then;
+            Runnable callback = then;
             ByteBuf all = data == null ? wire : data;
-            if (told == null || all == null) {
+            if (callback == null || all == null) {
                 throw new IllegalStateException("nothing was collected");
             }
             then = null;
@@ -399,7 +399,7 @@ final class BufferedRequestBody implements RequestBody {
                 data.release();
                 data = null;
             }
-            return told;
+            return callback;
         }
 
         /** Releases all buffers. */

@@ -80,7 +80,7 @@ public final class Exchange implements CoreContext, FilterContext.Background {
 
     /** Managed by {@link IdentifiedExchanges}. */
     @Nullable
-    CredentialLifetime tenure;
+    CredentialLifetime credentialLifetime;
 
     private long extraWaitNanos;
 
@@ -101,7 +101,7 @@ public final class Exchange implements CoreContext, FilterContext.Background {
     Snapshot snapshot = Snapshot.EMPTY;
 
     @Nullable
-    PreparedRoute sheet;
+    PreparedRoute preparedRoute;
 
     boolean webSocket;
     long tunnelIdleNanos;
@@ -154,7 +154,7 @@ public final class Exchange implements CoreContext, FilterContext.Background {
         forwarding.clear();
         serving.clear();
         snapshot = Snapshot.EMPTY;
-        sheet = null;
+        preparedRoute = null;
         identity = null;
         denied = null;
         target = null;
@@ -348,7 +348,7 @@ public final class Exchange implements CoreContext, FilterContext.Background {
             return;
         }
         record.route = plan;
-        sheet = traffic.preparedRoute(plan);
+        preparedRoute = traffic.preparedRoute(plan);
         if (record.trace != null) {
             record.trace.sample(plan.name());
         }
@@ -519,9 +519,9 @@ public final class Exchange implements CoreContext, FilterContext.Background {
         if (action instanceof Action.Respond fixed && fixed.status() >= 400 && call.isActive()) {
             replyToCall(fixed.status(), ReasonPhrases.of(fixed.status()));
         } else if (action instanceof Action.Respond fixed) {
-            reply(fixed.status(), fixed.contentType(), sheet().fixedBody);
+            reply(fixed.status(), fixed.contentType(), preparedRoute().fixedBody);
         } else if (action instanceof Action.Redirect redirect) {
-            String location = Objects.requireNonNull(sheet().redirect).fill(this);
+            String location = Objects.requireNonNull(preparedRoute().redirect).fill(this);
             if (location == null) {
                 respondWithProblem(TemplateValueException.ofPath().problem());
                 return;
@@ -606,7 +606,7 @@ public final class Exchange implements CoreContext, FilterContext.Background {
         keepAlive &= !unread || drained;
         record.status = newStatus;
         HeadBuffer out = loop.headBytes();
-        ResponseHeadWriter.writeLocal(out, newStatus, contentType, content.length, sheet, this, loop);
+        ResponseHeadWriter.writeLocal(out, newStatus, contentType, content.length, preparedRoute, this, loop);
         boolean bodiless = request.method() == Method.HEAD || newStatus == 204 || newStatus == 304;
         int length = bodiless ? 0 : content.length;
         client().sendLocal(out, content, length);
@@ -792,7 +792,7 @@ public final class Exchange implements CoreContext, FilterContext.Background {
             return;
         }
         record.route = plan;
-        sheet = traffic.preparedRoute(plan);
+        preparedRoute = traffic.preparedRoute(plan);
         identity = first.identity;
         changes.copy(first.changes);
         client().beginBody(body, request.headers(), changes.refusedTrailers);
@@ -844,8 +844,8 @@ public final class Exchange implements CoreContext, FilterContext.Background {
         return request.http10() ? ResponseHeadWriter.Persistence.KEEP_ALIVE : ResponseHeadWriter.Persistence.USUAL;
     }
 
-    PreparedRoute sheet() {
-        PreparedRoute known = sheet;
+    PreparedRoute preparedRoute() {
+        PreparedRoute known = preparedRoute;
         if (known == null) {
             throw new IllegalStateException("no route yet");
         }

@@ -351,7 +351,7 @@ final class Forwarder implements ConnectionRequester, ResponseSink {
             endBefore = exchange.call.deadline();
         }
         exchange.enter(Phase.RESPOND);
-        if (!ended && exchange.tenure != null) {
+        if (!ended && exchange.credentialLifetime != null) {
             length(head);
         }
         exchange.record.status = head.status();

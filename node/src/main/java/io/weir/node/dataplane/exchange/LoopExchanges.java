@@ -104,12 +104,12 @@ public final class LoopExchanges {
         if (id >= preparedRoutes.length) {
             preparedRoutes = Arrays.copyOf(preparedRoutes, Math.max(16, id * 2));
         }
-        PreparedRoute sheet = preparedRoutes[id];
-        if (sheet == null || sheet.plan != plan) {
-            sheet = new PreparedRoute(plan);
-            preparedRoutes[id] = sheet;
+        PreparedRoute preparedRoute = preparedRoutes[id];
+        if (preparedRoute == null || preparedRoute.plan != plan) {
+            preparedRoute = new PreparedRoute(plan);
+            preparedRoutes[id] = preparedRoute;
         }
-        return sheet;
+        return preparedRoute;
     }
 
     /** Call after a revision change, so that old routes and deleted upstreams do not stay in memory. */
@@ -251,14 +251,14 @@ public final class LoopExchanges {
             this.traffic = traffic;
         }
 
-        void enter(Exchange exchange, CredentialLifetime tenure) {
-            exchange.tenure = tenure;
+        void enter(Exchange exchange, CredentialLifetime credentialLifetime) {
+            exchange.credentialLifetime = credentialLifetime;
             exchange.nextIdentified = first;
             if (first != null) {
                 first.previousIdentified = exchange;
             }
             first = exchange;
-            nextMillis = Math.min(nextMillis, tenure.endMillis());
+            nextMillis = Math.min(nextMillis, credentialLifetime.endMillis());
             if (!looks) {
                 looks = true;
                 nextMillis = Math.min(nextMillis, System.currentTimeMillis() + LOOK_ANYWAY_MILLIS);
@@ -268,7 +268,7 @@ public final class LoopExchanges {
 
         @SuppressWarnings("ReferenceEquality") // exchanges are pooled and compared by identity
         void leave(Exchange exchange) {
-            if (exchange.tenure == null) {
+            if (exchange.credentialLifetime == null) {
                 return;
             }
             Exchange before = exchange.previousIdentified;
@@ -281,7 +281,7 @@ public final class LoopExchanges {
             if (after != null) {
                 after.previousIdentified = before;
             }
-            exchange.tenure = null;
+            exchange.credentialLifetime = null;
             exchange.previousIdentified = null;
             exchange.nextIdentified = null;
         }
@@ -298,8 +298,8 @@ public final class LoopExchanges {
                 return;
             }
             long now = System.currentTimeMillis();
-            CredentialLifetime tenure = some.tenure;
-            long known = tenure == null ? version : tenure.version();
+            CredentialLifetime credentialLifetime = some.credentialLifetime;
+            long known = credentialLifetime == null ? version : credentialLifetime.version();
             if (known != version || now >= nextMillis) {
                 version = known;
                 nextMillis = now + LOOK_ANYWAY_MILLIS;
@@ -311,16 +311,18 @@ public final class LoopExchanges {
         private void lookAtAll(long now) {
             List<Exchange> over = new ArrayList<>();
             for (Exchange exchange = first; exchange != null; exchange = exchange.nextIdentified) {
-                CredentialLifetime tenure = exchange.tenure;
-                long end = tenure == null ? Long.MAX_VALUE : exchange.credentialDeadline(tenure.endMillis(), now);
-                if (tenure != null && tenure.isRevoked() || now >= end) {
+                CredentialLifetime credentialLifetime = exchange.credentialLifetime;
+                long end = credentialLifetime == null
+                        ? Long.MAX_VALUE
+                        : exchange.credentialDeadline(credentialLifetime.endMillis(), now);
+                if (credentialLifetime != null && credentialLifetime.isRevoked() || now >= end) {
                     over.add(exchange);
                 } else {
                     nextMillis = Math.min(nextMillis, end);
                 }
             }
             for (Exchange exchange : over) {
-                if (exchange.tenure != null) { // otherwise it ended along with another exchange
+                if (exchange.credentialLifetime != null) { // otherwise it ended along with another exchange
                     exchange.onCredentialInvalid();
                 }
             }

@@ -56,8 +56,8 @@ final class RequestBodySender implements TranslatedRequestBody.Sink {
     /** Call before the head is sent to {@code to}. */
     void begin(UpstreamStream to) {
         byte[] own = exchange.held.replacement;
-        long told = translated == null ? exchange.request.headers().contentLength() : -1;
-        stream.begin(to, framing(), own == null ? told : own.length);
+        long declared = translated == null ? exchange.request.headers().contentLength() : -1;
+        stream.begin(to, framing(), own == null ? declared : own.length);
     }
 
     boolean isChunked() {

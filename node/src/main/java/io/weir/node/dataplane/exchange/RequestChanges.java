@@ -90,7 +90,7 @@ final class RequestChanges implements UpstreamRequest {
             return question < 0 ? own : own.substring(0, question);
         }
         HeadBuffer scratch = exchange.loop.headBytes().clear();
-        RequestHeadWriter.path(scratch, exchange, exchange.sheet());
+        RequestHeadWriter.path(scratch, exchange, exchange.preparedRoute());
         return text(scratch, 0);
     }
 
@@ -205,7 +205,7 @@ final class RequestChanges implements UpstreamRequest {
 
     /** What the route's edits remove or replace, they do of what filters have said, too. */
     void applyRouteEdits() {
-        HeaderName[] edited = exchange.sheet().requestRemoved();
+        HeaderName[] edited = exchange.preparedRoute().requestRemoved();
         for (int i = 0; i < edited.length; i++) {
             HeaderName name = edited[i];
             AddedHeaderLines.drop(requestLines, name);
@@ -217,7 +217,7 @@ final class RequestChanges implements UpstreamRequest {
 
     /** Replaces the client's {@code traceparent}, unless the route or a policy sets or removes that header. */
     void propagate(RequestTrace trace) {
-        for (HeaderName name : exchange.sheet().requestRemoved()) {
+        for (HeaderName name : exchange.preparedRoute().requestRemoved()) {
             if (name.matches(TRACEPARENT, 0, TRACEPARENT.length)) {
                 return;
             }

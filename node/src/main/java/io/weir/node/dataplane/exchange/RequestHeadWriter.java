@@ -36,11 +36,11 @@ final class RequestHeadWriter {
     static void write(
             HeadBuffer out, Exchange exchange, EndpointPlan.Origin endpoint, boolean chunked, boolean trailers) {
         ParsedRequest request = exchange.request;
-        PreparedRoute sheet = exchange.sheet();
+        PreparedRoute preparedRoute = exchange.preparedRoute();
         RequestChanges changes = exchange.changes;
         ClientPeer peer = exchange.client().peer();
         byte[] buffer = request.buffer();
-        target(out.clear(), exchange, sheet);
+        target(out.clear(), exchange, preparedRoute);
         out.add(VERSION).add(HOST);
         if (endpoint.replacesHost()) {
             out.add(endpoint.authority()).line();
@@ -48,8 +48,8 @@ final class RequestHeadWriter {
             out.add(buffer, request.authorityStart(), request.authorityEnd()).line();
         }
         boolean trusted = peer.trusted();
-        fields(out, request, sheet, changes, exchange.call, trusted);
-        CookieLines.write(out, request, sheet, changes);
+        fields(out, request, preparedRoute, changes, exchange.call, trusted);
+        CookieLines.write(out, request, preparedRoute, changes);
         if (chunked) {
             out.add(CHUNKED);
         }
@@ -64,7 +64,7 @@ final class RequestHeadWriter {
                 request,
                 peer,
                 exchange.requestId,
-                sheet.withheld | exchange.changes.withheld,
+                preparedRoute.withheld | exchange.changes.withheld,
                 exchange.client().settings().addressHeader() != null);
         out.add(request.http10() ? VIA_10 : exchange.client().viaLine());
         exchange.call.writeTimeout(out, exchange.record.upstreamStartNanos);
@@ -76,7 +76,7 @@ final class RequestHeadWriter {
             out.add(lines.get(i));
         }
         ownFields(out, changes.setHeaders);
-        out.add(sheet.requestLines).line();
+        out.add(preparedRoute.requestLines).line();
     }
 
     private static void ownFields(HeadBuffer out, List<RequestChanges.Header> fields) {
@@ -96,7 +96,7 @@ final class RequestHeadWriter {
         return false;
     }
 
-    private static void target(HeadBuffer out, Exchange exchange, PreparedRoute sheet) {
+    private static void target(HeadBuffer out, Exchange exchange, PreparedRoute preparedRoute) {
         ParsedRequest request = exchange.request;
         String own = exchange.changes.ownTarget;
         if (own != null) {
@@ -104,25 +104,28 @@ final class RequestHeadWriter {
             return;
         }
         out.add(request.buffer(), request.methodStart(), request.methodEnd()).add(' ');
-        path(out, exchange, sheet);
+        path(out, exchange, preparedRoute);
         query(out, request, exchange.changes.droppedParameters);
     }
 
-    static void path(HeadBuffer out, Exchange exchange, PreparedRoute sheet) {
+    static void path(HeadBuffer out, Exchange exchange, PreparedRoute preparedRoute) {
         ParsedRequest request = exchange.request;
         if (exchange.match().isForwardedAsSent()) {
             String sent = request.sentPath();
-            out.add(sheet.rewrites ? sheet.plan.rewrite().orElseThrow().applyToSpelling(sent) : sent);
+            out.add(
+                    preparedRoute.rewrites
+                            ? preparedRoute.plan.rewrite().orElseThrow().applyToSpelling(sent)
+                            : sent);
             return;
         }
         int end = request.pathEnd();
-        int rest = Math.min(request.pathStart() + sheet.prefixLength, end);
-        if (sheet.rewrites && end - request.pathStart() <= sheet.wholeLength) {
-            out.add(sheet.wholeReplacement);
+        int rest = Math.min(request.pathStart() + preparedRoute.prefixLength, end);
+        if (preparedRoute.rewrites && end - request.pathStart() <= preparedRoute.wholeLength) {
+            out.add(preparedRoute.wholeReplacement);
             return;
         }
-        if (sheet.rewrites) {
-            out.add(sheet.replacement);
+        if (preparedRoute.rewrites) {
+            out.add(preparedRoute.replacement);
         }
         if (request.hasDoubledSlashes()) {
             out.add(request.forwardedPath(rest, end));
@@ -173,7 +176,7 @@ final class RequestHeadWriter {
     private static void fields(
             HeadBuffer out,
             ParsedRequest request,
-            PreparedRoute sheet,
+            PreparedRoute preparedRoute,
             RequestChanges changes,
             GrpcCall call,
             boolean trusted) {
@@ -184,7 +187,7 @@ final class RequestHeadWriter {
         for (int field = 0; field < count; field++) {
             if (isKept(fields, field, trusted)
                     && !fields.isNamedByConnection(field)
-                    && !sheet.removesFromRequest(buffer, fields, field)
+                    && !preparedRoute.removesFromRequest(buffer, fields, field)
                     && !isDropped(buffer, fields, field, changes.droppedHeaders)
                     && !CookieLines.edits(buffer, fields, field, changes)
                     && !call.rewrites(buffer, fields, field)) {
@@ -277,7 +280,7 @@ final class RequestHeadWriter {
                     && COOKIE.matches(buffer, fields.nameStart(field), fields.nameEnd(field));
         }
 
-        static void write(HeadBuffer out, ParsedRequest request, PreparedRoute sheet, RequestChanges changes) {
+        static void write(HeadBuffer out, ParsedRequest request, PreparedRoute preparedRoute, RequestChanges changes) {
             if (changes.droppedCookies.isEmpty()) {
                 return;
             }
@@ -286,7 +289,7 @@ final class RequestHeadWriter {
             for (int field = 0; field < fields.count(); field++) {
                 if (edits(buffer, fields, field, changes)
                         && !fields.isNamedByConnection(field)
-                        && !sheet.removesFromRequest(buffer, fields, field)
+                        && !preparedRoute.removesFromRequest(buffer, fields, field)
                         && !RequestHeadWriter.isDropped(buffer, fields, field, changes.droppedHeaders)) {
                     line(out, buffer, fields.valueStart(field), fields.valueEnd(field), changes.droppedCookies);
                 }

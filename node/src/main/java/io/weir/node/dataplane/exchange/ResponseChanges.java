@@ -86,7 +86,7 @@ final class ResponseChanges implements ClientResponse {
     /** Null if the URLs in response headers stay as they are. */
     @Nullable
     LocationRewriter relocation() {
-        return hasOwnRelocation ? ownRelocation : exchange.sheet().relocation;
+        return hasOwnRelocation ? ownRelocation : exchange.preparedRoute().relocation;
     }
 
     byte[] extraLines() {

@@ -47,7 +47,7 @@ public final class ResponseHeadWriter {
 
     /** Writes an upstream head; {@code chunked} if the body is forwarded in chunks. */
     public static void write(HeadBuffer out, ParsedResponse head, boolean chunked, Exchange exchange) {
-        PreparedRoute sheet = exchange.sheet;
+        PreparedRoute preparedRoute = exchange.preparedRoute;
         byte[] buffer = head.buffer();
         HeaderTable fields = head.headers();
         out.clear().add(VERSION).number(head.status()).add(' ');
@@ -62,7 +62,7 @@ public final class ResponseHeadWriter {
                     && known != KnownHeader.X_REQUEST_ID
                     && !exchange.requestId.isIn(buffer, fields, field)
                     && !fields.isNamedByConnection(field)
-                    && (sheet == null || !sheet.removesFromResponse(buffer, fields, field))) {
+                    && (preparedRoute == null || !preparedRoute.removesFromResponse(buffer, fields, field))) {
                 continue;
             }
             out.add(buffer, run, fields.lineStart(field));
@@ -75,13 +75,14 @@ public final class ResponseHeadWriter {
         if (chunked) {
             out.add(CHUNKED);
         }
-        if (!exchange.isOwnTraffic() && (sheet == null || sheet.addsVia)) {
+        if (!exchange.isOwnTraffic() && (preparedRoute == null || preparedRoute.addsVia)) {
             out.add(VIA);
         }
-        if (sheet != null) {
-            sheet.addMissing(out, buffer, fields, exchange.response.extraLines(), exchange.response.extraLength());
+        if (preparedRoute != null) {
+            preparedRoute.addMissing(
+                    out, buffer, fields, exchange.response.extraLines(), exchange.response.extraLength());
         }
-        finish(out, sheet == null ? NO_LINES : sheet.responseLines, exchange);
+        finish(out, preparedRoute == null ? NO_LINES : preparedRoute.responseLines, exchange);
     }
 
     private static ParsedResponse interim(String lines) {
@@ -121,7 +122,7 @@ public final class ResponseHeadWriter {
             int status,
             String contentType,
             int length,
-            @Nullable PreparedRoute sheet,
+            @Nullable PreparedRoute preparedRoute,
             Exchange exchange,
             LoopContext loop) {
         out.clear()
@@ -137,10 +138,11 @@ public final class ResponseHeadWriter {
         if (status != 204 && status != 304) {
             out.add(CONTENT_LENGTH).number(length).line();
         }
-        if (sheet != null) {
-            sheet.addMissing(out, NO_LINES, null, exchange.response.extraLines(), exchange.response.extraLength());
+        if (preparedRoute != null) {
+            preparedRoute.addMissing(
+                    out, NO_LINES, null, exchange.response.extraLines(), exchange.response.extraLength());
         }
-        finish(out, sheet == null ? NO_LINES : sheet.ownResponseLines, exchange);
+        finish(out, preparedRoute == null ? NO_LINES : preparedRoute.ownResponseLines, exchange);
     }
 
     /** @param edits lines that the route adds */

@@ -251,9 +251,9 @@ final class RetryState {
 
     /** The retry delay: none before the first retry at another endpoint, then growing backoff with jitter. */
     long delayNanos() {
-        long told = pushbackNanos;
+        long pushback = pushbackNanos;
         pushbackNanos = 0;
-        return told > 0 ? told : backsOff ? retries().backoffNanos(backoffs++, loop.random()) : 0;
+        return pushback > 0 ? pushback : backsOff ? retries().backoffNanos(backoffs++, loop.random()) : 0;
     }
 
     /** Releases this exchange from the upstream. */

@@ -174,10 +174,10 @@ final class TranslationStage implements ResponseTranslation.Response, RequestTra
     @Override
     public Executor suspend() {
         waits = true;
-        return told -> chain.loop().execute(() -> {
+        return task -> chain.loop().execute(() -> {
             if (waits && !chain.isClosed()) {
                 waits = false;
-                chain.run(told);
+                chain.run(task);
             }
         });
     }

@@ -49,7 +49,7 @@ public final class LimitCell {
 
     final BucketKey key;
     final OwnerWatch owner;
-    private final NodeLeases book;
+    private final NodeLeases nodeLeases;
 
     volatile @Nullable Lease lease;
     /** The owner grants nothing before this time. */
@@ -65,10 +65,10 @@ public final class LimitCell {
     /** Only the control side touches this. */
     final LeaseDemand demand;
 
-    LimitCell(BucketKey key, OwnerWatch owner, NodeLeases book, long nowNanos) {
+    LimitCell(BucketKey key, OwnerWatch owner, NodeLeases nodeLeases, long nowNanos) {
         this.key = key;
         this.owner = owner;
-        this.book = book;
+        this.nodeLeases = nodeLeases;
         this.denyUntilNanos = nowNanos;
         this.tokenAtNanos = nowNanos;
         this.shareEmptyNanos = nowNanos - key.limit().fillNanos();
@@ -89,7 +89,7 @@ public final class LimitCell {
             long left = held.take();
             if (left >= 0) {
                 if (left == 0 || (left <= held.askBelow || nowNanos - held.askAfterNanos >= 0) && held.claimRenewal()) {
-                    book.call(this);
+                    nodeLeases.call(this);
                 }
                 return left + unleasedTokens(held, nowNanos);
             }
@@ -114,8 +114,8 @@ public final class LimitCell {
 
     private long withoutLease(long nowNanos) {
         LastPing heard = owner.heard;
-        if (OwnerWatch.isLost(heard, book.times(), nowNanos)
-                || heard == null && book.membership().isIsolated(nowNanos)) {
+        if (OwnerWatch.isLost(heard, nodeLeases.times(), nowNanos)
+                || heard == null && nodeLeases.membership().isIsolated(nowNanos)) {
             return whileLost(heard, nowNanos);
         }
         if (nowNanos - denyUntilNanos < 0) {
@@ -139,7 +139,7 @@ public final class LimitCell {
 
     /** Owners reserve no shares of slow limits, so only an isolated node has one, in excess of the limit. */
     private boolean hasShare(@Nullable LastPing heard, long nowNanos) {
-        MembershipState standing = book.membership();
+        MembershipState standing = nodeLeases.membership();
         return !key.limit().isSlow()
                 || standing.isIsolated(nowNanos) && (heard == null || !standing.isShareCounted(heard, nowNanos));
     }
@@ -156,7 +156,7 @@ public final class LimitCell {
         if (demand.waiting <= limit.burst()) {
             return MAX_SLOW_WAIT_NANOS;
         }
-        return OwnerWatch.isLost(owner.heard, book.times(), nowNanos) ? 0 : MAX_WAIT_NANOS;
+        return OwnerWatch.isLost(owner.heard, nodeLeases.times(), nowNanos) ? 0 : MAX_WAIT_NANOS;
     }
 
     /**
@@ -165,10 +165,10 @@ public final class LimitCell {
      */
     private long takeOfShare(@Nullable LastPing heard, long nowNanos) {
         LimitSpec limit = key.limit();
-        MembershipState standing = book.membership();
+        MembershipState standing = nodeLeases.membership();
         long wakes = heard == null
                 ? standing.isolatedSince()
-                : heard.lastNanos() + book.times().wake();
+                : heard.lastNanos() + nodeLeases.times().wake();
         int slots = standing.retired
                 ? 0
                 : StandingShares.slots(key, standing.self, heard == null ? standing.members : heard.members());
@@ -192,7 +192,7 @@ public final class LimitCell {
                 return isFirst || nowNanos - wakes < WORTH_WAITING_NANOS ? WAIT : deny(next - nowNanos);
             }
             if (SHARE_EMPTY.compareAndSet(this, seen, next)) {
-                book.shareUsed(heard != null && standing.isShareCounted(heard, nowNanos));
+                nodeLeases.shareUsed(heard != null && standing.isShareCounted(heard, nowNanos));
                 return (nowNanos - next) / interval;
             }
         }
@@ -201,14 +201,15 @@ public final class LimitCell {
     /** Deducts tokens from the share if the owner is missing, and returns whether it is. Control side only. */
     boolean chargeShare(long tokens, long nowNanos) {
         LastPing heard = owner.heard;
-        MembershipState standing = book.membership();
-        boolean lost = heard == null ? standing.isIsolated(nowNanos) : OwnerWatch.isLost(heard, book.times(), nowNanos);
+        MembershipState standing = nodeLeases.membership();
+        boolean lost =
+                heard == null ? standing.isIsolated(nowNanos) : OwnerWatch.isLost(heard, nodeLeases.times(), nowNanos);
         if (!lost || !key.limit().shared() || !hasShare(heard, nowNanos)) {
             return false;
         }
         long wakes = heard == null
                 ? standing.isolatedSince()
-                : heard.lastNanos() + book.times().wake();
+                : heard.lastNanos() + nodeLeases.times().wake();
         int slots = StandingShares.slots(key, standing.self, heard == null ? standing.members : heard.members());
         double nanos = 1e9 * tokens * slots / key.limit().ratePerSecond();
         while (slots > 0) {
@@ -234,7 +235,7 @@ public final class LimitCell {
 
     private long deny(long resetNanos) {
         DENIED.getAndAdd(this, 1L);
-        book.denied();
+        nodeLeases.denied();
         return -2 - Math.min(Math.max(0, resetNanos), MAX_RESET_NANOS);
     }
 

@@ -13,15 +13,15 @@ import org.jspecify.annotations.Nullable;
 public final class LimitCellTable {
     private static final int MIN_SIZE = 64;
 
-    private final NodeLeases book;
+    private final NodeLeases nodeLeases;
     private final LimitSpec limit;
     private final long seed;
     private volatile AtomicReferenceArray<@Nullable LimitCell> cells = new AtomicReferenceArray<>(MIN_SIZE);
     private int size;
 
-    LimitCellTable(LimitSpec limit, NodeLeases book) {
+    LimitCellTable(LimitSpec limit, NodeLeases nodeLeases) {
         this.limit = limit;
-        this.book = book;
+        this.nodeLeases = nodeLeases;
         this.seed = BucketKey.seed(limit);
     }
 
@@ -45,7 +45,7 @@ public final class LimitCellTable {
     /** Control side only; takes ownership of {@code bytes}. */
     LimitCell add(byte[] bytes, long nowNanos) {
         BucketKey key = BucketKey.of(limit, bytes);
-        LimitCell cell = new LimitCell(key, book.owner(key.partition()), book, nowNanos);
+        LimitCell cell = new LimitCell(key, nodeLeases.owner(key.partition()), nodeLeases, nowNanos);
         if (2 * (size + 1) > cells.length()) {
             cells = copy(cells.length() * 2, any -> true);
         }

@@ -132,11 +132,12 @@ public final class OwnerState {
             long nowNanos) {
         OwnerMembers list = new OwnerMembers(self, members, times, nowNanos, false);
         SilenceTimeline timeline = SilenceTimeline.of(carry.timeline(), stoppedNanos);
-        OwnerState book = new OwnerState(carry.partition(), incarnation, times, list, timeline, nowNanos, true, true);
-        book.stoppedNanos = stoppedNanos;
-        book.slowTimeline = SilenceTimeline.of(carry.slowTimeline(), stoppedNanos);
-        carry.buckets().forEach(bucket -> book.buckets.put(bucket.key(), new OwnerBucket(bucket, stoppedNanos)));
-        return book;
+        OwnerState ownerState =
+                new OwnerState(carry.partition(), incarnation, times, list, timeline, nowNanos, true, true);
+        ownerState.stoppedNanos = stoppedNanos;
+        ownerState.slowTimeline = SilenceTimeline.of(carry.slowTimeline(), stoppedNanos);
+        carry.buckets().forEach(bucket -> ownerState.buckets.put(bucket.key(), new OwnerBucket(bucket, stoppedNanos)));
+        return ownerState;
     }
 
     /** Sets a live view of the present and former members that keep no copies and use shares of slow limits. */

@@ -51,19 +51,19 @@ final class OwnerTracker {
     }
 
     /** Reuses one set for all partitions that report the same members. */
-    private Set<String> union(List<String> told) {
+    private Set<String> union(List<String> reported) {
         Set<String> seen = membership.members;
-        if (!lastUnion.containsAll(told) || !lastUnion.containsAll(seen) || isTooLarge(told, seen)) {
-            Set<String> union = new TreeSet<>(told);
+        if (!lastUnion.containsAll(reported) || !lastUnion.containsAll(seen) || isTooLarge(reported, seen)) {
+            Set<String> union = new TreeSet<>(reported);
             union.addAll(seen);
             lastUnion = union;
         }
         return lastUnion;
     }
 
-    private boolean isTooLarge(List<String> told, Set<String> seen) {
+    private boolean isTooLarge(List<String> reported, Set<String> seen) {
         for (String member : lastUnion) {
-            if (!seen.contains(member) && !told.contains(member)) {
+            if (!seen.contains(member) && !reported.contains(member)) {
                 return true;
             }
         }

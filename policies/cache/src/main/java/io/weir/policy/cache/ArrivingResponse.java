@@ -135,15 +135,15 @@ record ArrivingResponse(
 
         /** @param found the same body from its first byte; empty if there is none */
         private void resume(Optional<GrowingBody> found) {
-            List<Runnable> told;
+            List<Runnable> waiters;
             synchronized (this) {
                 sources = found.isPresent() ? sources : MAX_SOURCES;
                 found.ifPresent(this::read);
                 searching = false;
-                told = List.copyOf(waiting);
+                waiters = List.copyOf(waiting);
                 waiting.clear();
             }
-            told.forEach(Runnable::run);
+            waiters.forEach(Runnable::run);
         }
 
         private void read(GrowingBody next) {

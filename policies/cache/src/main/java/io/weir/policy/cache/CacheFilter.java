@@ -112,10 +112,10 @@ public final class CacheFilter implements Filter {
     /** Serves the response even if it does not fit in memory. */
     private Outcome loaded(
             FilterContext exchange, CacheRequest asked, String key, int loads, Optional<CacheValue> found) {
-        boolean told = !asked.isDiscriminated() || !key.equals(asked.primary());
+        boolean keyIsFinal = !asked.isDiscriminated() || !key.equals(asked.primary());
         return found.isPresent()
                         && found.get() instanceof CachedResponse stored
-                        && told
+                        && keyIsFinal
                         && asked.accepts(stored)
                         && !store.isPurged(stored)
                 ? decide(exchange, asked, stored, 0, "")

@@ -278,8 +278,8 @@ final class CacheKeyRule {
          */
         boolean isAmong(List<String> vary, boolean byConsumer) {
             for (String name : vary) {
-                boolean told = byConsumer && name.startsWith(OF_CONSUMER);
-                if (!told && (ALWAYS.contains(name) || identity.contains(HeaderName.loose(name)))) {
+                boolean setByGateway = byConsumer && name.startsWith(OF_CONSUMER);
+                if (!setByGateway && (ALWAYS.contains(name) || identity.contains(HeaderName.loose(name)))) {
                     return true;
                 }
             }

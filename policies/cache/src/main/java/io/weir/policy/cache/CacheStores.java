@@ -287,7 +287,7 @@ public final class CacheStores implements Caches {
 
         private final LongSupplier clock;
         private final ConcurrentMap<String, Long> backoffUntil = new ConcurrentHashMap<>();
-        private volatile PeerDirectory book = PeerDirectory.NONE;
+        private volatile PeerDirectory peerDirectory = PeerDirectory.NONE;
 
         /** @param clock monotonic, in nanoseconds */
         CachePeers(LongSupplier clock) {
@@ -300,15 +300,15 @@ public final class CacheStores implements Caches {
         }
 
         void use(PeerDirectory newBook) {
-            book = newBook;
+            peerDirectory = newBook;
         }
 
         PeerDirectory.Group circle() {
-            return book.group();
+            return peerDirectory.group();
         }
 
         String token() {
-            return book.token();
+            return peerDirectory.token();
         }
 
         /** Null if the peer is currently unavailable. */
@@ -318,7 +318,7 @@ public final class CacheStores implements Caches {
             if (until != null && clock.getAsLong() - until < 0) {
                 return null;
             }
-            return book.peer(member);
+            return peerDirectory.peer(member);
         }
 
         /** Starts a short backoff. */

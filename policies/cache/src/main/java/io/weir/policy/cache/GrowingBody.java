@@ -129,15 +129,15 @@ final class GrowingBody implements StreamingResponse.Body {
     }
 
     void leave(int leaving) {
-        Runnable told = () -> {};
+        Runnable callback = () -> {};
         synchronized (this) {
             reading -= leaving;
             if (reading == 0) {
-                told = whenUnread;
+                callback = whenUnread;
                 whenUnread = () -> {};
             }
         }
-        told.run();
+        callback.run();
     }
 
     /** Runs {@code then} once, on any thread, as soon as there are no readers. */
@@ -163,15 +163,15 @@ final class GrowingBody implements StreamingResponse.Body {
     }
 
     private void wake() {
-        List<Reader> told;
+        List<Reader> waitingReaders;
         synchronized (this) {
             if (readers.isEmpty()) {
                 return;
             }
-            told = List.copyOf(readers);
+            waitingReaders = List.copyOf(readers);
             readers.clear();
         }
-        told.forEach(reader -> reader.loop.execute(reader.then));
+        waitingReaders.forEach(reader -> reader.loop.execute(reader.then));
     }
 
     /** Accumulates the body of a response being stored. Confined to the exchange's loop. */
@@ -191,11 +191,11 @@ final class GrowingBody implements StreamingResponse.Body {
         /**
          * Returns false if the body or the in-flight total is too large.
          *
-         * @param told the declared length, or -1
+         * @param declared the declared length, or -1
          */
-        boolean begin(long told) {
-            active = told <= store.policy().maxEntryBytes() && reserve(Math.max(0, told));
-            body = new GrowingBody(told);
+        boolean begin(long declared) {
+            active = declared <= store.policy().maxEntryBytes() && reserve(Math.max(0, declared));
+            body = new GrowingBody(declared);
             return active;
         }
 

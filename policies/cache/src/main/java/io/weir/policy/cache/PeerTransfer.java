@@ -28,7 +28,7 @@ final class PeerTransfer implements PeerReplyListener {
     private final PendingFetch flight;
     private final @Nullable CachedResponse stale;
     private final boolean copy;
-    private final TransferListener told;
+    private final TransferListener transferListener;
     private final BodyAccumulator filling;
     private final FilterContext exchange;
     private final CachePeer peer;
@@ -75,7 +75,7 @@ final class PeerTransfer implements PeerReplyListener {
             PendingFetch flight,
             @Nullable CachedResponse stale,
             boolean copy,
-            TransferListener told) {
+            TransferListener transferListener) {
         this.store = store;
         this.exchange = exchange;
         this.peer = peer;
@@ -84,7 +84,7 @@ final class PeerTransfer implements PeerReplyListener {
         this.flight = flight;
         this.stale = stale != null && stale.body().retain() ? stale : null;
         this.copy = copy;
-        this.told = told;
+        this.transferListener = transferListener;
         this.filling = new BodyAccumulator(store);
     }
 
@@ -97,7 +97,7 @@ final class PeerTransfer implements PeerReplyListener {
     @Override
     public void onProgress() {
         flight.onPeerProgress();
-        told.waiting();
+        transferListener.waiting();
     }
 
     @Override
@@ -107,7 +107,7 @@ final class PeerTransfer implements PeerReplyListener {
         word = words[0];
         if (word.isEmpty()) {
             over = true;
-            told.failed(); // not a peer
+            transferListener.failed(); // not a peer
             return;
         }
         boolean there = word.equals(PeerCacheProtocol.HIT) || word.equals(PeerCacheProtocol.LIVE);
@@ -131,10 +131,10 @@ final class PeerTransfer implements PeerReplyListener {
             store.recordVary(asked, plain.vary(), flight, selecting);
             CachedResponse begun = entry(plain, length(plain), StoredBody.NONE);
             flight.open(ArrivingResponse.of(store, asked, selecting, begun, filling.growing()));
-            told.coming(word);
+            transferListener.coming(word);
         } else {
             over = true;
-            told.failed();
+            transferListener.failed();
         }
     }
 
@@ -147,14 +147,14 @@ final class PeerTransfer implements PeerReplyListener {
         over = true;
         CachedResponse known = stale;
         if (known == null) {
-            told.failed();
+            transferListener.failed();
             return;
         }
         CachedResponse renewed = entry(
                 known.head().merged(confirmation), known.body().length(), known.body(), confirmation.header("age"));
         put(renewed);
         store.complete(flight);
-        told.renewed();
+        transferListener.renewed();
     }
 
     private void put(CachedResponse arrived) {
@@ -266,7 +266,7 @@ final class PeerTransfer implements PeerReplyListener {
         over = true;
         StoredHead arrived = head;
         if (arrived == null) {
-            told.nothing(word);
+            transferListener.nothing(word);
             return;
         }
         ByteBuffer body = filling.body();
@@ -283,7 +283,7 @@ final class PeerTransfer implements PeerReplyListener {
             cut();
         } else if (!over) {
             over = true;
-            told.failed();
+            transferListener.failed();
         }
     }
 }

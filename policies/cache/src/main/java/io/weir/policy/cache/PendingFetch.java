@@ -172,12 +172,12 @@ final class PendingFetch {
 
     /** Makes the arriving response available to waiters. */
     void open(ArrivingResponse begun) {
-        List<Waiter> told = new ArrayList<>();
+        List<Waiter> waitingNow = new ArrayList<>();
         synchronized (this) {
             arriving = begun;
-            waiters.removeIf(waiter -> !waiter.forAll && told.add(waiter));
+            waiters.removeIf(waiter -> !waiter.forAll && waitingNow.add(waiter));
         }
-        told.forEach(waiter -> waiter.loop.execute(waiter));
+        waitingNow.forEach(waiter -> waiter.loop.execute(waiter));
     }
 
     void complete() {
@@ -189,11 +189,11 @@ final class PendingFetch {
 
     /** Wakes all waiters. */
     void wake() {
-        List<Waiter> told;
+        List<Waiter> waitingNow;
         synchronized (this) {
-            told = List.copyOf(waiters);
+            waitingNow = List.copyOf(waiters);
             waiters.clear();
         }
-        told.forEach(waiter -> waiter.loop.execute(waiter));
+        waitingNow.forEach(waiter -> waiter.loop.execute(waiter));
     }
 }

@@ -65,12 +65,12 @@ final class PurgeLog {
     String preceding(PurgeTarget place, long checked) {
         State now = state;
         StringBuilder names = new StringBuilder();
-        int told = 0;
+        int count = 0;
         int last = now.latest.size() - 1 - (int) Math.min(now.latest.size(), now.last - checked);
-        for (int i = last; i >= 0 && told < MAX_SENT; i--) {
+        for (int i = last; i >= 0 && count < MAX_SENT; i--) {
             Entry entry = now.latest.get(i);
             if (!entry.id.isEmpty() && place.matches(entry.purge)) {
-                names.append(told++ == 0 ? "" : ".").append(entry.id);
+                names.append(count++ == 0 ? "" : ".").append(entry.id);
             }
         }
         return names.toString();

@@ -130,8 +130,8 @@ final class SoapFilter implements Filter {
             BodyFormat format =
                     type == null ? null : BodyFormat.of(type.essence()).orElse(null);
             if (soapClients) {
-                boolean told = format == BodyFormat.JSON || head.status() >= 400 || head.status() == 204;
-                return told ? conversions.toResponse(type == null ? "" : type.charset(), changes) : null;
+                boolean readable = format == BodyFormat.JSON || head.status() >= 400 || head.status() == 204;
+                return readable ? conversions.toResponse(type == null ? "" : type.charset(), changes) : null;
             }
             return type != null && format == BodyFormat.XML
                     ? conversions.fromResponse(type.charset(), changes, ids)

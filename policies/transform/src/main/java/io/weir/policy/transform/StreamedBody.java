@@ -141,7 +141,7 @@ final class StreamedBody<T extends BodyTranslation.Body> {
 
     private void large(byte[] text, T to, boolean last) {
         Executor later = to.suspend();
-        if (!workers.trySubmit(() -> converted(text, last), later, told -> told.send(to))) {
+        if (!workers.trySubmit(() -> converted(text, last), later, deferred -> deferred.send(to))) {
             later.execute(() -> refuse(TransformProblems.OVERLOADED, to));
         }
     }

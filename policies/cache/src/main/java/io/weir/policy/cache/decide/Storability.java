@@ -80,13 +80,13 @@ public final class Storability {
 
     private static Verdict useful(Response response, long lifetime) {
         CacheControl control = response.control();
-        boolean told = control.isPublic()
+        boolean explicit = control.isPublic()
                 || response.expires()
                 || control.maxAge() >= 0
                 || control.sMaxAge() >= 0
                 || isHeuristic(response.status());
         boolean reusable = lifetime > 0 || response.validator() && response.status() == 200;
-        return told && reusable ? Verdict.STORE : Verdict.USELESS;
+        return explicit && reusable ? Verdict.STORE : Verdict.USELESS;
     }
 
     /** RFC 9110 §15.1: heuristically cacheable statuses. */

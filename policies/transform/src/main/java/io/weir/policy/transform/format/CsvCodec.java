@@ -214,13 +214,13 @@ public final class CsvCodec implements Codec {
         /** Handles the {@code sep=;} first line that spreadsheets use. */
         private String withoutDelimiter(String text) {
             int end = SEPARATOR.length() + 1;
-            boolean told = text.startsWith(SEPARATOR)
+            boolean declared = text.startsWith(SEPARATOR)
                     && text.length() >= end
                     && (text.length() == end || text.charAt(end) == '\r' || text.charAt(end) == '\n');
-            if (told) {
+            if (declared) {
                 delimiter = text.charAt(SEPARATOR.length());
             }
-            return told ? text.substring(end) : text;
+            return declared ? text.substring(end) : text;
         }
 
         /** Whether all unnamed columns are empty. */
