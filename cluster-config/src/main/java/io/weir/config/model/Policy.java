@@ -79,13 +79,6 @@ public interface Policy {
         public RateLimit forPlan(String plan) {
             return plans.containsKey(plan) ? ofPlan(plan) : this;
         }
-
-        /** This limit, without plans, as nodes of earlier releases read it. */
-        public RateLimit withLegacyBurst() {
-            long burst = allowance.legacyBurst();
-            Allowance legacy = new Allowance(ratePerSecond(), burst, burst, allowance.quota());
-            return new RateLimit(name, keys, legacy, whenOwnerLost, Map.of(), cost, shadow);
-        }
     }
 
     /**
@@ -93,11 +86,10 @@ public interface Policy {
      *
      * @param ratePerSecond tokens per second; 0 if there is only a quota
      * @param burst capacity in tokens
-     * @param legacyBurst the capacity in releases whose default was the tokens of one second
      */
-    record Allowance(double ratePerSecond, long burst, long legacyBurst, Optional<Quota> quota) {
+    record Allowance(double ratePerSecond, long burst, Optional<Quota> quota) {
         public static Allowance of(double ratePerSecond, long burst) {
-            return new Allowance(ratePerSecond, burst, burst, Optional.empty());
+            return new Allowance(ratePerSecond, burst, Optional.empty());
         }
 
         public boolean hasRate() {

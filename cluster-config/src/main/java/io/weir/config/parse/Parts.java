@@ -76,8 +76,8 @@ public record Parts(Map<String, String> texts, Optional<Pending> pending, Map<St
                 : new Parts(byName(stored, PART), pendingOf(stored), byName(stored, FALLBACK));
     }
 
-    /** Whether it is just the text of {@code main}, which is all that earlier releases can read. */
-    public static boolean isPlain(String stored) {
+    /** Whether it is just the text of {@code main}. */
+    private static boolean isPlain(String stored) {
         return !stored.startsWith(VERSION);
     }
 

@@ -73,7 +73,7 @@ final class RateLimitReader {
             fields.missing("rate", RATE);
         }
         if (rate.isEmpty()) {
-            return new Policy.Allowance(inherited.ratePerSecond(), inherited.burst(), inherited.legacyBurst(), quota);
+            return new Policy.Allowance(inherited.ratePerSecond(), inherited.burst(), quota);
         }
         double perSecond = rate(rate.get()).orElseThrow();
         double perPeriod = Double.parseDouble(rate.get().substring(0, rate.get().indexOf('/')));
@@ -81,8 +81,7 @@ final class RateLimitReader {
         if (burst < cost.tokens()) {
             fields.mistake("burst", "is " + burst + ", less than the cost of one request", "at least " + cost.tokens());
         }
-        long legacyBurst = given.orElse(Math.max(cost.tokens(), (long) Math.ceil(perSecond)));
-        return new Policy.Allowance(perSecond, burst, legacyBurst, quota);
+        return new Policy.Allowance(perSecond, burst, quota);
     }
 
     private static Policy.Quota quota(MappingReader fields, Policy.Cost cost) {

@@ -157,9 +157,7 @@ public final class ClusterCalls implements NodeCalls {
         }
         Set<Member> unreachable = cluster.state().getUnreachable();
         Optional<Member> found = serving()
-                .filter(member -> ClusterMembers.nameOrAddress(member).equals(node)
-                        && member.hasRole(CallMessage.ROLE)
-                        && !unreachable.contains(member))
+                .filter(member -> ClusterMembers.nameOrAddress(member).equals(node) && !unreachable.contains(member))
                 .findFirst();
         if (found.isEmpty()) {
             return failed(node + " cannot be called");

@@ -73,12 +73,10 @@ final class EntriesSubscriber extends AbstractBehavior<EntriesCommand> {
     private int look;
     private int begun;
     private boolean readsOthers;
-    /** Replies still needed; the next field is how many replies without digests are still tolerated. */
+    /** Replies still needed. */
     private int same;
 
-    private int different;
     private boolean comparing;
-    private boolean earlierRelease;
 
     private record Waiting(Await await, long untilNanos) {}
 
@@ -229,23 +227,19 @@ final class EntriesSubscriber extends AbstractBehavior<EntriesCommand> {
     private void compare() {
         look++;
         differing.clear();
-        earlierRelease = false;
         int members = 0;
         List<Member> able = new ArrayList<>();
         for (Member member : cluster.state().getMembers()) {
             members++;
             boolean self = member.uniqueAddress().equals(cluster.selfMember().uniqueAddress());
-            if (!self && member.hasRole(EntryMessage.COMPARES)) {
+            if (!self) {
                 able.add(member);
             }
         }
         same = members / 2; // a majority, counting this node
-        different = able.size() - same;
         comparing = true;
         if (same == 0) {
             caughtUp();
-        } else if (able.size() < same) {
-            readOthers();
         } else {
             EntryMessage.Compare question = new EntryMessage.Compare(look, digest(), comparisons);
             able.forEach(
@@ -268,13 +262,6 @@ final class EntriesSubscriber extends AbstractBehavior<EntriesCommand> {
             return;
         }
         List<Long> digests = reply.shards();
-        if (!reply.same() && digests == null) { // from an earlier release
-            earlierRelease = true;
-            if (--different < 0) {
-                readOthers();
-            }
-            return;
-        }
         for (int shard = 0; digests != null && shard < content.size(); shard++) {
             if (digests.get(shard) != content.get(shard).digest()) {
                 differing.add(shard);
@@ -287,8 +274,8 @@ final class EntriesSubscriber extends AbstractBehavior<EntriesCommand> {
 
     /** Slow nodes are asked again: reading every shard from them would make them slower still. */
     private void comparedLate() {
-        // Nodes of an earlier release may not have these entries at all, and never reply.
-        if (shards.count() <= FEW_SHARDS || earlierRelease || compareBound.compareTo(READ_TIMEOUT) > 0) {
+        // A node of the previous release never replies about a set of entries that it does not have.
+        if (shards.count() <= FEW_SHARDS || compareBound.compareTo(READ_TIMEOUT) > 0) {
             readOthers();
         } else if (comparing) {
             compareBound = compareBound.multipliedBy(2);

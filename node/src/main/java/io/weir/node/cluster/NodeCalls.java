@@ -16,7 +16,7 @@ public interface NodeCalls {
      */
     record Topic<Q, R>(String name, Class<Q> request, Class<R> reply) {}
 
-    /** @param missing the members that failed, were too slow or run a release without calls */
+    /** @param missing the members that failed, were too slow or do not serve the topic */
     record Replies<R>(Map<String, R> byNode, List<String> missing) {}
 
     /** This node's name. */

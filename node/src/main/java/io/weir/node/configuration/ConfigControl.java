@@ -3,12 +3,9 @@ package io.weir.node.configuration;
 import io.weir.config.change.ConfigDiff;
 import io.weir.config.change.ConfigDiff.ResourceChange;
 import io.weir.config.model.GatewayConfig;
-import io.weir.config.parse.ConfigText;
 import io.weir.config.parse.Configuration;
 import io.weir.config.parse.ParseResult;
-import io.weir.config.parse.Parts;
 import io.weir.node.admin.ConfigService;
-import io.weir.node.cluster.ClusterMembers;
 import io.weir.node.cluster.NodeCalls;
 import io.weir.node.cluster.Periodic;
 import io.weir.node.cluster.RecentMembers;
@@ -48,7 +45,6 @@ import org.apache.pekko.actor.typed.SupervisorStrategy;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.cluster.ClusterEvent;
-import org.apache.pekko.cluster.Member;
 import org.apache.pekko.cluster.typed.Cluster;
 import org.apache.pekko.cluster.typed.ClusterSingleton;
 import org.apache.pekko.cluster.typed.SingletonActor;
@@ -190,59 +186,38 @@ public final class ConfigControl implements ConfigService {
 
     private CompletionStage<Outcome> put(
             Configuration configuration, long ifMatch, boolean dryRun, boolean initial, Origin origin) {
-        for (Member member : Cluster.get(system).state().getMembers()) {
-            if (!Parts.isPlain(configuration.text()) && !member.hasRole(ConfigAgentMessage.READS_PARTS)) {
-                return CompletableFuture.completedStage(new Outcome.Refused(
-                        ClusterMembers.nameOrAddress(member),
-                        "its release supports neither parts nor confirm; update all nodes first"));
-            }
-        }
         GatewayConfig document = configuration.document();
-        return CompletableFuture.supplyAsync(() -> text(configuration), blocking)
-                .thenCompose(text -> {
-                    byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
-                    String hash = Sha256.hex(bytes);
-                    Live before = liveState.live();
-                    long until = System.nanoTime()
-                            + decisionTimeout(text, document)
-                                    .minus(origin.waited())
-                                    .toNanos();
-                    if (until - System.nanoTime() <= 0) {
-                        return CompletableFuture.<Outcome>completedStage(
-                                new Outcome.Unavailable("the change timed out in the queue"));
-                    }
-                    liveState.propose(hash, new Configuration(text, document));
-                    agent.tell(new AgentCommand.Offer(hash, bytes));
-                    List<ResourceChange> changes = ConfigDiff.between(before.document(), document);
-                    ConfigMark.Note note = new ConfigMark.Note(
-                            origin.message(),
-                            changes.stream()
-                                    .limit(ConfigMark.Note.MAX_OBJECTS)
-                                    .map(ResourceChange::report)
-                                    .toList(),
-                            changes.size());
-                    Proposal proposal = new Proposal(hash, dryRun, initial, origin, note, until);
-                    CompletionStage<Decided> decided =
-                            ifMatch < 0 ? decide(proposal, before.revision(), true) : decide(proposal, ifMatch, false);
-                    return decided.whenComplete((done, error) -> {
-                                liveState.withdraw(hash);
-                                agent.tell(new AgentCommand.Withdraw(hash));
-                            })
-                            .thenApplyAsync(done -> outcome(done, hash, before), blocking)
-                            .exceptionally(error -> new Outcome.Unknown(
-                                    before.revision(),
-                                    "the node that writes the configuration has not replied in time"));
-                });
-    }
-
-    /** The text in a format all members can parse. Earlier releases read only JSON. */
-    private String text(Configuration configuration) {
-        for (Member member : Cluster.get(system).state().getMembers()) {
-            if (!member.hasRole(ConfigAgentMessage.READS_YAML)) {
-                return ConfigText.json(configuration.text(), ConfigText.Secrets.SHOWN);
+        return CompletableFuture.supplyAsync(configuration::text, blocking).thenCompose(text -> {
+            byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
+            String hash = Sha256.hex(bytes);
+            Live before = liveState.live();
+            long until = System.nanoTime()
+                    + decisionTimeout(text, document).minus(origin.waited()).toNanos();
+            if (until - System.nanoTime() <= 0) {
+                return CompletableFuture.<Outcome>completedStage(
+                        new Outcome.Unavailable("the change timed out in the queue"));
             }
-        }
-        return configuration.text();
+            liveState.propose(hash, configuration);
+            agent.tell(new AgentCommand.Offer(hash, bytes));
+            List<ResourceChange> changes = ConfigDiff.between(before.document(), document);
+            ConfigMark.Note note = new ConfigMark.Note(
+                    origin.message(),
+                    changes.stream()
+                            .limit(ConfigMark.Note.MAX_OBJECTS)
+                            .map(ResourceChange::report)
+                            .toList(),
+                    changes.size());
+            Proposal proposal = new Proposal(hash, dryRun, initial, origin, note, until);
+            CompletionStage<Decided> decided =
+                    ifMatch < 0 ? decide(proposal, before.revision(), true) : decide(proposal, ifMatch, false);
+            return decided.whenComplete((done, error) -> {
+                        liveState.withdraw(hash);
+                        agent.tell(new AgentCommand.Withdraw(hash));
+                    })
+                    .thenApplyAsync(done -> outcome(done, hash, before), blocking)
+                    .exceptionally(error -> new Outcome.Unknown(
+                            before.revision(), "the node that writes the configuration has not replied in time"));
+        });
     }
 
     /** The timeout grows with size, because nodes must parse, compile and store the configuration. */

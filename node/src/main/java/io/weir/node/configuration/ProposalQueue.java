@@ -25,9 +25,6 @@ final class ProposalQueue {
     private static final int MAX_REMEMBERED = 64;
     private static final long TURN_NANOS = 2_000_000_000L;
 
-    /** For nodes of release 0.1.0, which send no timeout and wait for a minute. */
-    private static final long LEGACY_TIMEOUT_NANOS = 50_000_000_000L;
-
     private final Queue<Waiting> queue = new ArrayDeque<>();
     private final Set<Proposer> completed = new LinkedHashSet<>();
     private Optional<Propose> underWay = Optional.empty();
@@ -41,8 +38,7 @@ final class ProposalQueue {
     record Waiting(Propose propose, long sinceNanos) {
         /** When the proposer stops waiting. */
         long endNanos() {
-            long patience = propose.patienceMillis();
-            return sinceNanos + (patience > 0 ? patience * 1_000_000 : LEGACY_TIMEOUT_NANOS);
+            return sinceNanos + propose.patienceMillis() * 1_000_000;
         }
     }
 
@@ -131,7 +127,7 @@ final class ProposalQueue {
 
     /** The reply, if the live revision alone determines it; empty if a round is needed. */
     static Optional<Decided> withoutRound(Propose propose, ConfigMark live) {
-        boolean matches = propose.ifMatch() < 0 || propose.ifMatch() == live.number();
+        boolean matches = propose.ifMatch() == live.number();
         boolean same = propose.hash().equals(live.hash());
         if (same && (matches || propose.ifMatch() == live.base())) {
             // Based on the previous revision and already live: a writer died just after deciding it.

@@ -38,7 +38,7 @@ import org.apache.pekko.cluster.typed.Subscribe;
 public final class ClusterHealth implements HealthService {
     static final ServiceKey<HealthMessage> MONITORS = ServiceKey.create(HealthMessage.class, "weir-health");
 
-    /** Those of {@link #MONITORS} that understand {@link HealthMessage.NodeHealthPart}. */
+    /** Nodes of release 0.2.0 send a large report in parts only to these monitors, and truncate it for others. */
     static final ServiceKey<HealthMessage> PART_MONITORS = ServiceKey.create(HealthMessage.class, "weir-health-parts");
 
     /** Nodes apply a stored drain within their {@code notify-subscribers-interval}. Scripts stop the backend right after the response. */
@@ -85,10 +85,9 @@ public final class ClusterHealth implements HealthService {
             Receptionist receptionist = Receptionist.get(context.getSystem());
             ActorRef<Receptionist.Listing> peers =
                     context.messageAdapter(Receptionist.Listing.class, HealthCommand.Peers::new);
-            for (ServiceKey<HealthMessage> key : List.of(PART_MONITORS, MONITORS)) {
-                receptionist.ref().tell(Receptionist.register(key, wire));
-                receptionist.ref().tell(Receptionist.subscribe(key, peers));
-            }
+            receptionist.ref().tell(Receptionist.register(PART_MONITORS, wire));
+            receptionist.ref().tell(Receptionist.register(MONITORS, wire));
+            receptionist.ref().tell(Receptionist.subscribe(MONITORS, peers));
             Cluster.get(context.getSystem())
                     .subscriptions()
                     .tell(Subscribe.create(

@@ -58,7 +58,6 @@ final class HealthMonitor extends AbstractBehavior<HealthCommand> {
     private final Map<String, NodeLoad> loads = new HashMap<>();
     private final HealthReportChunks parts = new HealthReportChunks();
     private Set<ActorRef<HealthMessage>> peers = Set.of();
-    private Set<ActorRef<HealthMessage>> partPeers = Set.of();
     private final ActorRef<HealthMessage> own;
     private final EndpointLog log;
     private Set<String> live;
@@ -232,15 +231,8 @@ final class HealthMonitor extends AbstractBehavior<HealthCommand> {
     }
 
     private void onPeers(HealthCommand.Peers found) {
-        boolean parts = found.listing().isForKey(ClusterHealth.PART_MONITORS);
-        Set<ActorRef<HealthMessage>> others = new HashSet<>(
-                found.listing().getServiceInstances(parts ? ClusterHealth.PART_MONITORS : ClusterHealth.MONITORS));
-        others.remove(own);
-        if (parts) {
-            partPeers = others;
-        } else {
-            peers = others;
-        }
+        peers = new HashSet<>(found.listing().getServiceInstances(ClusterHealth.MONITORS));
+        peers.remove(own);
         broadcastHealth();
     }
 
@@ -438,14 +430,8 @@ final class HealthMonitor extends AbstractBehavior<HealthCommand> {
     private void broadcastHealth() {
         NodeHealth health = new NodeHealth(self, version, lastSent);
         List<NodeHealthPart> all = HealthReportChunks.of(health);
-        Set<ActorRef<HealthMessage>> takeParts = all.size() == 1 ? Set.of() : partPeers;
-        takeParts.forEach(peer -> all.forEach(peer::tell));
-        List<ActorRef<HealthMessage>> others =
-                peers.stream().filter(peer -> !takeParts.contains(peer)).toList();
-        if (!others.isEmpty()) {
-            NodeHealth whole = all.size() == 1 ? health : HealthReportChunks.truncate(health);
-            others.forEach(peer -> peer.tell(whole));
-        }
+        List<? extends HealthMessage> messages = all.size() == 1 ? List.of(health) : all;
+        peers.forEach(peer -> messages.forEach(peer::tell));
     }
 
     private Set<String> liveMembers() {

@@ -4,10 +4,8 @@ import io.weir.node.cluster.MessageParts;
 import io.weir.protocol.cluster.HealthMessage.NodeHealth;
 import io.weir.protocol.cluster.HealthMessage.NodeHealthPart;
 import io.weir.protocol.cluster.HealthMessage.NodeLoad;
-import io.weir.protocol.cluster.HealthMessage.Probed;
 import io.weir.protocol.cluster.HealthMessage.Report;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -34,15 +32,6 @@ final class HealthReportChunks {
                 .toList();
     }
 
-    /** Truncates the report for release 0.1.0, which does not support parts. Unusable endpoints come first. */
-    static NodeHealth truncate(NodeHealth health) {
-        List<Map.Entry<String, Report>> sorted = health.endpoints().entrySet().stream()
-                .sorted(Comparator.comparing(entry -> isUsable(entry.getValue())))
-                .toList();
-        return new NodeHealth(
-                health.node(), health.version(), endpoints(MessageParts.first(sorted, HealthReportChunks::textBytes)));
-    }
-
     /** Truncates the load report to the busiest endpoints, which matter most. */
     static NodeLoad truncate(NodeLoad load) {
         List<Map.Entry<String, Integer>> sorted = load.inFlight().entrySet().stream()
@@ -53,10 +42,6 @@ final class HealthReportChunks {
         return first.size() == sorted.size()
                 ? load
                 : new NodeLoad(load.node(), load.name(), load.viewHash(), endpoints(first));
-    }
-
-    private static boolean isUsable(Report report) {
-        return report.probed() != Probed.DOWN && !report.ejected();
     }
 
     private static int textBytes(Map.Entry<String, Report> entry) {

@@ -2,7 +2,6 @@ package io.weir.node.limits;
 
 import io.weir.config.model.Policy;
 import io.weir.node.cluster.PartitionExtractor;
-import io.weir.node.cluster.Periodic;
 import io.weir.node.cluster.SystemActors;
 import io.weir.node.limits.LimitAgentCommand.Own;
 import io.weir.node.limits.LimitNodeContext.OwnedPartitions;
@@ -19,11 +18,9 @@ import io.weir.node.state.Limiter;
 import io.weir.node.state.Limiter.LimitStatus;
 import io.weir.node.state.Limiter.Limiters;
 import io.weir.protocol.admin.LimitView;
-import io.weir.protocol.cluster.CallMessage;
 import io.weir.protocol.cluster.LimitDeskMessage;
 import io.weir.protocol.cluster.LimitEnvelope;
 import io.weir.protocol.cluster.LimitMessage;
-import io.weir.protocol.cluster.LimitTerms;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Arrays;
@@ -75,7 +72,6 @@ public final class ClusterLimits implements Limiters, LimitQuery, LimitCounters 
     private final AtomicBoolean placing = new AtomicBoolean();
     private volatile long placeUntilNanos;
     private volatile boolean placed = true;
-    private volatile boolean legacyMembers;
     private volatile @Nullable ActorRef<LimitAgentCommand> agent;
 
     private ClusterLimits(ActorSystem<?> system, LimitTimes times, InstantSource clock) {
@@ -90,7 +86,6 @@ public final class ClusterLimits implements Limiters, LimitQuery, LimitCounters 
                 new MemberHeartbeats(self, times, System.nanoTime()),
                 new OwnedPartitions(),
                 new ConcurrentHashMap<>(),
-                ConcurrentHashMap.newKeySet(),
                 this::pingSoon);
         // Majorities need a replicator on every node, not only on those that host a partition.
         DistributedData.get(system);
@@ -110,9 +105,6 @@ public final class ClusterLimits implements Limiters, LimitQuery, LimitCounters 
     /** @param clock determines the periods of quotas */
     static ClusterLimits start(ActorSystem<?> system, InstantSource clock) {
         ClusterLimits limits = new ClusterLimits(system, LimitTimes.DEFAULT, clock);
-        Duration interval = Duration.ofNanos(LimitTimes.DEFAULT.ping());
-        Periodic.start(
-                system, "legacy-members", interval, interval, limits::findLegacyMembers, system.executionContext());
         ActorRef<LimitAgentCommand> limitAgent = system.systemActorOf(limits.agent(), "weir-limit-desk", Props.empty());
         limits.agent = limitAgent;
         CoordinatedShutdown.get(system.classicSystem())
@@ -189,26 +181,12 @@ public final class ClusterLimits implements Limiters, LimitQuery, LimitCounters 
 
     @Override
     public Limiter of(Policy.RateLimit policy) {
-        findLegacyMembers();
         return new ClusterLimiter(nodeLeases, nodeLeases.table(LimitSpec.of(policy)), room, this::wakeAgent);
     }
 
     @Override
     public Limiter quota(Policy.RateLimit policy) {
         return quotas.limiter(policy);
-    }
-
-    private void findLegacyMembers() {
-        boolean found = false;
-        for (var member : Cluster.get(system).state().getMembers()) {
-            found |= !member.hasRole(LimitTerms.PERIOD_BURST);
-        }
-        legacyMembers = found;
-    }
-
-    @Override
-    public boolean hasLegacyMembers() {
-        return legacyMembers;
     }
 
     @Override
@@ -226,28 +204,20 @@ public final class ClusterLimits implements Limiters, LimitQuery, LimitCounters 
 
     @Override
     public CompletionStage<LimitView> limit(Policy.RateLimit policy, byte[] key, String keyText) {
-        Policy.RateLimit current = legacyMembers ? policy.withLegacyBurst() : policy;
         CompletionStage<LimitMessage.Bucket> bucket = policy.allowance().hasRate()
-                ? bucket(LimitSpec.of(current), key, false).exceptionally(failure -> NO_BUCKET)
+                ? bucket(LimitSpec.of(policy), key, false).exceptionally(failure -> NO_BUCKET)
                 : CompletableFuture.completedFuture(NO_BUCKET);
         return policy.allowance().quota().isEmpty()
-                ? bucket.thenApply(found -> view(current, keyText, found, null))
-                : bucket.thenCombine(quotas.view(policy, key), (found, quota) -> view(current, keyText, found, quota));
+                ? bucket.thenApply(found -> view(policy, keyText, found, null))
+                : bucket.thenCombine(quotas.view(policy, key), (found, quota) -> view(policy, keyText, found, quota));
     }
 
     @Override
-    public CompletionStage<Boolean> reset(Policy.RateLimit policy, byte[] key) {
-        for (var member : Cluster.get(system).state().getMembers()) {
-            if (!member.hasRole(CallMessage.ROLE)) { // of the release that brought resets
-                return CompletableFuture.completedFuture(false);
-            }
-        }
+    public CompletionStage<?> reset(Policy.RateLimit policy, byte[] key) {
         CompletionStage<?> bucket = policy.allowance().hasRate()
                 ? bucket(LimitSpec.of(policy), key, true)
                 : CompletableFuture.completedFuture(NO_BUCKET);
-        return bucket.thenCompose(filled -> policy.allowance().quota().isEmpty()
-                ? CompletableFuture.completedFuture(true)
-                : quotas.reset(policy, key).thenApply(stored -> true));
+        return policy.allowance().quota().isEmpty() ? bucket : bucket.thenCompose(filled -> quotas.reset(policy, key));
     }
 
     private CompletionStage<LimitMessage.Bucket> bucket(LimitSpec limit, byte[] key, boolean reset) {

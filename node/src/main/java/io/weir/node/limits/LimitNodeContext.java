@@ -6,7 +6,6 @@ import io.weir.node.limits.decide.MemberHeartbeats;
 import io.weir.protocol.cluster.LimitDeskMessage;
 import java.util.Collection;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
@@ -16,7 +15,6 @@ import org.jspecify.annotations.Nullable;
  *
  * @param self the member's unique address
  * @param agents the agents of all members, by name
- * @param legacyMembers present and former members that keep no copies of slow buckets
  * @param pingSoon triggers an immediate ping
  */
 record LimitNodeContext(
@@ -25,7 +23,6 @@ record LimitNodeContext(
         MemberHeartbeats heartbeats,
         OwnedPartitions owned,
         Map<String, ActorRef<LimitDeskMessage>> agents,
-        Set<String> legacyMembers,
         Runnable pingSoon) {
     void send(String member, CopyMessage message) {
         ActorRef<LimitDeskMessage> agent = agents.get(member);

@@ -13,7 +13,6 @@ import io.weir.protocol.cluster.LimitDeskMessage.Held;
 import io.weir.protocol.cluster.LimitDeskMessage.Pings;
 import io.weir.protocol.cluster.LimitDeskMessage.Pongs;
 import io.weir.protocol.cluster.LimitDeskMessage.Report;
-import io.weir.protocol.cluster.LimitTerms;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -84,9 +83,6 @@ final class LimitPinger {
         for (Member member : Cluster.get(system).state().getMembers()) {
             String name = member.uniqueAddress().toString();
             all.add(name);
-            if (!member.hasRole(LimitTerms.COPIES_BUCKETS)) {
-                node.legacyMembers().add(name);
-            }
             if (!member.status().equals(MemberStatus.joining())
                     && !member.status().equals(MemberStatus.weaklyUp())) {
                 members.add(name);

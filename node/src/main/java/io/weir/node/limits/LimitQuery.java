@@ -16,8 +16,8 @@ public interface LimitQuery {
      */
     CompletionStage<LimitView> limit(Policy.RateLimit policy, byte[] key, String keyText);
 
-    /** Fills the key's bucket and quota. Completes with false, and changes nothing, while members of an earlier release would ignore it. */
-    CompletionStage<Boolean> reset(Policy.RateLimit policy, byte[] key);
+    /** Fills the key's bucket and quota. */
+    CompletionStage<?> reset(Policy.RateLimit policy, byte[] key);
 
     /** This node's rate limit counters since startup. Thread-safe and cheap to read. */
     interface LimitCounters {

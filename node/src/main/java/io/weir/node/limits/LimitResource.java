@@ -63,15 +63,8 @@ public final class LimitResource implements AdminExtension {
         if (resets && policy.keys().stream().noneMatch(RequestKey::mayBeSecret)) {
             call.attempt().changed(List.of("limit " + policy.name() + " of " + key + ": reset"));
         }
-        CompletionStage<Boolean> done = resets ? limits.reset(policy, bytes) : CompletableFuture.completedFuture(true);
-        return done.thenCompose(possible -> {
-                    if (!possible) {
-                        throw AdminException.of(
-                                503, "not-replicated", "The limit cannot be reset yet", "Update all nodes first.");
-                    }
-                    return limits.limit(policy, bytes, key);
-                })
-                .thenCompose(AdminResponses::ok);
+        CompletionStage<?> done = resets ? limits.reset(policy, bytes) : CompletableFuture.completedFuture(true);
+        return done.thenCompose(reset -> limits.limit(policy, bytes, key)).thenCompose(AdminResponses::ok);
     }
 
     /** A consumer with a plan is counted under the plan's terms. */

@@ -75,7 +75,6 @@ final class PartitionOwner {
             timers.startTimerWithFixedDelay(Own.TICK, RECOVERY_TICK);
         }
         node.pingSoon().run();
-        ownerState.legacyMembers(node.legacyMembers());
         sendPending(now());
         return waiting.unstashAll(running(timers));
     }

@@ -307,9 +307,6 @@ public final class RateLimitFilter implements Filter {
         /** The bucket comes first, so that requests which it denies do not use the quota. */
         private final Meter[] meters;
 
-        /** The burst is part of a bucket's identity: with different defaults, old and new nodes would each admit the whole rate. */
-        private final @Nullable CompiledRateLimit legacy;
-
         private final String[] plans;
         private final CompiledRateLimit[] ofPlans;
 
@@ -319,9 +316,6 @@ public final class RateLimitFilter implements Filter {
             shadow = policy.shadow();
             costHeader = policy.cost().responseHeader().map(HeaderName::of).orElse(null);
             meters = meters(policy, limiters);
-            legacy = policy.burst() == policy.allowance().legacyBurst()
-                    ? null
-                    : new CompiledRateLimit(policy.withLegacyBurst(), limiters);
             plans = policy.plans().keySet().toArray(String[]::new);
             ofPlans = policy.plans().keySet().stream()
                     .map(plan -> new CompiledRateLimit(policy.ofPlan(plan), limiters))
@@ -353,11 +347,11 @@ public final class RateLimitFilter implements Filter {
             if (consumer != null) {
                 for (int i = 0; i < plans.length; i++) {
                     if (plans[i].equals(consumer.plan())) {
-                        return ofPlans[i].of(null);
+                        return ofPlans[i];
                     }
                 }
             }
-            return legacy != null && limiters.hasLegacyMembers() ? legacy : this;
+            return this;
         }
     }
 }

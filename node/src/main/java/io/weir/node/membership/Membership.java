@@ -13,11 +13,6 @@ import io.weir.node.cluster.DurableDataAge;
 import io.weir.node.cluster.Periodic;
 import io.weir.node.cluster.ReplicatedValue;
 import io.weir.node.membership.DnsDiscovery.DnsNames;
-import io.weir.protocol.cluster.CallMessage;
-import io.weir.protocol.cluster.ConfigAgentMessage;
-import io.weir.protocol.cluster.EntryMessage;
-import io.weir.protocol.cluster.LimitTerms;
-import io.weir.protocol.cluster.SessionMessage;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
@@ -59,6 +54,16 @@ public final class Membership {
 
     private static final Duration LOOK = Duration.ofSeconds(1);
     private static final Duration TICK = Duration.ofMillis(50);
+
+    /** Nodes of release 0.2.0 take a member without these roles for 0.1.0, and withhold features from the whole cluster. */
+    private static final List<String> CAPABILITIES = List.of(
+            "node-calls",
+            "compares-entries",
+            "reads-yaml",
+            "reads-parts",
+            "period-burst",
+            "copies-buckets",
+            "decrypts-cookies");
 
     private final ActorSystem<Void> system;
     private final ClusterMembers members;
@@ -121,13 +126,7 @@ public final class Membership {
     private static Config withOwn(NodeSettings settings, DurableDataAge durable, Config pekko) {
         List<String> roles = new ArrayList<>(pekko.getStringList("pekko.cluster.roles"));
         roles.add(ClusterMembers.NAME_ROLE + settings.name());
-        roles.add(CallMessage.ROLE);
-        roles.add(EntryMessage.COMPARES);
-        roles.add(ConfigAgentMessage.READS_YAML);
-        roles.add(ConfigAgentMessage.READS_PARTS);
-        roles.add(LimitTerms.PERIOD_BURST);
-        roles.add(LimitTerms.COPIES_BUCKETS);
-        roles.add(SessionMessage.DECRYPTS_COOKIES);
+        roles.addAll(CAPABILITIES);
         roles.add(durable.role());
         Duration drainBound = settings.shutdownGrace().plusSeconds(1);
         return ConfigFactory.parseMap(

@@ -3,7 +3,6 @@ package io.weir.node.sessions;
 import io.weir.node.cluster.ReplicatedValue;
 import io.weir.node.sessions.HmacCookieSigner.CookieKey;
 import io.weir.node.state.CookieSigner;
-import io.weir.protocol.cluster.SessionMessage;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Base64;
@@ -13,7 +12,6 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.cluster.ddata.Key;
 import org.apache.pekko.cluster.ddata.ORSet;
 import org.apache.pekko.cluster.ddata.ORSetKey;
-import org.apache.pekko.cluster.typed.Cluster;
 
 /**
  * Cookie signing keys in durable distributed data, created by the first node that finds none. If two nodes create one
@@ -31,10 +29,7 @@ public final class CookieKeys {
     /** Starts following the cluster's keys. Until they are known a fresh key signs, which then becomes one of them. */
     public static CookieSigner start(ActorSystem<?> system) {
         CookieKey own = fresh();
-        Cluster cluster = Cluster.get(system);
-        HmacCookieSigner signer = new HmacCookieSigner(List.of(own), CookieKeys::nowSeconds, () -> cluster.state()
-                .members()
-                .forall(member -> member.hasRole(SessionMessage.DECRYPTS_COOKIES)));
+        HmacCookieSigner signer = new HmacCookieSigner(List.of(own));
         ReplicatedValue<ORSet<String>> keys = new ReplicatedValue<>(system, KEY, ORSet.create());
         keys.subscribe(all -> {
             if (!all.isEmpty()) {

@@ -13,8 +13,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.BooleanSupplier;
-import java.util.function.LongSupplier;
 import javax.crypto.Cipher;
 import javax.crypto.Mac;
 import javax.crypto.spec.IvParameterSpec;
@@ -36,15 +34,10 @@ final class HmacCookieSigner implements CookieSigner {
 
     private static final int MAX_VERIFIED = 10_000;
 
-    private final BooleanSupplier encrypts;
-    private final LongSupplier nowSeconds;
     private volatile Keys keys;
 
-    /** @param encrypts false while a node of release 0.1.0 is in the cluster */
-    HmacCookieSigner(Collection<CookieKey> keys, LongSupplier nowSeconds, BooleanSupplier encrypts) {
-        this.encrypts = encrypts;
+    HmacCookieSigner(Collection<CookieKey> keys) {
         this.keys = Keys.of(keys);
-        this.nowSeconds = nowSeconds;
     }
 
     /** Replaces the keys. The newest signs; cookies of keys that are no longer known stop being valid. */
@@ -55,21 +48,13 @@ final class HmacCookieSigner implements CookieSigner {
     @Override
     public String sign(String upstream, String endpoint) {
         Key key = keys.newest();
-        if (encrypts.getAsBoolean()) {
-            String padded = endpoint + " ".repeat(PADDED_TO - 1 - (endpoint.length() - 1) % PADDED_TO);
-            byte[] mac = sealedMac(key, upstream, padded);
-            return key.id()
-                    + '.'
-                    + ENCODER.encodeToString(mac)
-                    + '.'
-                    + ENCODER.encodeToString(crypt(key, mac, padded.getBytes(StandardCharsets.ISO_8859_1)));
-        }
-        String named = key.id()
+        String padded = endpoint + " ".repeat(PADDED_TO - 1 - (endpoint.length() - 1) % PADDED_TO);
+        byte[] mac = sealedMac(key, upstream, padded);
+        return key.id()
                 + '.'
-                + nowSeconds.getAsLong()
+                + ENCODER.encodeToString(mac)
                 + '.'
-                + ENCODER.encodeToString(endpoint.getBytes(StandardCharsets.UTF_8));
-        return named + '.' + ENCODER.encodeToString(mac(key, upstream, named));
+                + ENCODER.encodeToString(crypt(key, mac, padded.getBytes(StandardCharsets.ISO_8859_1)));
     }
 
     @Override

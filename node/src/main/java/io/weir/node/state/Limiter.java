@@ -74,11 +74,6 @@ public interface Limiter {
             throw new UnsupportedOperationException("quotas require a cluster");
         }
 
-        /** Whether some member uses {@link Policy.Allowance#legacyBurst}. Cheap enough for each request. */
-        default boolean hasLegacyMembers() {
-            return false;
-        }
-
         /** Counts a request that a policy in shadow mode would have denied. */
         default void shadowDenied(String policy) {}
     }

@@ -26,8 +26,9 @@ class ClusterCallsTest {
         List<ClusterCalls> nodes = new ArrayList<>();
         try (InProcessCluster cluster =
                 InProcessCluster.of(2, folder, system -> nodes.add(ClusterCalls.start(system)))) {
-            cluster.grow("pekko.cluster.roles = []"); // an earlier release
-            nodes.forEach(node -> node.serve(COUNT, end -> CompletableFuture.completedFuture(countTo(end))));
+            cluster.grow(); // does not serve the topic
+            nodes.subList(0, 2)
+                    .forEach(node -> node.serve(COUNT, end -> CompletableFuture.completedFuture(countTo(end))));
 
             NodeCalls.Replies<String> replies = nodes.get(0)
                     .callAll(COUNT, 150_000, Duration.ofMinutes(1))

@@ -370,16 +370,13 @@ class ConfigChangesTest {
 
     @Test
     @Order(Integer.MAX_VALUE)
-    void aNewMemberCopiesTheHistoryAndAnOldReleasePreventsParts() throws IOException {
+    void aNewMemberCopiesTheHistory() throws IOException {
         expect(201, "PUT /consumers/early", "{}");
-        ConfigService joined = join(cluster.grow("pekko.cluster.roles = [reads-yaml, node-calls]")).node.config;
+        ConfigService joined = join(cluster.grow()).node.config;
         Await.until(
                 () -> "the first revision",
                 () -> joined.revision("1").toCompletableFuture().join().isPresent());
         assertThat(send(members.size() - 1, "GET /revisions", "").body()).isEqualTo(text("/revisions"));
-        assertThat(expect(409, "PUT /parts/shop", SHOP).path("detail").asText()).contains("update all nodes");
-        expect(409, "PUT /consumers/a?confirm=5m", "{}");
-        expect(201, "PUT /consumers/a", "{}");
     }
 
     @Test

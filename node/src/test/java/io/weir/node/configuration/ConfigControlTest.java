@@ -54,23 +54,6 @@ class ConfigControlTest {
         }
     }
 
-    /** As in a rolling update: nodes of earlier releases read nothing but JSON. */
-    @Test
-    void aMemberThatReadsNoYamlGetsJson(@TempDir Path directory) throws IOException {
-        try (InProcessCluster cluster = InProcessCluster.of(1, directory)) {
-            cluster.grow("pekko.cluster.roles = []");
-            ConfigNodes nodes = ConfigNodes.start(cluster, 2, directory, Optional.empty());
-
-            assertThat(nodes.put(0, document("a"), OptionalLong.of(0))).isInstanceOf(Outcome.Accepted.class);
-
-            for (ConfigControl desk : nodes.desks) {
-                assertThat(desk.live().document()).isEqualTo(document("a").document());
-                assertThat(desk.live().configuration().text())
-                        .isEqualTo("{\"weir\":1,\"upstreams\":[{\"name\":\"a\",\"endpoints\":[\"127.0.0.1:9001\"]}]}");
-            }
-        }
-    }
-
     @Test
     void aClusterComesBackFromDiskAndAJoinerCatchesUp(@TempDir Path directory) throws IOException {
         try (InProcessCluster cluster = InProcessCluster.of(2, directory)) {

@@ -26,10 +26,8 @@ class ProposalQueueTest {
     @ParameterizedTest(name = "{0} from {1}, repeated {2}: {3}, as {4}")
     @CsvSource({
         "f, 5,  false, ROUND,       it follows what is live",
-        "f, -1, false, ROUND,       it follows whatever is live",
         "f, 5,  true,  ROUND,       no writer has decided anything since",
         "e, 5,  false, ACCEPTED,    it is live already",
-        "e, -1, false, ACCEPTED,    it is live already",
         "e, 4,  true,  ACCEPTED,    the writer that decided it died before it answered",
         "f, 4,  false, STALE,       another change came first",
         "e, 3,  false, STALE,       the same document but two changes came between",

@@ -45,15 +45,6 @@ class HealthReportChunksTest {
     }
 
     @Test
-    void nodesWithoutPartsAreToldFirstWhatIsDown() {
-        NodeHealth health = health(1, 20_000);
-        NodeHealth cut = HealthReportChunks.truncate(health);
-        assertThat(cut.endpoints()).hasSizeLessThan(5_000).containsEntry("shop/backend-19999.example:80", DOWN);
-        assertThat(HealthReportChunks.of(cut)).hasSize(1);
-        assertThat(HealthReportChunks.truncate(health(1, 10))).isEqualTo(health(1, 10));
-    }
-
-    @Test
     void theBusiestEndpointsAreToldFirst() {
         Map<String, Integer> inFlight = new TreeMap<>();
         for (int i = 0; i < 20_000; i++) {

@@ -99,7 +99,7 @@ final class LimitPoliciesOverThreeNodesTest {
     }
 
     @Test
-    void bucketsCountCostsAndKeepTheLegacyBurstBesideOldNodes() {
+    void bucketsCountCosts() {
         try (Nodes nodes = new Nodes()) {
             nodes.useRate("burst", "rate: 20/d");
             assertThat(nodes.admitted(25)).isEqualTo(20);
@@ -128,10 +128,6 @@ final class LimitPoliciesOverThreeNodesTest {
 
             nodes.useRate("mixed", "rate: 120/m");
             assertThat(nodes.get("/").values("RateLimit-Policy")).containsExactly("\"mixed\";q=120;w=60");
-            nodes.cluster.grow("pekko.cluster.roles = []");
-            Await.until(() -> "the old node is seen", () -> nodes.limits.stream()
-                    .allMatch(ClusterLimits::hasLegacyMembers));
-            assertThat(nodes.get("/").values("RateLimit-Policy")).containsExactly("\"mixed\";q=2;w=1");
         }
     }
 

@@ -54,6 +54,16 @@ class MembershipTest {
         Membership only = join(settings("only", Profile.LOCAL, 0, List.of()));
 
         assertThat(only.view().up()).isTrue();
+        assertThat(Cluster.get(only.system()).selfMember().getRoles())
+                .as("what nodes of release 0.2.0 check")
+                .contains(
+                        "node-calls",
+                        "compares-entries",
+                        "reads-yaml",
+                        "reads-parts",
+                        "period-burst",
+                        "copies-buckets",
+                        "decrypts-cookies");
         assertThat(only.view().members()).singleElement().satisfies(member -> {
             assertThat(member.name()).isEqualTo("only");
             assertThat(member.address()).isEqualTo("127.0.0.1:" + port(only));

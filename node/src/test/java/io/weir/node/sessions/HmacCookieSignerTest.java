@@ -14,11 +14,11 @@ class HmacCookieSignerTest {
     private static final CookieKey OLD = new CookieKey("old", 1, "b2xkIG9sZCBvbGQgb2xkIG9sZCBvbGQgb2xkIG9sZCE");
     private static final CookieKey NEW = new CookieKey("new", 2, "bmV3IG5ldyBuZXcgbmV3IG5ldyBuZXcgbmV3IG5ldyE");
 
-    private final HmacCookieSigner signer = new HmacCookieSigner(List.of(OLD), () -> 1_700_000_000L, () -> true);
+    private final HmacCookieSigner signer = new HmacCookieSigner(List.of(OLD));
 
     @Test
     void whatOneNodeSignsAnotherNodeReads() {
-        HmacCookieSigner other = new HmacCookieSigner(List.of(NEW, OLD), () -> 5L, () -> true);
+        HmacCookieSigner other = new HmacCookieSigner(List.of(NEW, OLD));
         assertThat(other.verify("orders", signer.sign("orders", "[::1]:9001"))).isEqualTo("[::1]:9001");
     }
 
@@ -83,9 +83,8 @@ class HmacCookieSignerTest {
     }
 
     @Test
-    void theEarlierFormIsWrittenForEarlierNodesAndAlwaysRead() {
-        String value = new HmacCookieSigner(List.of(OLD), () -> 5L, () -> false).sign("orders", "a:1");
-        assertThat(value).startsWith("old.5.YTox.");
+    void readsCookiesOfTheFirstRelease() {
+        String value = "old.5.YTox.s6zeeXIHhiqixdM9wuOIndpu1anewB_l5GjB0lNL8y0";
         assertThat(signer.verify("orders", value)).isEqualTo("a:1");
     }
 }

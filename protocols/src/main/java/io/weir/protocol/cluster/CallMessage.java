@@ -4,7 +4,7 @@ import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import org.apache.pekko.actor.typed.ActorRef;
 
-/** Calls between nodes whose replies can exceed a frame. Only for members with the role {@link #ROLE}. */
+/** Calls between nodes whose replies can exceed a frame. */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "is")
 @JsonSubTypes({
     @JsonSubTypes.Type(value = CallMessage.Call.class, name = "call"),
@@ -12,7 +12,6 @@ import org.apache.pekko.actor.typed.ActorRef;
 })
 @SuppressWarnings("ArrayRecordComponent") // only transported
 public sealed interface CallMessage extends ClusterMessage {
-    String ROLE = "node-calls";
 
     /** @param body CBOR */
     record Call(String topic, byte[] body, ActorRef<Part> replyTo) implements CallMessage {}

@@ -19,11 +19,6 @@ import org.apache.pekko.actor.typed.ActorRef;
     @JsonSubTypes.Type(value = ConfigAgentMessage.Fetch.class, name = "fetch")
 })
 public sealed interface ConfigAgentMessage extends ClusterMessage {
-    /** The role of members that accept a configuration as submitted. Earlier releases read only JSON. */
-    String READS_YAML = "reads-yaml";
-
-    /** The role of members that read revisions with several parts or a pending confirmation. */
-    String READS_PARTS = "reads-parts";
 
     /** Sent by the writer; valid until a newer epoch is seen. */
     sealed interface OfWriter extends ConfigAgentMessage {

@@ -49,10 +49,10 @@ public sealed interface ConfigWriterMessage extends ClusterMessage {
     /**
      * Proposes a configuration available from {@code source}.
      *
-     * @param ifMatch the live revision it is based on; -1 for any (sent only by release 0.1.0)
+     * @param ifMatch the live revision it is based on
      * @param initial whether it is a node's startup configuration
      * @param repeated a retry, which an earlier writer may already have decided
-     * @param patienceMillis the caller's timeout, after which it must not start; 0 from release 0.1.0
+     * @param patienceMillis the caller's timeout, after which it must not start
      * @param retries if it is stale, the source sends another proposal, which should be next
      */
     record Propose(
@@ -79,7 +79,7 @@ public sealed interface ConfigWriterMessage extends ClusterMessage {
     /**
      * Live revisions by node name.
      *
-     * @param live the cluster's revision; -1 if not yet known; 0 if none, or from release 0.1.0
+     * @param live the cluster's revision; -1 if not yet known; 0 if none
      */
     record Revisions(Map<String, Long> byNode, long live) implements ClusterMessage {}
 

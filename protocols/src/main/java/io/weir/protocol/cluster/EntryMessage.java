@@ -21,18 +21,14 @@ public sealed interface EntryMessage extends ClusterMessage {
     record Await(String id, String text, ActorRef<Held> replyTo) implements EntryMessage {}
 
     /**
-     * Checks whether another node has the same entries. Only for members with the role {@link #COMPARES}; release 0.1.0
-     * does not support it.
+     * Checks whether another node has the same entries.
      *
      * @param look echoed in the reply
      * @param digest of all entries
      */
     record Compare(int look, long digest, ActorRef<Compared> replyTo) implements EntryMessage {}
 
-    /** The role of members that understand {@link Compare}. */
-    String COMPARES = "compares-entries";
-
-    /** @param shards the digest of each shard if they differ; earlier releases do not send it */
+    /** @param shards the digest of each shard if they differ */
     record Compared(int look, boolean same, @Nullable List<Long> shards) implements ClusterMessage {}
 
     /** @param node the name of the node that holds it */

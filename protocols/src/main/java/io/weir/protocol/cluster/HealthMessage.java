@@ -20,7 +20,7 @@ public sealed interface HealthMessage extends ClusterMessage {
     record NodeHealth(String node, long version, Map<String, Report> endpoints) implements HealthMessage {}
 
     /**
-     * One part of a report too large for a single message. Not sent to release 0.1.0, which does not support it.
+     * One part of a report too large for a single message.
      *
      * @param index 0-based
      * @param count the number of parts of this version

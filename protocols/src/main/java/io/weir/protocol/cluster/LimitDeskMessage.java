@@ -82,7 +82,7 @@ public sealed interface LimitDeskMessage extends ClusterMessage {
     record Held(int terms, byte[] key, long lease, long left, long lifeNanos) {}
 
     /**
-     * An owner's slow buckets for a witness. Only for members with the role {@link LimitTerms#COPIES_BUCKETS}.
+     * An owner's slow buckets for a witness.
      *
      * @param whole all buckets, not only changed ones
      */
@@ -91,7 +91,7 @@ public sealed interface LimitDeskMessage extends ClusterMessage {
     /** The reply to {@link Store}. */
     record Stored(String node, int partition, long incarnation, long version) implements LimitDeskMessage {}
 
-    /** Requests the copy from the preceding owner. Only for members with the role {@link LimitTerms#COPIES_BUCKETS}. */
+    /** Requests the copy from the preceding owner. */
     record Fetch(String node, int partition, long incarnation) implements LimitDeskMessage {}
 
     /** The reply to {@link Fetch}. */

@@ -36,7 +36,7 @@ public sealed interface LimitMessage extends ClusterMessage {
     /** Ends a lease and returns its unused {@code tokens}. */
     record Back(int terms, byte[] key, long lease, long tokens) {}
 
-    /** Requests the state of one bucket, for the admin API. {@code reset} fills it first; earlier releases ignore that. */
+    /** Requests the state of one bucket, for the admin API. {@code reset} fills it first. */
     record Inspect(LimitTerms terms, byte[] key, boolean reset, ActorRef<Bucket> replyTo) implements LimitMessage {}
 
     /** Starts the partition's owner when a node finds it missing. */

@@ -15,8 +15,6 @@ import org.jspecify.annotations.Nullable;
     @JsonSubTypes.Type(value = SessionMessage.Remembered.class, name = "remembered")
 })
 public sealed interface SessionMessage extends ClusterMessage {
-    /** The role of members that read encrypted sticky cookies. */
-    String DECRYPTS_COOKIES = "decrypts-cookies";
 
     /**
      * A compare-and-set.

@@ -8,7 +8,6 @@ import io.weir.node.limits.decide.LeaseMessage.Pong;
 import io.weir.node.limits.decide.LeaseMessage.Return;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -49,14 +48,13 @@ public final class OwnerState {
     private final long begunNanos;
     private final boolean resumed;
     private SilenceTimeline timeline;
-    /** For slow buckets: it has only the members that use shares of them, and survives a crash. */
+    /** For slow buckets. It survives a crash, and has silent members only in state that release 0.1.0 took part in. */
     private SilenceTimeline slowTimeline;
 
     private final CopyWriter copies;
     /** Set until the slow buckets of a crashed predecessor are restored or given up. */
     private @Nullable CopyReader restoring;
 
-    private Set<String> legacyMembers = Set.of();
     /** The previous owner had stopped by this time, if it stopped gracefully. */
     private long stoppedNanos;
 
@@ -138,11 +136,6 @@ public final class OwnerState {
         ownerState.slowTimeline = SilenceTimeline.of(carry.slowTimeline(), stoppedNanos);
         carry.buckets().forEach(bucket -> ownerState.buckets.put(bucket.key(), new OwnerBucket(bucket, stoppedNanos)));
         return ownerState;
-    }
-
-    /** Sets a live view of the present and former members that keep no copies and use shares of slow limits. */
-    public void legacyMembers(Set<String> names) {
-        legacyMembers = names;
     }
 
     /** Sets the members that this node sees, excluding joining ones. */
@@ -390,23 +383,16 @@ public final class OwnerState {
             return List.of();
         }
         if (restoring != null) {
-            return hasLegacyMembers() ? List.of() : restoring.requests(members.current(), nowNanos);
+            return restoring.requests(members.current(), nowNanos);
         }
         if (recovering) {
             return List.of();
         }
-        copies.update(
-                members.current(),
-                member -> !member.equals(members.self()) && !legacyMembers.contains(member),
-                !hasLegacyMembers() && !slowTimeline.hasSilentMembers());
+        copies.update(members.current(), member -> !member.equals(members.self()), !slowTimeline.hasSilentMembers());
         if (copies.isHolding()) {
             pendingMessages.addAll(copies.release());
         }
         return copies.copies(this::slowBuckets, nowNanos);
-    }
-
-    private boolean hasLegacyMembers() {
-        return !Collections.disjoint(members.current(), legacyMembers);
     }
 
     private HandoverState slowBuckets(@Nullable Set<BucketKey> keys, long nowNanos) {
@@ -420,9 +406,7 @@ public final class OwnerState {
     }
 
     private void restore(CopyReader reader, long nowNanos) {
-        if (hasLegacyMembers() || slowTimeline.size() > 1) {
-            restoring = null;
-        } else if (reader.isDone(members.current(), nowNanos)) {
+        if (reader.isDone(members.current(), nowNanos)) {
             restoring = null;
             reader.state().ifPresent(state -> {
                 slowTimeline = SilenceTimeline.of(state.slowTimeline(), reader.receivedNanos());
@@ -448,11 +432,7 @@ public final class OwnerState {
 
     private void silenceChanged(long fromNanos, List<SilenceTimeline.Silent> silent) {
         timeline.change(fromNanos, silent);
-        slowTimeline.change(
-                fromNanos,
-                silent.stream()
-                        .filter(one -> legacyMembers.contains(one.member()))
-                        .toList());
+        slowTimeline.change(fromNanos, List.of());
     }
 
     /** A grant and the node that it is for. */

@@ -6,11 +6,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /** When a successor may use the copies of slow buckets. */
 final class WitnessCopiesTest {
@@ -62,21 +59,6 @@ final class WitnessCopiesTest {
     @Test
     void bucketsStartEmptyIfAnotherOwnerCameInBetween() {
         assertThat(tokensOfSuccessor(3, "b", "c")).isZero();
-    }
-
-    @ParameterizedTest
-    @CsvSource({"false, 0", "true, 3"})
-    void copiesAreInvalidUntilAnOldNodeHasLeft(boolean left, long tokens) {
-        owner.legacyMembers(Set.of("old"));
-        owner.members(List.of("a", "b", "c", "old"), 1);
-        exchange(owner, 1);
-        if (left) {
-            owner.retired("old");
-            owner.members(Fixture.ABC, 2);
-            exchange(owner, 2);
-        }
-        assertThat(witnesses).doesNotContainKey("old");
-        assertThat(tokensOfSuccessor(2, "b", "c")).isEqualTo(tokens);
     }
 
     @Test
