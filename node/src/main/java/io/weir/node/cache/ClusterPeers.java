@@ -1,6 +1,6 @@
 package io.weir.node.cache;
 
-import io.weir.node.cluster.Periodic;
+import io.weir.node.cluster.Members;
 import io.weir.node.cluster.SystemActors;
 import io.weir.node.state.EndpointPlan.BackendTls;
 import io.weir.node.state.EndpointStatus.EndpointStatuses;
@@ -36,9 +36,7 @@ import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.cluster.Member;
-import org.apache.pekko.cluster.MemberStatus;
 import org.apache.pekko.cluster.UniqueAddress;
-import org.apache.pekko.cluster.typed.Cluster;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -48,7 +46,7 @@ import org.slf4j.LoggerFactory;
  * caused by unsafe methods. Thread-safe.
  */
 public final class ClusterPeers implements PeerDirectory {
-    private static final Duration DISCOVERY_INTERVAL = Duration.ofMillis(300);
+    private static final Duration RETRY = Duration.ofMillis(300);
     private static final Duration ASK_BOUND = Duration.ofSeconds(2);
     private static final String WIRE = "weir-peers-wire";
     private static final int TOKEN_BYTES = 32;
@@ -108,37 +106,29 @@ public final class ClusterPeers implements PeerDirectory {
      */
     public void open(int port, EndpointStatuses statuses, Function<String, Optional<BackendTls>> tls) {
         listener = new LocalListener(port, statuses, tls);
-        Periodic.start(
-                system, "cache-peers", Duration.ZERO, DISCOVERY_INTERVAL, this::discover, system.executionContext());
+        Members.onChange(system, this::discover);
     }
 
     private synchronized void discover() {
-        Cluster cluster = Cluster.get(system);
-        Member self = cluster.selfMember();
-        Set<Member> unreachable = cluster.state().getUnreachable();
-        Set<UniqueAddress> here = new HashSet<>();
+        Members view = Members.of(system);
+        Member self = view.self();
         List<String> members = new ArrayList<>();
         Map<String, PeerPlan> reachable = new HashMap<>();
-        for (Member member : cluster.state().getMembers()) {
-            UniqueAddress address = member.uniqueAddress();
-            here.add(address);
-            boolean takesPart = member.status() == MemberStatus.up() && !unreachable.contains(member);
-            PeerPlan plan = known.get(address);
-            if (address.equals(self.uniqueAddress())) {
-                if (takesPart) {
-                    members.add(name(member.address()));
-                }
-            } else if (takesPart && plan != null) {
+        for (Member member : view.up().stream().filter(view::isReachable).toList()) {
+            PeerPlan plan = known.get(member.uniqueAddress());
+            if (view.isSelf(member)) {
+                members.add(Members.hostPort(member.address()));
+            } else if (plan != null) {
                 members.add(plan.member());
                 reachable.put(plan.member(), plan);
-            } else if (takesPart && asked.add(address)) {
-                ask(address);
+            } else if (asked.add(member.uniqueAddress())) {
+                ask(member.uniqueAddress());
             }
         }
-        known.keySet().retainAll(here);
+        known.keySet().retainAll(view.all().stream().map(Member::uniqueAddress).toList());
         plans = Map.copyOf(reachable);
-        boolean takesPart = members.contains(name(self.address()));
-        group = takesPart ? new Group(name(self.address()), members) : Group.ALONE;
+        boolean takesPart = members.contains(Members.hostPort(self.address()));
+        group = takesPart ? new Group(Members.hostPort(self.address()), members) : Group.ALONE;
     }
 
     private void ask(UniqueAddress member) {
@@ -153,7 +143,7 @@ public final class ClusterPeers implements PeerDirectory {
         if (there != null && open != null) {
             String host = member.address().host().get();
             plan = PeerPlan.of(
-                    name(member.address()),
+                    Members.hostPort(member.address()),
                     new InetSocketAddress(host, there.port()),
                     there.token(),
                     open.statuses,
@@ -165,24 +155,17 @@ public final class ClusterPeers implements PeerDirectory {
                 known.put(member, plan);
             }
         }
+        system.scheduler()
+                .scheduleOnce(plan == null ? RETRY : Duration.ZERO, this::discover, system.executionContext());
     }
 
     private void broadcast(List<String> urls) {
-        Cluster cluster = Cluster.get(system);
         Changed changed = new Changed(urls);
-        for (Member member : cluster.state().getMembers()) {
-            if (!member.uniqueAddress().equals(cluster.selfMember().uniqueAddress())) {
-                wire(member.address()).tell(changed);
-            }
-        }
+        Members.of(system).others().forEach(member -> wire(member.address()).tell(changed));
     }
 
     private <T> ActorRef<T> wire(Address address) {
         return SystemActors.on(system, address, WIRE);
-    }
-
-    private static String name(Address address) {
-        return address.hostPort().replaceFirst("^[^@]*@", "");
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.weir.node.cache;
 
+import io.weir.node.cluster.Members;
 import io.weir.node.cluster.Periodic;
 import io.weir.node.cluster.SharedEntries;
 import io.weir.node.support.ReplicationResult;
@@ -14,7 +15,6 @@ import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.cluster.typed.Cluster;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -44,8 +44,7 @@ public final class ClusterPurges implements PurgeService {
     private ClusterPurges(ActorSystem<?> system, Caches caches) {
         this.caches = caches;
         entries = SharedEntries.start(system, "purges", SHARDS, this::changed);
-        Cluster cluster = Cluster.get(system);
-        caches.trust(entries::caughtUp, () -> cluster.state().members().size() <= 1);
+        caches.trust(entries::caughtUp, () -> Members.of(system).count() <= 1);
         Periodic.start(
                 system, "old-purges", LOOK_EVERY, LOOK_EVERY, () -> forgetOld(system), system.executionContext());
     }
@@ -80,8 +79,7 @@ public final class ClusterPurges implements PurgeService {
 
     /** Only one node performs this cleanup. */
     private void forgetOld(ActorSystem<?> system) {
-        Cluster cluster = Cluster.get(system);
-        if (cluster.selfMember().address().equals(cluster.state().getLeader())) {
+        if (Members.of(system).leads()) {
             Instant before = Instant.now().minus(RETENTION);
             List<String> old = known.entrySet().stream()
                     .filter(entry -> entry.getValue().isBefore(before))

@@ -1,6 +1,7 @@
 package io.weir.node.certificates;
 
 import io.weir.node.certificates.decide.TicketRing;
+import io.weir.node.cluster.Members;
 import io.weir.node.cluster.Periodic;
 import io.weir.node.cluster.ReplicatedValue;
 import io.weir.node.cluster.ReplicatedValue.WriteQuorum;
@@ -22,7 +23,6 @@ import org.apache.pekko.cluster.ddata.LWWRegister;
 import org.apache.pekko.cluster.ddata.LWWRegisterKey;
 import org.apache.pekko.cluster.ddata.SelfUniqueAddress;
 import org.apache.pekko.cluster.ddata.typed.javadsl.DistributedData;
-import org.apache.pekko.cluster.typed.Cluster;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -120,7 +120,7 @@ public final class ClusterTicketKeys implements TicketKeys {
             ticks++;
             due = !unreadable && ring.isDue(clock.millis()) && (!ring.keys().isEmpty() || ticks > STARTUP_WAIT_TICKS);
         }
-        if (due && leads() && underWay.compareAndSet(false, true)) {
+        if (due && Members.of(system).leads() && underWay.compareAndSet(false, true)) {
             rotate().whenComplete((done, failure) -> {
                 underWay.set(false);
                 if (failure != null) {
@@ -133,11 +133,6 @@ public final class ClusterTicketKeys implements TicketKeys {
     /** Reads from a majority first, because a new node may become leader before it has received the keys. */
     private CompletionStage<WriteQuorum> rotate() {
         return value.readMajority().thenCompose(known -> value.update(this::rotated));
-    }
-
-    private boolean leads() {
-        Cluster cluster = Cluster.get(system);
-        return cluster.selfMember().address().equals(cluster.state().getLeader());
     }
 
     /** Works on the register's current value, which may be newer than the last notification. */

@@ -15,7 +15,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -23,7 +22,6 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Stream;
-import java.util.stream.StreamSupport;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
@@ -31,8 +29,6 @@ import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.cluster.Member;
-import org.apache.pekko.cluster.MemberStatus;
-import org.apache.pekko.cluster.typed.Cluster;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -47,7 +43,6 @@ public final class ClusterCalls implements NodeCalls {
             new CBORMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
 
     private final ActorSystem<?> system;
-    private final Cluster cluster;
     private final Map<String, Function<byte[], CompletionStage<byte[]>>> handlers = new ConcurrentHashMap<>();
     private final Cache<Long, byte[]> unfinished = Caffeine.newBuilder()
             .expireAfterAccess(Duration.ofSeconds(20))
@@ -57,7 +52,6 @@ public final class ClusterCalls implements NodeCalls {
 
     private ClusterCalls(ActorSystem<?> system) {
         this.system = system;
-        this.cluster = Cluster.get(system);
     }
 
     /** Call before the node joins. */
@@ -112,12 +106,13 @@ public final class ClusterCalls implements NodeCalls {
 
     @Override
     public String self() {
-        return ClusterMembers.nameOrAddress(cluster.selfMember());
+        return Members.name(Members.of(system).self());
     }
 
     @Override
     public List<String> members() {
-        return Stream.concat(Stream.of(self()), serving().map(ClusterMembers::nameOrAddress))
+        return Stream.concat(
+                        Stream.of(self()), Members.of(system).serving().stream().map(Members::name))
                 .distinct()
                 .sorted()
                 .toList();
@@ -129,12 +124,6 @@ public final class ClusterCalls implements NodeCalls {
                 .distinct()
                 .sorted()
                 .toList());
-    }
-
-    private Stream<Member> serving() {
-        return StreamSupport.stream(cluster.state().getMembers().spliterator(), false)
-                .filter(member -> member.status().equals(MemberStatus.up())
-                        || member.status().equals(MemberStatus.leaving()));
     }
 
     @Override
@@ -155,9 +144,9 @@ public final class ClusterCalls implements NodeCalls {
         if (node.equals(self())) {
             return handle(topic, body);
         }
-        Set<Member> unreachable = cluster.state().getUnreachable();
-        Optional<Member> found = serving()
-                .filter(member -> ClusterMembers.nameOrAddress(member).equals(node) && !unreachable.contains(member))
+        Members members = Members.of(system);
+        Optional<Member> found = members.serving().stream()
+                .filter(member -> Members.name(member).equals(node) && members.isReachable(member))
                 .findFirst();
         if (found.isEmpty()) {
             return failed(node + " cannot be called");

@@ -6,90 +6,54 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
-import java.util.stream.StreamSupport;
-import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.cluster.ClusterEvent.CurrentClusterState;
-import org.apache.pekko.cluster.Member;
-import org.apache.pekko.cluster.MemberStatus;
-import org.apache.pekko.cluster.typed.Cluster;
 
-/** Reads the cluster's state as it is gossiped. A member's name travels as one of its roles. */
+/** {@link Members} as operators see them, with the nodes that were lost. */
 public final class ClusterMembers implements ClusterView {
-    public static final String NAME_ROLE = "name:";
 
-    private final Cluster cluster;
+    private final ActorSystem<?> system;
     private final CutOffNodes cutOff;
 
     /** Kept up to date by {@link MembersLog}. */
     public final Map<String, Instant> lost = new ConcurrentHashMap<>();
 
     public ClusterMembers(ActorSystem<?> system) {
-        this.cluster = Cluster.get(system);
+        this.system = system;
         this.cutOff = CutOffNodes.get(system);
     }
 
     @Override
     public List<ClusterView.Node> members() {
-        CurrentClusterState state = cluster.state();
-        Set<Member> unreachable = state.getUnreachable();
-        Address leader = state.getLeader();
-        return StreamSupport.stream(state.getMembers().spliterator(), false)
-                .map(member -> view(
-                        member, !unreachable.contains(member), member.address().equals(leader)))
+        Members members = Members.of(system);
+        return members.all().stream()
+                .map(member -> new ClusterView.Node(
+                        Members.configuredName(member).orElse(""),
+                        Members.hostPort(member.address()),
+                        member.status().toString().toLowerCase(Locale.ROOT),
+                        members.isReachable(member),
+                        members.isSelf(member),
+                        members.isLeader(member)))
                 .sorted(Comparator.comparing(ClusterView.Node::address))
                 .toList();
     }
 
     /** Other members with this node's name. */
     public List<ClusterView.Node> sameNameMembers() {
-        String own = name(cluster.selfMember());
+        String own = Members.configuredName(Members.of(system).self()).orElse("");
         return members().stream()
                 .filter(member -> !member.self() && member.name().equals(own))
                 .toList();
     }
 
     public List<DurableDataAge> durableDataOfOthers() {
-        Member self = cluster.selfMember();
-        return StreamSupport.stream(cluster.state().getMembers().spliterator(), false)
-                .filter(member -> !member.uniqueAddress().equals(self.uniqueAddress()))
+        return Members.of(system).others().stream()
                 .flatMap(member -> member.getRoles().stream())
                 .flatMap(role -> DurableDataAge.ofRole(role).stream())
                 .toList();
-    }
-
-    private ClusterView.Node view(Member member, boolean reachable, boolean leader) {
-        return new ClusterView.Node(
-                name(member),
-                member.address().hostPort().replaceFirst("^[^@]*@", ""),
-                member.status().toString().toLowerCase(Locale.ROOT),
-                reachable,
-                member.uniqueAddress().equals(cluster.selfMember().uniqueAddress()),
-                leader);
-    }
-
-    /** The member's {@code weir.node.name}, which it announces as a role. */
-    public static Optional<String> configuredName(Member member) {
-        return member.getRoles().stream()
-                .filter(role -> role.startsWith(NAME_ROLE))
-                .map(role -> role.substring(NAME_ROLE.length()))
-                .findFirst();
-    }
-
-    /** The configured name, or else {@code host:port}. */
-    public static String nameOrAddress(Member member) {
-        return configuredName(member)
-                .orElseGet(() -> member.address().hostPort().replaceFirst("^[^@]*@", ""));
-    }
-
-    private static String name(Member member) {
-        return configuredName(member).orElse("");
     }
 
     @Override
@@ -110,23 +74,12 @@ public final class ClusterMembers implements ClusterView {
 
     @Override
     public boolean isolated() {
-        CurrentClusterState state = cluster.state();
-        Set<Member> unreachable = state.getUnreachable();
-        int own = 0;
-        int other = 0;
-        boolean lowest = false;
-        for (Member member : state.getMembers()) { // the lowest address comes first, as in IsolatedSideStays
-            boolean here = !unreachable.contains(member);
-            lowest = own + other == 0 ? here : lowest;
-            own += here ? 1 : 0;
-            other += here ? 0 : 1;
-        }
-        return other > own || other == own && other > 0 && !lowest;
+        return Members.of(system).isIsolated();
     }
 
     @Override
     public boolean up() {
-        return cluster.selfMember().status().equals(MemberStatus.up());
+        return Members.of(system).isUp();
     }
 
     /** Logs members that join, leave or become unreachable, and this node's isolation. One thread at a time. */

@@ -17,17 +17,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
-import org.apache.pekko.actor.typed.Props;
-import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.cluster.ClusterEvent.MemberRemoved;
 import org.apache.pekko.cluster.Member;
 import org.apache.pekko.cluster.MemberStatus;
-import org.apache.pekko.cluster.typed.Cluster;
-import org.apache.pekko.cluster.typed.Subscribe;
 
 /**
  * Nodes removed for being unreachable. They may keep serving stale state until they rejoin or stop, which is checked on
@@ -39,7 +34,7 @@ public final class CutOffNodes implements Extension {
 
     private static final Id ID = new Id();
 
-    private final Cluster cluster;
+    private final ActorSystem<?> system;
     private final Executor blocking;
     private final SharedEntries entries;
     private final Map<String, CutOff> known = new ConcurrentHashMap<>();
@@ -64,17 +59,10 @@ public final class CutOffNodes implements Extension {
     }
 
     private CutOffNodes(ActorSystem<?> system) {
-        cluster = Cluster.get(system);
+        this.system = system;
         blocking = system.dispatchers().lookup(DispatcherSelector.blocking());
         entries = SharedEntries.start(system, "cut-off", 1, this::changed);
-        Behavior<MemberRemoved> watch = Behaviors.setup(context -> {
-            cluster.subscriptions().tell(Subscribe.create(context.getSelf(), MemberRemoved.class));
-            return Behaviors.receiveMessage(removed -> {
-                removed(removed);
-                return Behaviors.same();
-            });
-        });
-        system.systemActorOf(watch, "weir-cut-off-watch", Props.empty());
+        Members.onEvent(system, "weir-cut-off-watch", MemberRemoved.class, this::removed);
     }
 
     /** The first call starts watching; make it before the node joins. */
@@ -95,8 +83,8 @@ public final class CutOffNodes implements Extension {
     private void removed(MemberRemoved removed) {
         Member member = removed.member();
         if (removed.previousStatus().equals(MemberStatus.down())
-                && !member.uniqueAddress().equals(cluster.selfMember().uniqueAddress())) {
-            CutOff cutOff = new CutOff(ClusterMembers.nameOrAddress(member), addressOf(member));
+                && !Members.of(system).isSelf(member)) {
+            CutOff cutOff = new CutOff(Members.name(member), addressOf(member));
             known.put(member.uniqueAddress().toString(), cutOff); // changes may come before the entry does
             entries.putLocal(member.uniqueAddress().toString(), cutOff.text());
         }
@@ -113,12 +101,10 @@ public final class CutOffNodes implements Extension {
             return CompletableFuture.completedFuture(List.of());
         }
         Set<Object> present = new HashSet<>();
-        cluster.state().getMembers().forEach(member -> {
-            if (member.status() != MemberStatus.down() && member.status() != MemberStatus.exiting()) {
-                present.add(ClusterMembers.nameOrAddress(member));
-                present.add(addressOf(member));
-            }
-        });
+        for (Member member : Members.of(system).expected()) {
+            present.add(Members.name(member));
+            present.add(addressOf(member));
+        }
         Map<String, CompletableFuture<Boolean>> over = new ConcurrentHashMap<>();
         known.forEach((id, node) -> over.put(
                 id,

@@ -23,15 +23,10 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
-import org.apache.pekko.cluster.ClusterEvent;
-import org.apache.pekko.cluster.Member;
-import org.apache.pekko.cluster.MemberStatus;
 import org.apache.pekko.cluster.ddata.LWWMap;
 import org.apache.pekko.cluster.ddata.typed.javadsl.DistributedData;
 import org.apache.pekko.cluster.ddata.typed.javadsl.Replicator;
 import org.apache.pekko.cluster.ddata.typed.javadsl.ReplicatorMessageAdapter;
-import org.apache.pekko.cluster.typed.Cluster;
-import org.apache.pekko.cluster.typed.Subscribe;
 
 /**
  * Subscribes to all shards and reports changes. After joining or regaining a majority, a node has caught up only once
@@ -41,7 +36,6 @@ final class EntriesSubscriber extends AbstractBehavior<EntriesCommand> {
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration COMPARE_BOUND = Duration.ofSeconds(1);
     private static final Duration RETRY = Duration.ofMillis(500);
-    private static final Duration LOOK_AGAIN = Duration.ofMillis(200);
 
     /** By then the requester has long timed out. */
     private static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(5);
@@ -56,7 +50,6 @@ final class EntriesSubscriber extends AbstractBehavior<EntriesCommand> {
     private final SharedEntries.Listener listener;
     private final ReplicatorMessageAdapter<EntriesCommand, LWWMap<String, String>> replicator;
     private final TimerScheduler<EntriesCommand> timers;
-    private final Cluster cluster;
     private final ActorRef<EntryMessage.Compared> comparisons;
     private final List<ShardContent> content = new ArrayList<>();
     private final List<Waiting> waiting = new ArrayList<>();
@@ -93,19 +86,13 @@ final class EntriesSubscriber extends AbstractBehavior<EntriesCommand> {
         this.shards = shards;
         this.catchUp = catchUp;
         this.listener = listener;
-        this.cluster = Cluster.get(context.getSystem());
         this.comparisons = context.messageAdapter(EntryMessage.Compared.class, EntriesCommand.Compared::new);
         for (int shard = 0; shard < shards.count(); shard++) {
             content.add(new ShardContent());
             replicator.subscribe(shards.key(shard), EntriesCommand.Changed::new);
         }
-        // Events come before the state that they are about can be read: it is looked at again.
-        timers.startTimerWithFixedDelay(EntriesCommand.Own.MEMBERS_CHANGED, LOOK_AGAIN);
-        cluster.subscriptions()
-                .tell(Subscribe.create(
-                        context.messageAdapter(
-                                ClusterEvent.ClusterDomainEvent.class, event -> EntriesCommand.Own.MEMBERS_CHANGED),
-                        ClusterEvent.ClusterDomainEvent.class));
+        ActorRef<EntriesCommand> self = context.getSelf();
+        Members.onChange(context.getSystem(), () -> self.tell(EntriesCommand.Own.MEMBERS_CHANGED));
     }
 
     static Behavior<EntriesCommand> create(EntryShards shards, SyncState catchUp, SharedEntries.Listener listener) {
@@ -163,7 +150,7 @@ final class EntriesSubscriber extends AbstractBehavior<EntriesCommand> {
         if (!content.get(shards.of(await.id())).text(await.id()).equals(await.text())) {
             return false;
         }
-        await.replyTo().tell(new Held(ClusterMembers.nameOrAddress(cluster.selfMember())));
+        await.replyTo().tell(new Held(Members.name(members().self())));
         return true;
     }
 
@@ -192,7 +179,9 @@ final class EntriesSubscriber extends AbstractBehavior<EntriesCommand> {
     }
 
     private void membersChanged() {
-        boolean now = cluster.selfMember().status().equals(MemberStatus.up()) && seesMajority();
+        // The minority side of a partition may miss changes.
+        Members members = members();
+        boolean now = members.isUp() && members.seesMajority();
         if (now && !connected) {
             begun = catchUp.begin();
             compareBound = COMPARE_BOUND;
@@ -227,24 +216,16 @@ final class EntriesSubscriber extends AbstractBehavior<EntriesCommand> {
     private void compare() {
         look++;
         differing.clear();
-        int members = 0;
-        List<Member> able = new ArrayList<>();
-        for (Member member : cluster.state().getMembers()) {
-            members++;
-            boolean self = member.uniqueAddress().equals(cluster.selfMember().uniqueAddress());
-            if (!self) {
-                able.add(member);
-            }
-        }
-        same = members / 2; // a majority, counting this node
+        Members members = members();
+        same = members.count() / 2; // a majority, counting this node
         comparing = true;
         if (same == 0) {
             caughtUp();
         } else {
             EntryMessage.Compare question = new EntryMessage.Compare(look, digest(), comparisons);
-            able.forEach(
-                    member -> SystemActors.<EntryMessage>on(getContext().getSystem(), member.address(), shards.wire())
-                            .tell(question));
+            members.others().forEach(member -> SystemActors.<EntryMessage>on(
+                            getContext().getSystem(), member.address(), shards.wire())
+                    .tell(question));
             timers.startSingleTimer(EntriesCommand.Own.COMPARED_LATE, compareBound);
         }
     }
@@ -305,16 +286,8 @@ final class EntriesSubscriber extends AbstractBehavior<EntriesCommand> {
         catchUp.end(begun);
     }
 
-    /** The minority side of a partition may miss changes. */
-    private boolean seesMajority() {
-        int all = 0;
-        int seen = 0;
-        var state = cluster.state();
-        for (var member : state.getMembers()) {
-            all++;
-            seen += state.getUnreachable().contains(member) ? 0 : 1;
-        }
-        return seen * 2 > all;
+    private Members members() {
+        return Members.of(getContext().getSystem());
     }
 
     private void readNext() {
@@ -339,7 +312,7 @@ final class EntriesSubscriber extends AbstractBehavior<EntriesCommand> {
         reading.remove(found.shard());
         if (found.response() instanceof Replicator.GetSuccess<LWWMap<String, String>> success) {
             hold(found.shard(), success.get(shards.key(found.shard())));
-        } else if (!(found.response() instanceof Replicator.NotFound<?>)) {
+        } else if (connected && !(found.response() instanceof Replicator.NotFound<?>)) {
             unread.add(found.shard());
             timers.startSingleTimer(EntriesCommand.Own.READ_ON, RETRY);
             return;

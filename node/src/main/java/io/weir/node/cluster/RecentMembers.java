@@ -9,17 +9,13 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
-import org.apache.pekko.actor.typed.Props;
-import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.cluster.ClusterEvent.MemberEvent;
 import org.apache.pekko.cluster.Member;
 import org.apache.pekko.cluster.MemberStatus;
 import org.apache.pekko.cluster.UniqueAddress;
 import org.apache.pekko.cluster.typed.Cluster;
-import org.apache.pekko.cluster.typed.Subscribe;
 
 /**
  * The nodes that are up, and those that failed a short time ago. A restarted node is removed some seconds before it joins
@@ -32,7 +28,7 @@ public final class RecentMembers implements Extension {
 
     private static final Id ID = new Id();
 
-    private final Cluster cluster;
+    private final ActorSystem<?> system;
     private final Map<UniqueAddress, Member> recent = new ConcurrentHashMap<>();
 
     private static final class Id extends ExtensionId<RecentMembers> {
@@ -43,15 +39,8 @@ public final class RecentMembers implements Extension {
     }
 
     private RecentMembers(ActorSystem<?> system) {
-        cluster = Cluster.get(system);
-        Behavior<MemberEvent> watch = Behaviors.setup(context -> {
-            cluster.subscriptions().tell(Subscribe.create(context.getSelf(), MemberEvent.class));
-            return Behaviors.receiveMessage(event -> {
-                changed(event.member(), system);
-                return Behaviors.same();
-            });
-        });
-        system.systemActorOf(watch, "weir-recent-members", Props.empty());
+        this.system = system;
+        Members.onEvent(system, "weir-recent-members", MemberEvent.class, event -> changed(event.member()));
     }
 
     /** The first call starts watching. */
@@ -59,13 +48,13 @@ public final class RecentMembers implements Extension {
         return system.registerExtension(ID);
     }
 
-    private void changed(Member member, ActorSystem<?> system) {
+    private void changed(Member member) {
         MemberStatus status = member.status();
         if (status == MemberStatus.up()) {
             recent.put(member.uniqueAddress(), member);
         } else if (status == MemberStatus.leaving() || status == MemberStatus.exiting()) {
             recent.values().removeIf(known -> known.address().equals(member.address()));
-        } else if (status == MemberStatus.removed() && !cluster.isTerminated()) {
+        } else if (status == MemberStatus.removed() && !Cluster.get(system).isTerminated()) {
             system.scheduler()
                     .scheduleOnce(
                             REJOIN_TIMEOUT, () -> recent.remove(member.uniqueAddress()), system.executionContext());
@@ -75,7 +64,7 @@ public final class RecentMembers implements Extension {
     /** One name for each node, however often it was restarted. */
     List<String> names() {
         Map<Address, String> names = new HashMap<>();
-        recent.values().forEach(member -> names.put(member.address(), ClusterMembers.nameOrAddress(member)));
+        recent.values().forEach(member -> names.put(member.address(), Members.name(member)));
         return List.copyOf(names.values());
     }
 
@@ -98,11 +87,6 @@ public final class RecentMembers implements Extension {
     }
 
     private int members() {
-        return Math.max(
-                1,
-                cluster.state()
-                        .members()
-                        .count(member ->
-                                member.status() == MemberStatus.up() || member.status() == MemberStatus.leaving()));
+        return Math.max(1, Members.of(system).serving().size());
     }
 }

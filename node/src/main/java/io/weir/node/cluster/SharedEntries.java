@@ -25,14 +25,12 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.cluster.Member;
-import org.apache.pekko.cluster.MemberStatus;
 import org.apache.pekko.cluster.ddata.Key;
 import org.apache.pekko.cluster.ddata.LWWMap;
 import org.apache.pekko.cluster.ddata.LWWMapKey;
 import org.apache.pekko.cluster.ddata.SelfUniqueAddress;
 import org.apache.pekko.cluster.ddata.typed.javadsl.DistributedData;
 import org.apache.pekko.cluster.ddata.typed.javadsl.Replicator;
-import org.apache.pekko.cluster.typed.Cluster;
 
 /**
  * A durable, replicated map from ids to short texts. A change is written to all replicas, and its result lists the
@@ -158,7 +156,7 @@ public final class SharedEntries {
      */
     static CompletionStage<ReplicationResult> spread(
             ActorSystem<?> system, boolean stored, Function<Member, CompletableFuture<Boolean>> ask) {
-        return MemberPoll.call(() -> members(system), ask)
+        return MemberPoll.call(() -> Members.of(system).expected(), ask)
                 .thenApply(replies -> new ReplicationResult(names(replies, true), names(replies, false), stored))
                 .thenApply(spread -> withFailedNodes(spread, RecentMembers.get(system)))
                 .thenCompose(spread -> CutOffNodes.get(system).names().thenApply(spread::missingAlso));
@@ -203,20 +201,9 @@ public final class SharedEntries {
     private static List<String> names(Map<Member, Boolean> replies, boolean held) {
         return replies.entrySet().stream()
                 .filter(reply -> reply.getValue() == held)
-                .map(reply -> ClusterMembers.nameOrAddress(reply.getKey()))
+                .map(reply -> Members.name(reply.getKey()))
                 .sorted()
                 .toList();
-    }
-
-    /** Members that take traffic or soon may. Joining ones are included so that they miss no change. */
-    private static List<Member> members(ActorSystem<?> system) {
-        List<Member> members = new ArrayList<>();
-        Cluster.get(system).state().getMembers().forEach(member -> {
-            if (member.status() != MemberStatus.down() && member.status() != MemberStatus.exiting()) {
-                members.add(member);
-            }
-        });
-        return members;
     }
 
     /**

@@ -6,6 +6,7 @@ import io.weir.config.model.GatewayConfig;
 import io.weir.config.parse.Configuration;
 import io.weir.config.parse.ParseResult;
 import io.weir.node.admin.ConfigService;
+import io.weir.node.cluster.Members;
 import io.weir.node.cluster.NodeCalls;
 import io.weir.node.cluster.Periodic;
 import io.weir.node.cluster.RecentMembers;
@@ -44,11 +45,8 @@ import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.SupervisorStrategy;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
-import org.apache.pekko.cluster.ClusterEvent;
-import org.apache.pekko.cluster.typed.Cluster;
 import org.apache.pekko.cluster.typed.ClusterSingleton;
 import org.apache.pekko.cluster.typed.SingletonActor;
-import org.apache.pekko.cluster.typed.Subscribe;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -112,11 +110,7 @@ public final class ConfigControl implements ConfigService {
                 .init(SingletonActor.of(writer(liveState, RecentMembers.get(system)), "weir-config-writer"));
         InitialDocument proposer = new InitialDocument(liveState, initial);
         AgentCommand.Dependencies around = new AgentCommand.Dependencies(
-                Cluster.get(system).selfMember().uniqueAddress().toString(),
-                nodeName,
-                writer,
-                liveState,
-                proposer::propose);
+                Members.id(Members.of(system).self()), nodeName, writer, liveState, proposer::propose);
         ConfigAgentTasks work = new ConfigAgentTasks(system, store, stager, liveState);
         ActorRef<AgentCommand> agent =
                 system.systemActorOf(ConfigAgent.create(around, work, store, onDisk), "weir-config", Props.empty());
@@ -157,18 +151,12 @@ public final class ConfigControl implements ConfigService {
         return Behaviors.setup(context -> {
             Behavior<WriterCommand> inner = Behaviors.setup(own -> Behaviors.withTimers(timers -> {
                 timers.startTimerWithFixedDelay(WriterCommand.Own.TICK, ConfigWriter.TICK);
-                Cluster cluster = Cluster.get(own.getSystem());
-                cluster.subscriptions()
-                        .tell(Subscribe.create(
-                                own.messageAdapter(
-                                        ClusterEvent.ClusterDomainEvent.class,
-                                        event -> WriterCommand.Own.MEMBERS_CHANGED),
-                                ClusterEvent.ClusterDomainEvent.class));
                 return new ConfigWriter(
-                        own, new WriterView(cluster, restarts.getAndIncrement()), recent, liveState::hashOf);
+                        own, new WriterView(own.getSystem(), restarts.getAndIncrement()), recent, liveState::hashOf);
             }));
             ActorRef<WriterCommand> child =
                     context.spawn(Behaviors.supervise(inner).onFailure(SupervisorStrategy.restart()), "writer");
+            Members.onChange(context.getSystem(), () -> child.tell(WriterCommand.Own.MEMBERS_CHANGED));
             return SystemActors.forwarding(child, WriterCommand.Wire::new);
         });
     }

@@ -1,6 +1,6 @@
 package io.weir.node.configuration;
 
-import io.weir.node.cluster.ClusterMembers;
+import io.weir.node.cluster.Members;
 import io.weir.node.cluster.RecentMembers;
 import io.weir.node.configuration.ConfigRound.Action;
 import io.weir.node.configuration.ConfigRound.Step;
@@ -13,22 +13,19 @@ import io.weir.protocol.cluster.ConfigWriterMessage.Propose;
 import io.weir.protocol.cluster.ConfigWriterMessage.Report;
 import io.weir.protocol.cluster.ConfigWriterMessage.Verdict;
 import java.time.Duration;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.LongFunction;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Receive;
-import org.apache.pekko.cluster.ClusterEvent.CurrentClusterState;
 import org.apache.pekko.cluster.Member;
-import org.apache.pekko.cluster.MemberStatus;
-import org.apache.pekko.cluster.UniqueAddress;
-import org.apache.pekko.cluster.typed.Cluster;
 
 /**
  * The cluster's single configuration writer. It first collects every member's state ({@link Recovery}), then runs
@@ -281,46 +278,39 @@ final class ConfigWriter extends AbstractBehavior<WriterCommand> {
     /** The writer's view of the cluster: which members must have each revision, and which are reachable. */
     static final class WriterView {
 
-        private final Cluster cluster;
+        private final ActorSystem<?> system;
         private final long restarts;
         private Map<String, String> members = Map.of();
-        private Set<String> unreachable = Set.of();
+        private Set<String> reachable = Set.of();
 
         /** @param restarts incremented each time the writer restarts on this node */
-        WriterView(Cluster cluster, long restarts) {
-            this.cluster = cluster;
+        WriterView(ActorSystem<?> system, long restarts) {
+            this.system = system;
             this.restarts = restarts;
             refresh();
         }
 
         void refresh() {
-            CurrentClusterState state = cluster.state();
-            Map<String, String> up = new TreeMap<>();
-            for (Member member : state.getMembers()) {
-                if (member.status() == MemberStatus.up()
-                        || member.uniqueAddress().equals(selfAddress())) {
-                    up.put(member.uniqueAddress().toString(), name(member));
-                }
-            }
-            Set<String> silent = new HashSet<>();
-            state.getUnreachable()
-                    .forEach(member -> silent.add(member.uniqueAddress().toString()));
+            Members view = Members.of(system);
+            Map<String, String> up = new HashMap<>();
+            view.up().forEach(member -> up.put(Members.id(member), name(member)));
+            view.all().stream().filter(view::isSelf).forEach(member -> up.put(Members.id(member), name(member)));
             members = Map.copyOf(up);
-            unreachable = Set.copyOf(silent);
+            reachable = Members.ids(view.reachable());
         }
 
         /** Whether the epoch is known: this node is up. */
         boolean leads() {
-            return cluster.selfMember().upNumber() != Integer.MAX_VALUE;
+            return Members.of(system).self().upNumber() != Integer.MAX_VALUE;
         }
 
         /** Higher for each later writer, because the writer runs on the oldest member and up-numbers never repeat. */
         long epoch() {
-            return ((long) cluster.selfMember().upNumber() << 20) + restarts;
+            return ((long) Members.of(system).self().upNumber() << 20) + restarts;
         }
 
         String self() {
-            return selfAddress().toString();
+            return Members.id(Members.of(system).self());
         }
 
         /** Names by unique address. */
@@ -329,15 +319,11 @@ final class ConfigWriter extends AbstractBehavior<WriterCommand> {
         }
 
         boolean reachable(String member) {
-            return members.containsKey(member) && !unreachable.contains(member);
-        }
-
-        private UniqueAddress selfAddress() {
-            return cluster.selfMember().uniqueAddress();
+            return members.containsKey(member) && reachable.contains(member);
         }
 
         private static String name(Member member) {
-            return ClusterMembers.configuredName(member)
+            return Members.configuredName(member)
                     .orElseGet(() -> member.address().toString());
         }
     }

@@ -1,6 +1,7 @@
 package io.weir.node.discovery;
 
 import io.weir.config.formation.NodeSettings;
+import io.weir.node.cluster.Members;
 import io.weir.node.cluster.Periodic;
 import io.weir.node.cluster.SharedEntries;
 import io.weir.node.state.Snapshots;
@@ -29,7 +30,6 @@ import java.util.stream.Stream;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
-import org.apache.pekko.cluster.typed.Cluster;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -51,7 +51,7 @@ public final class ClusterDns implements HostResolver {
     private static final int SHARDS = 32;
     private static final int THREADS = 16;
 
-    private final Cluster cluster;
+    private final ActorSystem<?> system;
     private final NodeSettings.Dns settings;
     private final DnsClient client;
     private final Snapshots snapshots;
@@ -119,7 +119,7 @@ public final class ClusterDns implements HostResolver {
     }
 
     private ClusterDns(ActorSystem<?> system, NodeSettings.Dns settings, Snapshots snapshots) {
-        this.cluster = Cluster.get(system);
+        this.system = system;
         this.settings = settings;
         this.snapshots = snapshots;
         client = new DnsClient(
@@ -233,11 +233,10 @@ public final class ClusterDns implements HostResolver {
 
     private void publish(String name, Followed state, List<Address> found, boolean empty) {
         Published before = published.getOrDefault(name, Published.NONE);
-        var members = cluster.state();
-        boolean isLive = members.members()
-                .exists(member -> member.uniqueAddress().longUid() == before.publisher
-                        && !members.unreachable().contains(member));
-        Published next = before.after(cluster.selfMember().uniqueAddress().longUid(), isLive, found);
+        Members members = Members.of(system);
+        boolean isLive = members.reachable().stream()
+                .anyMatch(member -> member.uniqueAddress().longUid() == before.publisher);
+        Published next = before.after(members.self().uniqueAddress().longUid(), isLive, found);
         boolean gone = empty && (!isLive || next.publisher == Published.NOBODY);
         long now = System.nanoTime();
         long since = state.emptySinceNanos.orElse(now);

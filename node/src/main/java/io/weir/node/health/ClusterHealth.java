@@ -1,5 +1,6 @@
 package io.weir.node.health;
 
+import io.weir.node.cluster.Members;
 import io.weir.node.cluster.ReplicatedValue;
 import io.weir.node.cluster.SystemActors;
 import io.weir.node.discovery.HostResolver;
@@ -28,11 +29,8 @@ import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.receptionist.Receptionist;
 import org.apache.pekko.actor.typed.receptionist.ServiceKey;
-import org.apache.pekko.cluster.ClusterEvent;
 import org.apache.pekko.cluster.ddata.LWWMap;
 import org.apache.pekko.cluster.ddata.LWWMapKey;
-import org.apache.pekko.cluster.typed.Cluster;
-import org.apache.pekko.cluster.typed.Subscribe;
 
 /** Cluster-wide endpoint health: starts this node's monitor and exposes its results. */
 public final class ClusterHealth implements HealthService {
@@ -88,12 +86,8 @@ public final class ClusterHealth implements HealthService {
             receptionist.ref().tell(Receptionist.register(PART_MONITORS, wire));
             receptionist.ref().tell(Receptionist.register(MONITORS, wire));
             receptionist.ref().tell(Receptionist.subscribe(MONITORS, peers));
-            Cluster.get(context.getSystem())
-                    .subscriptions()
-                    .tell(Subscribe.create(
-                            context.messageAdapter(
-                                    ClusterEvent.ClusterDomainEvent.class, HealthCommand.MembersChanged::new),
-                            ClusterEvent.ClusterDomainEvent.class));
+            ActorRef<HealthCommand> self = context.getSelf();
+            Members.onChange(context.getSystem(), () -> self.tell(new HealthCommand.MembersChanged()));
             timers.startTimerAtFixedRate(HealthCommand.Tick.TICK, HealthMonitor.TICK);
             return new HealthMonitor(context, ports, healthResults, wire);
         }));

@@ -9,7 +9,6 @@ import java.net.SocketAddress;
 import java.util.List;
 import java.util.Set;
 import org.apache.pekko.actor.typed.receptionist.Receptionist;
-import org.apache.pekko.cluster.ClusterEvent;
 
 /** The protocol of the health monitor. */
 sealed interface HealthCommand {
@@ -20,7 +19,7 @@ sealed interface HealthCommand {
     record Peers(Receptionist.Listing listing) implements HealthCommand {}
 
     /** Membership or reachability changed. */
-    record MembersChanged(ClusterEvent.ClusterDomainEvent event) implements HealthCommand {}
+    record MembersChanged() implements HealthCommand {}
 
     record SnapshotActivated(Snapshot snapshot) implements HealthCommand {}
 

@@ -1,6 +1,7 @@
 package io.weir.node.health;
 
 import io.weir.config.model.Upstream.Health;
+import io.weir.node.cluster.Members;
 import io.weir.node.health.ClusterHealth.HealthPorts;
 import io.weir.node.health.decide.DrainMode;
 import io.weir.node.health.decide.HealthStatus;
@@ -31,8 +32,6 @@ import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Receive;
-import org.apache.pekko.cluster.MemberStatus;
-import org.apache.pekko.cluster.typed.Cluster;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -80,9 +79,9 @@ final class HealthMonitor extends AbstractBehavior<HealthCommand> {
         this.healthResults = healthResults;
         this.own = own;
         this.log = new EndpointLog(healthResults::nameOf, LOG::info, LOG::warn);
-        this.self =
-                Cluster.get(context.getSystem()).selfMember().uniqueAddress().toString();
-        this.live = liveMembers();
+        Members members = Members.of(context.getSystem());
+        this.self = Members.id(members.self());
+        this.live = Members.ids(members.active());
         // Seed from the wall clock, so that versions keep increasing across restarts.
         this.version = System.currentTimeMillis() << 20;
     }
@@ -237,8 +236,9 @@ final class HealthMonitor extends AbstractBehavior<HealthCommand> {
     }
 
     private void membersChanged() {
-        live = liveMembers();
-        Set<String> members = knownMembers();
+        Members view = Members.of(getContext().getSystem());
+        live = Members.ids(view.active());
+        Set<String> members = Members.ids(view.all());
         observed.keySet().retainAll(members);
         parts.retain(members);
         loads.keySet().retainAll(live);
@@ -432,26 +432,5 @@ final class HealthMonitor extends AbstractBehavior<HealthCommand> {
         List<NodeHealthPart> all = HealthReportChunks.of(health);
         List<? extends HealthMessage> messages = all.size() == 1 ? List.of(health) : all;
         peers.forEach(peer -> messages.forEach(peer::tell));
-    }
-
-    private Set<String> liveMembers() {
-        var state = Cluster.get(getContext().getSystem()).state();
-        Set<String> members = new HashSet<>();
-        state.getMembers().forEach(member -> {
-            boolean serves = member.status() == MemberStatus.up() || member.status() == MemberStatus.weaklyUp();
-            if (serves && !state.getUnreachable().contains(member)) {
-                members.add(member.uniqueAddress().toString());
-            }
-        });
-        return members;
-    }
-
-    private Set<String> knownMembers() {
-        Set<String> members = new HashSet<>();
-        Cluster.get(getContext().getSystem())
-                .state()
-                .getMembers()
-                .forEach(member -> members.add(member.uniqueAddress().toString()));
-        return members;
     }
 }

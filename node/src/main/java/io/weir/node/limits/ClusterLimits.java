@@ -1,6 +1,7 @@
 package io.weir.node.limits;
 
 import io.weir.config.model.Policy;
+import io.weir.node.cluster.Members;
 import io.weir.node.cluster.PartitionExtractor;
 import io.weir.node.cluster.SystemActors;
 import io.weir.node.limits.LimitAgentCommand.Own;
@@ -45,7 +46,6 @@ import org.apache.pekko.cluster.ddata.typed.javadsl.DistributedData;
 import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
 import org.apache.pekko.cluster.sharding.typed.javadsl.Entity;
 import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
-import org.apache.pekko.cluster.typed.Cluster;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -77,7 +77,7 @@ public final class ClusterLimits implements Limiters, LimitQuery, LimitCounters 
     private ClusterLimits(ActorSystem<?> system, LimitTimes times, InstantSource clock) {
         this.system = system;
         this.quotas = new ClusterQuotas(system, clock);
-        String self = Cluster.get(system).selfMember().uniqueAddress().toString();
+        String self = Members.id(Members.of(system).self());
         this.nodeLeases = new NodeLeases(self, times, this::wakeAgent);
         this.room = new LeaseWaitQueue(nodeLeases);
         this.node = new LimitNodeContext(

@@ -1,6 +1,7 @@
 package io.weir.node.limits;
 
 import io.weir.config.model.Policy;
+import io.weir.node.cluster.Members;
 import io.weir.node.cluster.Periodic;
 import io.weir.node.cluster.ReplicatedValue;
 import io.weir.node.limits.decide.QuotaCell;
@@ -20,7 +21,6 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Arrays;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -33,6 +33,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -41,10 +42,8 @@ import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.SupervisorStrategy;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
-import org.apache.pekko.cluster.MemberStatus;
 import org.apache.pekko.cluster.ddata.LWWMap;
 import org.apache.pekko.cluster.ddata.LWWMapKey;
-import org.apache.pekko.cluster.typed.Cluster;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -66,7 +65,6 @@ final class ClusterQuotas {
 
     private final ActorSystem<?> system;
     private final InstantSource clock;
-    private final Cluster cluster;
     private final String self;
     private final ActorRef<Runnable> actor;
     private final Map<Policy.RateLimit, QuotaLimiter> limiters = new ConcurrentHashMap<>();
@@ -80,8 +78,7 @@ final class ClusterQuotas {
     ClusterQuotas(ActorSystem<?> system, InstantSource clock) {
         this.system = system;
         this.clock = clock;
-        this.cluster = Cluster.get(system);
-        this.self = cluster.selfMember().address().hostPort();
+        this.self = Members.of(system).self().address().hostPort();
         Behavior<Runnable> tasks = Behaviors.receiveMessage(task -> {
             task.run();
             return Behaviors.same();
@@ -154,12 +151,9 @@ final class ClusterQuotas {
     }
 
     private Set<Long> reachable() {
-        Set<Long> runs = new HashSet<>();
-        var state = cluster.state();
-        state.getMembers().forEach(member -> runs.add(member.uniqueAddress().longUid()));
-        state.getUnreachable()
-                .forEach(member -> runs.remove(member.uniqueAddress().longUid()));
-        return runs;
+        return Members.of(system).reachable().stream()
+                .map(member -> member.uniqueAddress().longUid())
+                .collect(Collectors.toSet());
     }
 
     private CompletionStage<Done> stop() {
@@ -208,7 +202,7 @@ final class ClusterQuotas {
 
     private final class Partition {
         final QuotaLedger ledger =
-                new QuotaLedger(self, cluster.selfMember().uniqueAddress().longUid());
+                new QuotaLedger(self, Members.of(system).self().uniqueAddress().longUid());
         final ReplicatedValue<LWWMap<String, String>> store;
         final AtomicBoolean woken = new AtomicBoolean();
         boolean busy;
@@ -242,8 +236,7 @@ final class ClusterQuotas {
                 return;
             }
             // Outside of a cluster, the replicator would take this node for a majority.
-            MemberStatus status = cluster.selfMember().status();
-            if (!status.equals(MemberStatus.up()) && !status.equals(MemberStatus.leaving())) {
+            if (!Members.of(system).isServing()) {
                 return;
             }
             busy = true;

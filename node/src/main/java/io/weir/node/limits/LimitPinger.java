@@ -1,5 +1,6 @@
 package io.weir.node.limits;
 
+import io.weir.node.cluster.Members;
 import io.weir.node.cluster.PartitionExtractor;
 import io.weir.node.cluster.SystemActors;
 import io.weir.node.limits.LimitNodeContext.OwnedPartitions.Owned;
@@ -21,14 +22,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.cluster.Member;
-import org.apache.pekko.cluster.MemberStatus;
-import org.apache.pekko.cluster.typed.Cluster;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -77,39 +75,18 @@ final class LimitPinger {
 
     /** Refreshes membership. Joining members own and hold nothing, but are counted when sizing shares. */
     void refreshMembers() {
-        Set<String> all = new TreeSet<>();
-        Set<String> members = new TreeSet<>();
-        Set<String> up = new TreeSet<>();
-        for (Member member : Cluster.get(system).state().getMembers()) {
-            String name = member.uniqueAddress().toString();
-            all.add(name);
-            if (!member.status().equals(MemberStatus.joining())
-                    && !member.status().equals(MemberStatus.weaklyUp())) {
-                members.add(name);
-                peers.computeIfAbsent(name, unknown -> peer(member));
-            }
-            if (member.status().equals(MemberStatus.up()) || member.status().equals(MemberStatus.leaving())) {
-                up.add(name);
-            }
-        }
-        serving = up;
+        Members view = Members.of(system);
+        List<Member> joined = view.joined();
+        Set<String> members = Members.ids(joined);
+        joined.forEach(member ->
+                peers.computeIfAbsent(Members.id(member), unknown -> SystemActors.on(system, member.address(), WIRE)));
+        serving = Members.ids(view.serving());
         peers.keySet().retainAll(members);
         lastPings.keySet().retainAll(members);
         pingedNanos.keySet().retainAll(members);
-        nodeLeases.members(all);
+        nodeLeases.members(Members.ids(view.all()));
         node.heartbeats().members(members, System.nanoTime());
-        retireIfLeaving();
-    }
-
-    private ActorRef<LimitDeskMessage> peer(Member member) {
-        return SystemActors.on(system, member.address(), WIRE);
-    }
-
-    private void retireIfLeaving() {
-        MemberStatus status = Cluster.get(system).selfMember().status();
-        if (status.equals(MemberStatus.leaving())
-                || status.equals(MemberStatus.exiting())
-                || status.equals(MemberStatus.down())) {
+        if (view.isDeparting()) {
             nodeLeases.retire();
         }
     }

@@ -10,6 +10,7 @@ import io.weir.node.cluster.ClusterMembers;
 import io.weir.node.cluster.ClusterMembers.MembersLog;
 import io.weir.node.cluster.ClusterView;
 import io.weir.node.cluster.DurableDataAge;
+import io.weir.node.cluster.Members;
 import io.weir.node.cluster.Periodic;
 import io.weir.node.cluster.ReplicatedValue;
 import io.weir.node.membership.DnsDiscovery.DnsNames;
@@ -125,7 +126,7 @@ public final class Membership {
 
     private static Config withOwn(NodeSettings settings, DurableDataAge durable, Config pekko) {
         List<String> roles = new ArrayList<>(pekko.getStringList("pekko.cluster.roles"));
-        roles.add(ClusterMembers.NAME_ROLE + settings.name());
+        roles.add(Members.NAME_ROLE + settings.name());
         roles.addAll(CAPABILITIES);
         roles.add(durable.role());
         Duration drainBound = settings.shutdownGrace().plusSeconds(1);

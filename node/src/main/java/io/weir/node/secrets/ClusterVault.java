@@ -1,5 +1,6 @@
 package io.weir.node.secrets;
 
+import io.weir.node.cluster.Members;
 import io.weir.node.cluster.Periodic;
 import io.weir.node.cluster.RecentMembers;
 import io.weir.node.cluster.ReplicatedValue;
@@ -23,7 +24,6 @@ import org.apache.pekko.cluster.ddata.ORSet;
 import org.apache.pekko.cluster.ddata.ORSetKey;
 import org.apache.pekko.cluster.ddata.SelfUniqueAddress;
 import org.apache.pekko.cluster.ddata.typed.javadsl.DistributedData;
-import org.apache.pekko.cluster.typed.Cluster;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -213,8 +213,7 @@ public final class ClusterVault implements Vault {
 
     /** After a rotation, one member re-encrypts old records so that the former secret can be dropped. */
     void sealAgain() {
-        Cluster cluster = Cluster.get(system);
-        if (cluster.selfMember().address().equals(cluster.state().getLeader())) {
+        if (Members.of(system).leads()) {
             records.forEach((id, kept) -> {
                 if (kept.content() != null
                         && sealing.isOutdated(Base64.getDecoder().decode(kept.sealed()))) {

@@ -1,7 +1,7 @@
 package io.weir.node.versions;
 
 import io.weir.config.model.EnumNames;
-import io.weir.node.cluster.ClusterMembers;
+import io.weir.node.cluster.Members;
 import io.weir.node.cluster.MessageParts;
 import io.weir.node.cluster.Periodic;
 import io.weir.node.cluster.SystemActors;
@@ -26,8 +26,6 @@ import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.cluster.Member;
-import org.apache.pekko.cluster.MemberStatus;
-import org.apache.pekko.cluster.typed.Cluster;
 
 /**
  * Collects traffic counts from all members. Reports are also fetched and cached every minute, so a dead node loses at
@@ -84,11 +82,7 @@ public final class ClusterTraffic implements TrafficService {
     @Override
     public CompletionStage<Traffic> traffic() {
         Map<String, CompletableFuture<Boolean>> asked = new TreeMap<>();
-        Cluster.get(system).state().getMembers().forEach(member -> {
-            if (member.status() != MemberStatus.down() && member.status() != MemberStatus.exiting()) {
-                asked.put(ClusterMembers.nameOrAddress(member), ask(member));
-            }
-        });
+        Members.of(system).expected().forEach(member -> asked.put(Members.name(member), ask(member)));
         return CompletableFuture.allOf(asked.values().toArray(CompletableFuture<?>[]::new))
                 .thenApply(all -> concluded(asked));
     }
@@ -97,7 +91,7 @@ public final class ClusterTraffic implements TrafficService {
         ActorRef<TrafficMessage> there = SystemActors.on(system, member.address(), WIRE);
         CompletionStage<Told> told = AskPattern.ask(
                 there, (ActorRef<Told> replyTo) -> new TrafficMessage.Ask(replyTo), BOUND, system.scheduler());
-        return told.handle((reply, failure) -> reply != null && keep(ClusterMembers.nameOrAddress(member), reply))
+        return told.handle((reply, failure) -> reply != null && keep(Members.name(member), reply))
                 .toCompletableFuture();
     }
 

@@ -3,6 +3,7 @@ package io.weir.node.auth.replay;
 import io.weir.node.auth.ReplayDetector;
 import io.weir.node.auth.signature.decide.ReplayCache;
 import io.weir.node.auth.signature.decide.ReplayCache.ReplayVote;
+import io.weir.node.cluster.Members;
 import io.weir.node.cluster.SystemActors;
 import io.weir.protocol.cluster.ReplayMessage;
 import java.time.Duration;
@@ -16,15 +17,13 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.receptionist.Receptionist;
 import org.apache.pekko.actor.typed.receptionist.ServiceKey;
-import org.apache.pekko.cluster.ClusterEvent.CurrentClusterState;
 import org.apache.pekko.cluster.Member;
-import org.apache.pekko.cluster.MemberStatus;
-import org.apache.pekko.cluster.typed.Cluster;
 
 /**
  * The per-node actor that stores replay marks and checks new ones with the other nodes. There is no owner to lose:
@@ -41,7 +40,7 @@ final class ReplayAgent {
     private final Map<Long, Open> ballots = new HashMap<>();
     private final Deque<Open> byAge = new ArrayDeque<>();
     private final ActorRef<ReplayMessage> self;
-    private final Cluster cluster;
+    private final ActorSystem<?> system;
     private final AtomicInteger remembered;
     private final long longestWaitNanos;
     private Map<Address, ActorRef<ReplayMessage>> agents = Map.of();
@@ -55,7 +54,7 @@ final class ReplayAgent {
         longestWaitNanos = longestWait.toNanos();
         this.remembered = remembered;
         self = context.messageAdapter(ReplayMessage.class, ReplayCommand.Wire::new);
-        cluster = Cluster.get(context.getSystem());
+        system = context.getSystem();
     }
 
     /**
@@ -119,7 +118,8 @@ final class ReplayAgent {
                 mark.untilSeconds(),
                 number,
                 self);
-        ReplayVote ballot = new ReplayVote(members(), askOthers(question) + 1);
+        Members members = Members.of(system);
+        ReplayVote ballot = new ReplayVote(members.count(), askOthers(members, question) + 1);
         Open open = new Open(number, ballot, System.nanoTime(), show);
         ballots.put(number, open);
         byAge.add(open);
@@ -127,21 +127,12 @@ final class ReplayAgent {
         return Behaviors.same();
     }
 
-    private int members() {
-        int[] members = {0};
-        cluster.state().getMembers().forEach(member -> members[0]++);
-        return members[0];
-    }
-
     /** Queries all other reachable members and returns their number. */
-    private int askOthers(ReplayMessage.Show question) {
-        CurrentClusterState state = cluster.state();
-        Set<Member> unreachable = state.getUnreachable();
+    private int askOthers(Members members, ReplayMessage.Show question) {
         int asked = 0;
-        for (Member member : state.getMembers()) {
+        for (Member member : members.voters()) {
             ActorRef<ReplayMessage> replayAgent = agents.get(member.address());
-            boolean gone = member.status().equals(MemberStatus.down()) || unreachable.contains(member);
-            if (replayAgent != null && !gone) {
+            if (replayAgent != null) {
                 replayAgent.tell(question);
                 asked++;
             }
@@ -156,7 +147,7 @@ final class ReplayAgent {
     private void awaitMembership() {
         if (!member) {
             marks.begin(seconds());
-            member = cluster.selfMember().status().equals(MemberStatus.up());
+            member = Members.of(system).isUp();
         }
     }
 

@@ -2,6 +2,7 @@ package io.weir.node.auth.revocation;
 
 import io.weir.node.auth.Revocations;
 import io.weir.node.auth.Revocations.Kind;
+import io.weir.node.cluster.Members;
 import io.weir.node.cluster.Periodic;
 import io.weir.node.cluster.SharedEntries;
 import io.weir.node.state.StalenessGuard;
@@ -13,7 +14,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.cluster.typed.Cluster;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -77,8 +77,7 @@ public final class ClusterRevocations implements RevocationService {
 
     /** One node deletes expired entries; the deletions replicate to the others. */
     private void forgetExpired(ActorSystem<?> system) {
-        Cluster cluster = Cluster.get(system);
-        if (cluster.selfMember().address().equals(cluster.state().getLeader())) {
+        if (Members.of(system).leads()) {
             entries.forget(index.expired(Instant.now()));
         }
     }
