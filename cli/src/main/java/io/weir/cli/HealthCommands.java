@@ -63,7 +63,7 @@ final class HealthCommands {
                 new Command(
                         "doctor",
                         "",
-                        "Checks ports, clocks, DNS, TLS between nodes, file limits and disk of all nodes.\nExit status: 0 all pass, 1 some do not, 2 error.",
+                        "Checks ports, clocks, DNS, TLS between nodes, file limits and disk of all nodes, and lists their periodic work.\nExit status: 0 all pass, 1 some do not, 2 error.",
                         HealthCommands::doctor,
                         Command.OUTPUT),
                 new Command(
@@ -106,7 +106,13 @@ final class HealthCommands {
         JsonNode report = call.api().get("/v1/diagnostics");
         List<JsonNode> checks = Json.list(report.path("checks"));
         Predicate<JsonNode> bad = check -> !Json.text(check, "status").equals("ok");
-        int incomplete = call.show(report, () -> new Table("node check status detail").print(call, checks, bad));
+        int incomplete = call.show(report, () -> {
+            new Table("node check status detail").print(call, checks, bad);
+            if (!report.path("periodic").isEmpty()) {
+                call.terminal().print("");
+                new Table("task=name interval-ms=intervalMillis nodes").print(call, report.path("periodic"));
+            }
+        });
         return checks.stream().anyMatch(bad) ? 1 : incomplete;
     }
 

@@ -79,7 +79,7 @@ public final class ClusterAlerts implements AlertService, AutoCloseable {
     }
 
     public void start() {
-        worker.every(INTERVAL, this::evaluate);
+        worker.every("alerts", INTERVAL, this::evaluate);
     }
 
     /** One evaluation, with the results of its attempts stored. */

@@ -104,13 +104,7 @@ final class ControlWiring {
         replays = ClusterReplays.start(system);
         purges = ClusterPurges.start(system, caches);
         traffic = ClusterTraffic.start(system, telemetry.versions());
-        Periodic.start(
-                system,
-                "api-version-counts",
-                READ_VERSIONS,
-                READ_VERSIONS,
-                telemetry::readVersions,
-                system.executionContext());
+        Periodic.start(system, "api-version-counts", READ_VERSIONS, telemetry::readVersions);
         peers = ClusterPeers.start(system, caches);
         dns = ClusterDns.start(system, settings.dns(), snapshots);
         registrations = new ClusterRegistrations(system, snapshots, InstantSource.system());
@@ -202,13 +196,7 @@ final class ControlWiring {
         config.watch(calls, usage);
         settings.document()
                 .map(file -> new StartFile(file, settings, config))
-                .ifPresent(file -> Periodic.start(
-                        system,
-                        "start-file",
-                        WatchedFiles.INTERVAL,
-                        WatchedFiles.INTERVAL,
-                        file::poll,
-                        system.dispatchers().lookup(DispatcherSelector.blocking())));
+                .ifPresent(file -> Periodic.startBlocking(system, "start-file", WatchedFiles.INTERVAL, file::poll));
         membership.watch(new PauseDetector(
                 snapshots.freshness(),
                 revocations.index().freshness(),

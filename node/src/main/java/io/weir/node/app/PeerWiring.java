@@ -14,13 +14,11 @@ import io.weir.policy.api.Filter;
 import io.weir.policy.api.StagingException;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.Executor;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import scala.concurrent.ExecutionContextExecutor;
 
 /** Wires peer caching: this node's peer listener and its connections to other nodes. */
 final class PeerWiring {
@@ -33,7 +31,6 @@ final class PeerWiring {
     static void open(
             NodeSettings.Cluster settings,
             ActorSystem<?> system,
-            ExecutionContextExecutor blocking,
             DataPlane dataPlane,
             Caches caches,
             ClusterPeers peers,
@@ -42,7 +39,7 @@ final class PeerWiring {
         if (server == null) {
             return;
         }
-        PeerTls tls = settings.tls().map(files -> tls(files, system, blocking)).orElse(null);
+        PeerTls tls = settings.tls().map(files -> tls(files, system)).orElse(null);
         HostPort address = new HostPort(settings.address().host(), settings.peerPort());
         try {
             int port = dataPlane.openPeerListener(address, server, tls).getPort();
@@ -54,15 +51,9 @@ final class PeerWiring {
         }
     }
 
-    private static PeerTls tls(NodeSettings.ClusterTls files, ActorSystem<?> system, Executor blocking) {
+    private static PeerTls tls(NodeSettings.ClusterTls files, ActorSystem<?> system) {
         ClusterTls credential = ClusterTls.of(files);
-        Periodic.start(
-                system,
-                "peer-tls-files",
-                LOOK_AT_FILES,
-                LOOK_AT_FILES,
-                () -> blocking.execute(credential::refresh),
-                system.executionContext());
+        Periodic.startBlocking(system, "peer-tls-files", LOOK_AT_FILES, credential::refresh);
         return new PeerTls(credential::peers);
     }
 

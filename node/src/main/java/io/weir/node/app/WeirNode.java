@@ -189,10 +189,8 @@ final class WeirNode implements RejoinLoop.Node {
                         own.system(),
                         "systemd",
                         NOTIFY_INTERVAL,
-                        NOTIFY_INTERVAL,
                         () -> systemd.report(
-                                admin.hasStarted(settings.document().isPresent()), admin.waitingFor()),
-                        own.system().executionContext()));
+                                admin.hasStarted(settings.document().isPresent()), admin.waitingFor())));
         Optional<String> others = discoveryTarget(settings.cluster());
         others.ifPresent(they -> lifecycle.starting("a cluster: this node has not joined " + they + " yet"));
         Membership.seedAliasWarning(settings.cluster()).ifPresent(LOG::warn);
@@ -303,22 +301,10 @@ final class WeirNode implements RejoinLoop.Node {
         };
         ExecutionContextExecutor blocking = own.system().dispatchers().lookup(DispatcherSelector.blocking());
         BackendTlsCompiler backendTls = new BackendTlsCompiler(tls, blocking);
-        Periodic.start(
-                own.system(),
-                "backend-tls-files",
-                FILE_POLL_INTERVAL,
-                FILE_POLL_INTERVAL,
-                backendTls::refresh,
-                blocking);
-        Periodic.start(
-                own.system(),
-                "listener-tls-files",
-                FILE_POLL_INTERVAL,
-                FILE_POLL_INTERVAL,
-                dataPlane::refreshTls,
-                blocking);
-        adminTls.ifPresent(ownTls -> Periodic.start(
-                own.system(), "admin-tls-files", FILE_POLL_INTERVAL, FILE_POLL_INTERVAL, ownTls::refresh, blocking));
+        Periodic.startBlocking(own.system(), "backend-tls-files", FILE_POLL_INTERVAL, backendTls::refresh);
+        Periodic.startBlocking(own.system(), "listener-tls-files", FILE_POLL_INTERVAL, dataPlane::refreshTls);
+        adminTls.ifPresent(
+                ownTls -> Periodic.startBlocking(own.system(), "admin-tls-files", FILE_POLL_INTERVAL, ownTls::refresh));
         HttpCalls calls = new OutboundCalls();
         IdentityProviders providers = new IdentityProviders(
                 calls, secrets, keys.sealing(), blocking, (name, forget, by) -> control.revocations()
@@ -326,8 +312,7 @@ final class WeirNode implements RejoinLoop.Node {
                         .thenApply(ReplicationResult::stored));
         telemetry.watch(providers);
         EndpointStatuses statuses = new EndpointStatuses();
-        PeerWiring.open(
-                settings.cluster(), own.system(), blocking, dataPlane, control.caches(), control.peers(), statuses);
+        PeerWiring.open(settings.cluster(), own.system(), dataPlane, control.caches(), control.peers(), statuses);
         SnapshotCompiler compiler = new SnapshotCompiler(new CompilerPorts(
                 statuses,
                 control.limits(),
@@ -349,13 +334,7 @@ final class WeirNode implements RejoinLoop.Node {
                 dataPlane,
                 snapshots,
                 own.system().dispatchers().lookup(DispatcherSelector.blocking()));
-        Periodic.start(
-                own.system(),
-                "configuration-files",
-                WatchedFiles.INTERVAL,
-                WatchedFiles.INTERVAL,
-                stager::reloadFiles,
-                blocking);
+        Periodic.startBlocking(own.system(), "configuration-files", WatchedFiles.INTERVAL, stager::reloadFiles);
         own.beforeLeaving("drain", () -> {
             control.endWaiting();
             control.caches().leave();

@@ -45,8 +45,7 @@ public final class ClusterPurges implements PurgeService {
         this.caches = caches;
         entries = SharedEntries.start(system, "purges", SHARDS, this::changed);
         caches.trust(entries::caughtUp, () -> Members.of(system).count() <= 1);
-        Periodic.start(
-                system, "old-purges", LOOK_EVERY, LOOK_EVERY, () -> forgetOld(system), system.executionContext());
+        Periodic.start(system, "old-purges", LOOK_EVERY, () -> forgetOld(system));
     }
 
     /** Call before the node joins. */

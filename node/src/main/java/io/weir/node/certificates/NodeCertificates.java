@@ -10,6 +10,7 @@ import io.weir.node.certificates.decide.ValidityPeriod;
 import io.weir.node.secrets.LocalSecrets;
 import io.weir.node.state.Certificates;
 import io.weir.node.state.Certificates.CertificateMaterial;
+import io.weir.node.support.PeriodicWork;
 import io.weir.node.support.RepeatedTask;
 import io.weir.policy.api.StagingException;
 import java.time.Duration;
@@ -72,7 +73,7 @@ public final class NodeCertificates implements Certificates, AutoCloseable {
         thread.scheduleWithFixedDelay(
                 new RepeatedTask("certificate-files", certificates::poll),
                 POLL_INTERVAL.toMillis(),
-                POLL_INTERVAL.toMillis(),
+                PeriodicWork.register("certificate-files", POLL_INTERVAL).toMillis(),
                 TimeUnit.MILLISECONDS);
         keeping.onChange((origin, name) -> {
             if (!thread.isShutdown()) {

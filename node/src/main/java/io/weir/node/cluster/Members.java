@@ -219,7 +219,7 @@ public final class Members {
         Watch(ActorSystem<?> system) {
             cluster = Cluster.get(system);
             onEvent(system, "weir-members", ClusterDomainEvent.class, event -> check());
-            Periodic.start(system, "members", CHECK_AGAIN, CHECK_AGAIN, this::check, system.executionContext());
+            Periodic.start(system, "members", CHECK_AGAIN, this::check);
         }
 
         /** Compares by identity: between two equal states there may have been another, which a listener has read. */

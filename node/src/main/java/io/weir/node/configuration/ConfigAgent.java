@@ -2,6 +2,7 @@ package io.weir.node.configuration;
 
 import io.weir.node.configuration.AgentCommand.Dependencies;
 import io.weir.node.configuration.ConfigAgentTasks.StagedRevision;
+import io.weir.node.support.PeriodicWork;
 import io.weir.policy.api.StagingException;
 import io.weir.protocol.cluster.ConfigAgentMessage;
 import io.weir.protocol.cluster.ConfigAgentMessage.OfWriter;
@@ -71,7 +72,8 @@ final class ConfigAgent extends AbstractBehavior<AgentCommand> {
     static Behavior<AgentCommand> create(
             Dependencies around, ConfigAgentTasks work, RevisionStore store, Optional<RevisionStore.Stored> onDisk) {
         return Behaviors.setup(context -> Behaviors.withTimers(timers -> {
-            timers.startTimerWithFixedDelay(AgentCommand.Tick.TICK, Duration.ZERO, TICK);
+            timers.startTimerWithFixedDelay(
+                    AgentCommand.Tick.TICK, Duration.ZERO, PeriodicWork.register("configuration-report", TICK));
             return new ConfigAgent(context, around, work, store, onDisk);
         }));
     }

@@ -12,6 +12,7 @@ import io.weir.node.cluster.Periodic;
 import io.weir.node.cluster.RecentMembers;
 import io.weir.node.cluster.SystemActors;
 import io.weir.node.configuration.ConfigWriter.WriterView;
+import io.weir.node.support.PeriodicWork;
 import io.weir.node.usage.UsageService;
 import io.weir.protocol.cluster.ConfigAgentMessage;
 import io.weir.protocol.cluster.ConfigMark;
@@ -124,13 +125,11 @@ public final class ConfigControl implements ConfigService {
     /** Starts the automatic rollback of pending changes, and the copying of revisions that this node has missed. */
     public void watch(NodeCalls calls, UsageService usage) {
         var executor = system.dispatchers().lookup(DispatcherSelector.blocking());
-        Periodic.start(
+        Periodic.startBlocking(
                 system,
                 "automatic-rollback",
                 AutomaticRollback.INTERVAL,
-                AutomaticRollback.INTERVAL,
-                new AutomaticRollback(this, usage, calls, InstantSource.system())::poll,
-                executor);
+                new AutomaticRollback(this, usage, calls, InstantSource.system())::poll);
         Periodic.start(
                 system,
                 "history-copy",
@@ -150,7 +149,8 @@ public final class ConfigControl implements ConfigService {
         AtomicLong restarts = new AtomicLong();
         return Behaviors.setup(context -> {
             Behavior<WriterCommand> inner = Behaviors.setup(own -> Behaviors.withTimers(timers -> {
-                timers.startTimerWithFixedDelay(WriterCommand.Own.TICK, ConfigWriter.TICK);
+                timers.startTimerWithFixedDelay(
+                        WriterCommand.Own.TICK, PeriodicWork.register("configuration-writer", ConfigWriter.TICK));
                 return new ConfigWriter(
                         own, new WriterView(own.getSystem(), restarts.getAndIncrement()), recent, liveState::hashOf);
             }));
@@ -261,7 +261,7 @@ public final class ConfigControl implements ConfigService {
                 system.scheduler());
         Runnable again = () -> sent.thenAccept(propose -> writer.tell(propose.again(proposal.leftMillis())));
         Cancellable repeating =
-                Periodic.start(system, "proposal-repeat", REPEAT, REPEAT, again, system.executionContext());
+                system.scheduler().scheduleWithFixedDelay(REPEAT, REPEAT, again, system.executionContext());
         return decided.whenComplete((done, error) -> repeating.cancel());
     }
 

@@ -29,7 +29,6 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -138,8 +137,7 @@ public final class ClusterDns implements HostResolver {
     public static ClusterDns start(ActorSystem<?> system, NodeSettings.Dns settings, Snapshots snapshots) {
         ClusterDns dns = new ClusterDns(system, settings, snapshots);
         snapshots.onActivate(snapshot -> dns.live = snapshot.document().dnsNames());
-        Periodic.start(
-                system, "dns", TICK, TICK, dns::tick, system.dispatchers().lookup(DispatcherSelector.blocking()));
+        Periodic.startBlocking(system, "dns", TICK, dns::tick);
         return dns;
     }
 

@@ -44,7 +44,7 @@ public final class ClusterRegistrations implements RegistrationService {
         synchronized (this) { // the listener must not run before the field is set
             entries = SharedEntries.start(system, "registrations", SHARDS, this::changed);
         }
-        Periodic.start(system, "registrations", TICK, TICK, this::tick, system.executionContext());
+        Periodic.start(system, "registrations", TICK, this::tick);
     }
 
     private void changed(Map<String, String> texts) {

@@ -66,8 +66,8 @@ public final class ClusterErrors implements ErrorService, AutoCloseable {
     }
 
     public void start() {
-        worker.every(COLLECT, this::collect);
-        worker.every(COPY, () -> {
+        worker.every("errors-count", COLLECT, this::collect);
+        worker.every("errors-copy", COPY, () -> {
             if (copying.isDone()) {
                 copying = fetchAll().thenCompose(missing -> save()).toCompletableFuture();
             }

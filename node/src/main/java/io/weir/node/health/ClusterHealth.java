@@ -10,6 +10,7 @@ import io.weir.node.state.EndpointObservations;
 import io.weir.node.state.EndpointStatus;
 import io.weir.node.state.Probes;
 import io.weir.node.state.Snapshots;
+import io.weir.node.support.PeriodicWork;
 import io.weir.node.support.ReplicationResult;
 import io.weir.protocol.cluster.HealthMessage;
 import java.util.List;
@@ -88,7 +89,7 @@ public final class ClusterHealth implements HealthService {
             receptionist.ref().tell(Receptionist.subscribe(MONITORS, peers));
             ActorRef<HealthCommand> self = context.getSelf();
             Members.onChange(context.getSystem(), () -> self.tell(new HealthCommand.MembersChanged()));
-            timers.startTimerAtFixedRate(HealthCommand.Tick.TICK, HealthMonitor.TICK);
+            timers.startTimerAtFixedRate(HealthCommand.Tick.TICK, PeriodicWork.register("health", HealthMonitor.TICK));
             return new HealthMonitor(context, ports, healthResults, wire);
         }));
     }

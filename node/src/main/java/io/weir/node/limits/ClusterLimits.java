@@ -18,6 +18,7 @@ import io.weir.node.limits.decide.NodeLeases;
 import io.weir.node.state.Limiter;
 import io.weir.node.state.Limiter.LimitStatus;
 import io.weir.node.state.Limiter.Limiters;
+import io.weir.node.support.PeriodicWork;
 import io.weir.protocol.admin.LimitView;
 import io.weir.protocol.cluster.LimitDeskMessage;
 import io.weir.protocol.cluster.LimitEnvelope;
@@ -121,9 +122,12 @@ public final class ClusterLimits implements Limiters, LimitQuery, LimitCounters 
             // A well-known path, so that other nodes need no lookup.
             ActorRef<LimitDeskMessage> wire = system.systemActorOf(
                     SystemActors.forwarding(self, LimitAgentCommand.Wire::new), LimitPinger.WIRE, Props.empty());
-            timers.startTimerAtFixedRate(Own.TICK, LimitAgent.TICK);
-            timers.startTimerAtFixedRate(Own.PING, Duration.ofNanos(node.times().ping()));
-            timers.startTimerAtFixedRate(Own.SWEEP, LimitAgent.SWEEP);
+            timers.startTimerAtFixedRate(Own.TICK, PeriodicWork.register("limit-leases", LimitAgent.TICK));
+            timers.startTimerAtFixedRate(
+                    Own.PING,
+                    PeriodicWork.register(
+                            "limit-pings", Duration.ofNanos(node.times().ping())));
+            timers.startTimerAtFixedRate(Own.SWEEP, PeriodicWork.register("limit-keys", LimitAgent.SWEEP));
             self.tell(Own.PING);
             return new LimitAgent(
                     context,

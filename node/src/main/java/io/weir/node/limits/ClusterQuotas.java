@@ -89,9 +89,8 @@ final class ClusterQuotas {
 
     Limiter limiter(Policy.RateLimit policy) {
         if (!started.getAndSet(true)) {
-            Periodic.start(system, "quota-claims", TICK, TICK, () -> actor.tell(this::tick), system.executionContext());
-            Periodic.start(
-                    system, "quota-sweep", SWEEP, SWEEP, () -> actor.tell(this::sweep), system.executionContext());
+            Periodic.start(system, "quota-claims", TICK, () -> actor.tell(this::tick));
+            Periodic.start(system, "quota-sweep", SWEEP, () -> actor.tell(this::sweep));
             CoordinatedShutdown.get(system.classicSystem())
                     .addTask(CoordinatedShutdown.PhaseBeforeClusterShutdown(), "weir-quota-return", this::stop);
         }

@@ -7,6 +7,7 @@ import io.weir.node.limits.decide.HandoverState;
 import io.weir.node.limits.decide.LeaseMessage;
 import io.weir.node.limits.decide.LimitSpec;
 import io.weir.node.limits.decide.OwnerState;
+import io.weir.node.support.PeriodicWork;
 import io.weir.protocol.cluster.LimitCarry;
 import io.weir.protocol.cluster.LimitDeskMessage;
 import io.weir.protocol.cluster.LimitMessage;
@@ -70,7 +71,7 @@ final class PartitionOwner {
     }
 
     Behavior<LimitPartitionCommand> start(TimerScheduler<LimitPartitionCommand> timers) {
-        timers.startTimerWithFixedDelay(Own.SWEEP, SWEEP);
+        timers.startTimerWithFixedDelay(Own.SWEEP, PeriodicWork.register("limit-buckets", SWEEP));
         if (ownerState.isRecovering()) {
             timers.startTimerWithFixedDelay(Own.TICK, RECOVERY_TICK);
         }

@@ -112,7 +112,7 @@ public final class Membership {
         Membership membership = new Membership(system, settings);
         MembersLog log =
                 new MembersLog(settings.name(), membership.members, membership.members.lost, LOG::info, LOG::warn);
-        Periodic.start(system, "membership-log", LOOK, LOOK, log::update, system.executionContext());
+        Periodic.start(system, "membership-log", LOOK, log::update);
         return membership;
     }
 

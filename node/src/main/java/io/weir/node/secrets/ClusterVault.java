@@ -74,7 +74,7 @@ public final class ClusterVault implements Vault {
     public static ClusterVault start(ActorSystem<?> system, Sealer sealing) {
         ClusterVault vault = new ClusterVault(system, sealing);
         vault.index.subscribe(names -> names.getElements().forEach(name -> vault.follow(RecordId.parse(name))));
-        Periodic.start(system, "vault", SEAL_AGAIN, SEAL_AGAIN, vault::sealAgain, system.executionContext());
+        Periodic.start(system, "vault", SEAL_AGAIN, vault::sealAgain);
         return vault;
     }
 

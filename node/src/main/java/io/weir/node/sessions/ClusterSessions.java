@@ -23,7 +23,6 @@ import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.actor.typed.receptionist.Receptionist;
@@ -69,13 +68,7 @@ public final class ClusterSessions implements SessionService, SessionQuery {
      */
     public static ClusterSessions start(ActorSystem<?> system, ToLongFunction<String> idleMillis, Path file) {
         ClusterSessions sessions = new ClusterSessions(system, idleMillis, SessionFile.open(file));
-        Periodic.start(
-                system,
-                "session-file",
-                SAVE_EVERY,
-                SAVE_EVERY,
-                sessions::save,
-                system.dispatchers().lookup(DispatcherSelector.blocking()));
+        Periodic.startBlocking(system, "session-file", SAVE_EVERY, sessions::save);
         system.systemActorOf(
                 SessionAgent.create(sessions.cache, sessions.owned, sessions::tell),
                 "weir-session-desk",

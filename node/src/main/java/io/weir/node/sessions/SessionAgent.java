@@ -3,6 +3,7 @@ package io.weir.node.sessions;
 import io.weir.node.cluster.MessageParts;
 import io.weir.node.sessions.decide.SessionTable;
 import io.weir.node.sessions.decide.SessionTable.SessionKey;
+import io.weir.node.support.PeriodicWork;
 import io.weir.protocol.cluster.SessionDeskMessage;
 import io.weir.protocol.cluster.SessionMessage;
 import io.weir.protocol.cluster.SessionMessage.Session;
@@ -40,7 +41,7 @@ final class SessionAgent {
         return Behaviors.setup(context -> Behaviors.withTimers(timers -> {
             ActorRef<SessionDeskMessage> self = context.messageAdapter(SessionDeskMessage.class, Wire::new);
             context.getSystem().receptionist().tell(Receptionist.register(KEY, self));
-            timers.startTimerWithFixedDelay(Own.TELL_USED, TELL_USED);
+            timers.startTimerWithFixedDelay(Own.TELL_USED, PeriodicWork.register("session-use", TELL_USED));
             return Behaviors.receive(Command.class)
                     .onMessage(Wire.class, wire -> onMessage(self, wire.message(), cache, owned))
                     .onMessageEquals(Own.TELL_USED, () -> {

@@ -5,6 +5,7 @@ import io.weir.node.sessions.SessionPartition.SessionPartitionCommand.Own;
 import io.weir.node.sessions.decide.SessionTable;
 import io.weir.node.sessions.decide.SessionTable.Result;
 import io.weir.node.sessions.decide.SessionTable.SessionKey;
+import io.weir.node.support.PeriodicWork;
 import io.weir.protocol.cluster.SessionDeskMessage;
 import io.weir.protocol.cluster.SessionMessage;
 import java.time.Duration;
@@ -77,7 +78,7 @@ final class SessionPartition {
                 context.messageAdapter(Receptionist.Listing.class, SessionPartitionCommand.Agents::new);
         context.getSystem().receptionist().tell(Receptionist.subscribe(SessionAgent.KEY, listings));
         timers.startSingleTimer(Own.RECALL_OVER, RECALL_BOUND);
-        timers.startTimerWithFixedDelay(Own.SWEEP, SWEEP);
+        timers.startTimerWithFixedDelay(Own.SWEEP, PeriodicWork.register("session-expiry", SWEEP));
         return recalling();
     }
 

@@ -12,8 +12,10 @@ import io.weir.node.admin.AdminServices;
 import io.weir.node.cluster.NodeCalls;
 import io.weir.node.discovery.HostResolver;
 import io.weir.node.status.NodeChecks.ClockReading;
+import io.weir.node.support.PeriodicWork;
 import io.weir.protocol.admin.DiagnosticsReport;
 import io.weir.protocol.admin.DiagnosticsReport.Check;
+import io.weir.protocol.admin.DiagnosticsReport.Task;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -27,6 +29,7 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -92,8 +95,21 @@ public final class DiagnosticsResource implements AdminExtension {
                                             replies.byNode().values().stream()
                                                     .flatMap(reply -> reply.checks().stream())
                                                     .toList(),
-                                            replies.missing())));
+                                            replies.missing(),
+                                            periodic(replies.byNode()))));
                 });
+    }
+
+    /** One entry for each name and interval. */
+    private static List<Task> periodic(Map<String, DiagnosticsReport> byNode) {
+        Map<Task, List<String>> nodes =
+                new TreeMap<>(Comparator.comparing(Task::name).thenComparingLong(Task::intervalMillis));
+        byNode.forEach((node, report) -> report.periodic()
+                .forEach(task ->
+                        nodes.computeIfAbsent(task, first -> new ArrayList<>()).add(node)));
+        return nodes.entrySet().stream()
+                .map(task -> new Task(task.getKey().name(), task.getKey().intervalMillis(), task.getValue()))
+                .toList();
     }
 
     private CompletionStage<ClockReading> readClock(String node) {
@@ -156,7 +172,10 @@ public final class DiagnosticsResource implements AdminExtension {
             checks.add(judge.files(unix.getOpenFileDescriptorCount(), unix.getMaxFileDescriptorCount()));
         }
         checks.add(judge.disk(dataDir.toFile().getUsableSpace(), Files.isWritable(dataDir)));
-        return new DiagnosticsReport(checks, List.of());
+        List<Task> periodic = new ArrayList<>();
+        PeriodicWork.all()
+                .forEach((name, interval) -> periodic.add(new Task(name, interval.toMillis(), List.of(calls.self()))));
+        return new DiagnosticsReport(checks, List.of(), periodic);
     }
 
     private Check certificate(Path file) {

@@ -15,12 +15,10 @@ import org.slf4j.LoggerFactory;
 public final class Worker {
     private static final Logger LOG = LoggerFactory.getLogger(Worker.class);
 
-    private final String name;
     private final ScheduledExecutorService thread;
     private long quietUntilNanos = System.nanoTime();
 
     public Worker(String name) {
-        this.name = name;
         thread = Executors.newSingleThreadScheduledExecutor(task -> {
             Thread made = new Thread(task, name);
             made.setDaemon(true);
@@ -42,9 +40,9 @@ public final class Worker {
                         thread);
     }
 
-    public void every(Duration interval, Runnable task) {
-        thread.scheduleWithFixedDelay(
-                new RepeatedTask(name, task), interval.toMillis(), interval.toMillis(), TimeUnit.MILLISECONDS);
+    public void every(String name, Duration interval, Runnable task) {
+        long millis = PeriodicWork.register(name, interval).toMillis();
+        thread.scheduleWithFixedDelay(new RepeatedTask(name, task), millis, millis, TimeUnit.MILLISECONDS);
     }
 
     private void log(Exception failure) {

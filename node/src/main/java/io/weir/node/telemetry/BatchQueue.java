@@ -1,6 +1,7 @@
 package io.weir.node.telemetry;
 
 import io.weir.node.support.EssentialThreads;
+import io.weir.node.support.PeriodicWork;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,7 +36,8 @@ final class BatchQueue<T> {
     BatchQueue(String name, int capacity, Duration delay, Predicate<List<T>> sender) {
         this.capacity = capacity;
         this.batchSize = Math.min(MAX_BATCH, (capacity + 1) / 2);
-        this.delayNanos = delay.toNanos();
+        this.delayNanos =
+                PeriodicWork.register(name.replaceFirst("^weir-", ""), delay).toNanos();
         this.sender = sender;
         thread = new Thread(() -> EssentialThreads.run(this::run), name);
         thread.setDaemon(true);

@@ -1,11 +1,13 @@
 package io.weir.node.telemetry;
 
 import io.weir.node.support.EssentialThreads;
+import io.weir.node.support.PeriodicWork;
 import java.io.Closeable;
 import java.io.IOException;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -40,6 +42,7 @@ final class LineWriter implements Runnable {
     }
 
     void start() {
+        PeriodicWork.register("access-log", Duration.ofNanos(LOOK_NANOS));
         thread.start();
     }
 

@@ -9,6 +9,7 @@ import io.opentelemetry.sdk.resources.ResourceBuilder;
 import io.opentelemetry.sdk.trace.data.SpanData;
 import io.opentelemetry.sdk.trace.export.SpanExporter;
 import io.weir.config.formation.OtlpSettings;
+import io.weir.node.support.PeriodicWork;
 import io.weir.node.support.RepeatedTask;
 import io.weir.node.telemetry.RequestRecorder.EndedTrace;
 import java.io.IOException;
@@ -111,7 +112,8 @@ final class OtlpExport {
             thread.setDaemon(true);
             return thread;
         });
-        long millis = settings.metricsInterval().toMillis();
+        long millis = PeriodicWork.register("otlp-metrics", settings.metricsInterval())
+                .toMillis();
         timer.scheduleWithFixedDelay(new RepeatedTask("otlp-metrics", send), millis, millis, TimeUnit.MILLISECONDS);
         flushes.add(() -> CompletableFuture.runAsync(send, timer));
         shutdowns.add(timer::shutdownNow);

@@ -63,9 +63,9 @@ public final class ClusterUsage implements UsageService, AutoCloseable {
     }
 
     public void start() {
-        counting.every(DRAIN, collector::drain);
-        disk.every(COPY, replicator::tick);
-        reports.every(COMPACT, this::compact);
+        counting.every("usage-count", DRAIN, collector::drain);
+        disk.every("usage-copy", COPY, replicator::tick);
+        reports.every("usage-compaction", COMPACT, this::compact);
     }
 
     CompletableFuture<Boolean> compact() {

@@ -48,7 +48,7 @@ public final class ClusterTraffic implements TrafficService {
     public static ClusterTraffic start(ActorSystem<?> system, VersionCallers own) {
         ClusterTraffic traffic = new ClusterTraffic(system);
         system.systemActorOf(wire(own), WIRE, Props.empty());
-        Periodic.start(system, "version-callers", EVERY, EVERY, traffic::traffic, system.executionContext());
+        Periodic.start(system, "version-callers", EVERY, traffic::traffic);
         return traffic;
     }
 

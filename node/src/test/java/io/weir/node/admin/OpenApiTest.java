@@ -98,6 +98,7 @@ class OpenApiTest {
             Map.entry("Errors", ErrorsReport.class),
             Map.entry("Diagnostics", DiagnosticsReport.class),
             Map.entry("DiagnosticCheck", DiagnosticsReport.Check.class),
+            Map.entry("PeriodicTask", DiagnosticsReport.Task.class),
             Map.entry("ErrorGroup", ErrorsReport.Group.class),
             Map.entry("AffectedConsumer", ErrorsReport.Affected.class),
             Map.entry("ErrorDetail", ErrorsReport.Detail.class),

@@ -9,6 +9,7 @@ import io.weir.node.admin.FakeNode;
 import io.weir.node.cluster.NodeCalls;
 import io.weir.node.discovery.HostResolver;
 import io.weir.node.status.NodeChecks.ClockReading;
+import io.weir.node.support.Worker;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -54,6 +55,27 @@ public class DiagnosticsTest {
             assertThat(admin.get("/v1/diagnostics").body())
                     .contains("ms behind fast", "no reply from silent", "MiB free")
                     .containsIgnoringWhitespaces("\"missing\":[\"fast\",\"silent\"]");
+        }
+    }
+
+    record OldReport(List<String> checks, List<String> missing) {}
+
+    @Test
+    void listsPeriodicWorkBesideANodeThatReportsNone() throws Exception {
+        FakeNode node = new FakeNode();
+        node.logCalls
+                .join("old")
+                .serve(
+                        new NodeCalls.Topic<>("diagnostics", DiagnosticsResource.Time.class, OldReport.class),
+                        now -> CompletableFuture.completedFuture(new OldReport(List.of(), List.of())));
+        Worker worker = new Worker("weir-test");
+        worker.every("hourly", Duration.ofHours(1), () -> {});
+        try (AdminClient admin = AdminClient.of(node)) {
+            assertThat(admin.get("/v1/diagnostics").body())
+                    .containsIgnoringWhitespaces("{\"name\":\"hourly\",\"intervalMillis\":3600000,\"nodes\":[\""
+                            + node.logCalls.self() + "\"]}");
+        } finally {
+            worker.stop();
         }
     }
 

@@ -1,13 +1,21 @@
 package io.weir.protocol.admin;
 
 import java.util.List;
+import java.util.Objects;
 
 /**
  * {@code GET /v1/diagnostics}.
  *
  * @param missing the members that did not reply
+ * @param periodic the periodic work of the nodes; release 0.2.0 does not report it
  */
-public record DiagnosticsReport(List<Check> checks, List<String> missing) {
+public record DiagnosticsReport(List<Check> checks, List<String> missing, List<Task> periodic) {
+    public DiagnosticsReport {
+        periodic = Objects.requireNonNullElse(periodic, List.of());
+    }
+
+    public record Task(String name, long intervalMillis, List<String> nodes) {}
+
     /**
      * @param check {@code ports}, {@code clock}, {@code dns}, {@code cluster-tls}, {@code files} or {@code disk}
      * @param status {@code ok}, {@code warning} or {@code critical}

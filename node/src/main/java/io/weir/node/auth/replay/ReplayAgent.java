@@ -5,6 +5,7 @@ import io.weir.node.auth.signature.decide.ReplayCache;
 import io.weir.node.auth.signature.decide.ReplayCache.ReplayVote;
 import io.weir.node.cluster.Members;
 import io.weir.node.cluster.SystemActors;
+import io.weir.node.support.PeriodicWork;
 import io.weir.protocol.cluster.ReplayMessage;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -69,8 +70,9 @@ final class ReplayAgent {
             ActorRef<Receptionist.Listing> listings =
                     context.spawn(SystemActors.forwarding(context.getSelf(), ReplayCommand.Agents::new), "listings");
             context.getSystem().receptionist().tell(Receptionist.subscribe(KEY, listings));
-            timers.startTimerWithFixedDelay(ReplayCommand.Own.LOOK_AT_TIME, LOOK_AT_TIME);
-            timers.startTimerWithFixedDelay(ReplayCommand.Own.FORGET, FORGET);
+            timers.startTimerWithFixedDelay(
+                    ReplayCommand.Own.LOOK_AT_TIME, PeriodicWork.register("replay-votes", LOOK_AT_TIME));
+            timers.startTimerWithFixedDelay(ReplayCommand.Own.FORGET, PeriodicWork.register("replay-marks", FORGET));
             return replayAgent.serving();
         }));
     }

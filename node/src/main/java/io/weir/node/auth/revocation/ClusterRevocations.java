@@ -31,13 +31,7 @@ public final class ClusterRevocations implements RevocationService {
 
     private ClusterRevocations(ActorSystem<?> system) {
         entries = SharedEntries.start(system, "revocations", SHARDS, this::changed);
-        Periodic.start(
-                system,
-                "expired-revocations",
-                FORGET_EVERY,
-                FORGET_EVERY,
-                () -> forgetExpired(system),
-                system.executionContext());
+        Periodic.start(system, "expired-revocations", FORGET_EVERY, () -> forgetExpired(system));
     }
 
     /** Call before the node joins. */

@@ -5,6 +5,7 @@ import io.weir.config.model.Certificate.Source.Acme;
 import io.weir.config.model.GatewayConfig;
 import io.weir.node.certificates.acme.OrderAttempt.Outcome;
 import io.weir.node.state.Certificates;
+import io.weir.node.support.PeriodicWork;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -71,7 +72,7 @@ final class OrderScheduler extends AbstractBehavior<OrderScheduler.OrderCommand>
     /** @param look the tick interval */
     static Behavior<OrderCommand> create(OrderPorts ports, Duration look) {
         Behavior<OrderCommand> orderer = Behaviors.setup(context -> Behaviors.withTimers(timers -> {
-            timers.startTimerWithFixedDelay(OrderCommand.Own.TICK, look);
+            timers.startTimerWithFixedDelay(OrderCommand.Own.TICK, PeriodicWork.register("acme-orders", look));
             return new OrderScheduler(context, ports);
         }));
         return Behaviors.supervise(orderer).onFailure(SupervisorStrategy.restart());

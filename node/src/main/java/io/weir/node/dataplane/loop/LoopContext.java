@@ -8,8 +8,10 @@ import io.weir.node.state.EndpointPlan;
 import io.weir.node.state.EndpointStatus;
 import io.weir.node.state.Snapshots;
 import io.weir.node.state.TrafficRecorder;
+import io.weir.node.support.PeriodicWork;
 import io.weir.protocol.http.value.HttpDate;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
@@ -55,6 +57,7 @@ public final class LoopContext {
     /** Starts the timer. Call once, from any thread. */
     public void start() {
         long tick = LoopTimer.tickNanos();
+        PeriodicWork.register("event-loop-timeouts", Duration.ofNanos(tick));
         events.scheduleWithFixedDelay(this::tick, tick, tick, TimeUnit.NANOSECONDS);
     }
 
