@@ -1,6 +1,7 @@
 package io.weir.node.cache;
 
 import io.weir.node.cluster.Members;
+import io.weir.node.cluster.MessageParts;
 import io.weir.node.cluster.SystemActors;
 import io.weir.node.state.EndpointPlan.BackendTls;
 import io.weir.node.state.EndpointStatus.EndpointStatuses;
@@ -223,19 +224,12 @@ public final class ClusterPeers implements PeerDirectory {
         private void tellAll() {
             telling.set(false);
             List<String> urls = new ArrayList<>();
-            int chars = 0;
-            for (String url = waiting.poll(); url != null; url = waiting.poll()) {
+            for (String url; urls.size() < MAX_WAITING && (url = waiting.poll()) != null; ) {
                 count.decrementAndGet();
-                if (chars + url.length() > MAX_CHARS) {
-                    tell.accept(urls);
-                    urls = new ArrayList<>();
-                    chars = 0;
-                }
                 urls.add(url);
-                chars += url.length();
             }
             if (!urls.isEmpty()) {
-                tell.accept(urls);
+                MessageParts.of(urls, MessageParts::bytes).forEach(tell);
             }
             warned.set(false);
         }
