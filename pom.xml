@@ -42,7 +42,10 @@
     <scalatest-junit.version>3.2.19.0</scalatest-junit.version>
     <errorprone.version>2.42.0</errorprone.version>
     <nullaway.version>0.14.2</nullaway.version>
-    <weir.test.jit>4</weir.test.jit>
+    <argLine/>
+    <weir.long>false</weir.long>
+    <!-- The optimizing compiler costs more than it gains in a short run. -->
+    <weir.test.jit>1</weir.test.jit>
     <weir.specs.phase>process-test-resources</weir.specs.phase>
     <!-- LMDB and the io_uring/epoll transports reach into java.nio; the launcher passes the same flags. -->
     <weir.jvm.opens>--add-opens=java.base/java.nio=ALL-UNNAMED --add-opens=java.base/sun.nio.ch=ALL-UNNAMED --add-opens=java.base/jdk.internal.misc=ALL-UNNAMED</weir.jvm.opens>
@@ -158,7 +161,14 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.5.4</version>
           <configuration>
-            <argLine>@{argLine} ${weir.jvm.opens} -Djdk.tls.rejectClientInitiatedRenegotiation=true -Xmx1500m -XX:+UseSerialGC -XX:TieredStopAtLevel=${weir.test.jit}</argLine>
+            <argLine>@{argLine} ${weir.jvm.opens} -Djdk.tls.rejectClientInitiatedRenegotiation=true -Xms512m -Xmx1500m -XX:ReservedCodeCacheSize=160m -XX:+UseSerialGC -XX:TieredStopAtLevel=${weir.test.jit}</argLine>
+            <systemPropertyVariables>
+              <weir.long>${weir.long}</weir.long>
+              <weir.fork>0${surefire.forkNumber}</weir.fork>
+              <!-- A leak is reported with the place of its allocation; a stack trace for each access is slow. -->
+              <io.netty.leakDetection.targetRecords>0</io.netty.leakDetection.targetRecords>
+            </systemPropertyVariables>
+            <runOrder>alphabetical</runOrder>
             <trimStackTrace>false</trimStackTrace>
             <!-- Tests in Java, specs in Scala. -->
             <includes><include>**/*Test.class</include><include>**/*Spec.class</include></includes>
@@ -171,10 +181,6 @@
               </configurationParameters>
             </properties>
           </configuration>
-        </plugin>
-        <plugin>
-          <artifactId>maven-failsafe-plugin</artifactId>
-          <version>3.5.4</version>
         </plugin>
         <plugin>
           <groupId>com.diffplug.spotless</groupId>
@@ -231,25 +237,30 @@
         </executions>
       </plugin>
       <plugin><groupId>com.diffplug.spotless</groupId><artifactId>spotless-maven-plugin</artifactId></plugin>
-      <plugin><groupId>org.jacoco</groupId><artifactId>jacoco-maven-plugin</artifactId></plugin>
     </plugins>
   </build>
 
   <profiles>
     <profile>
-      <!-- ./weir test with its option "fast". It builds into another folder, so that a full build never takes classes that were not linted. -->
-      <id>fast</id>
+      <id>coverage</id>
+      <build><plugins><plugin><groupId>org.jacoco</groupId><artifactId>jacoco-maven-plugin</artifactId></plugin></plugins></build>
+    </profile>
+    <profile>
+      <id>long</id>
       <properties>
-        <argLine/>
-        <forkCount>2</forkCount>
-        <weir.test.jit>1</weir.test.jit>
-        <weir.specs.phase>none</weir.specs.phase>
-        <jacoco.skip>true</jacoco.skip>
+        <weir.long>true</weir.long>
+        <weir.test.jit>4</weir.test.jit>
+      </properties>
+    </profile>
+    <profile>
+      <!-- Tests without the linters, which ./weir test runs beside them. It builds into another folder, so that a distribution never has classes that were not linted. -->
+      <id>unlinted</id>
+      <properties>
         <enforcer.skip>true</enforcer.skip>
         <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
       </properties>
       <build>
-        <directory>${project.basedir}/target/fast</directory>
+        <directory>${project.basedir}/target/unlinted</directory>
         <plugins>
           <plugin>
             <artifactId>maven-compiler-plugin</artifactId>

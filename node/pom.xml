@@ -5,6 +5,10 @@
   <artifactId>weir-node</artifactId>
   <name>Weir node</name>
   <description>A whole gateway: data plane, control plane, admin</description>
+  <properties>
+    <!-- Test JVMs. More than there are cores, because tests of clusters mostly wait. -->
+    <forkCount>3</forkCount>
+  </properties>
   <dependencies>
     <dependency><groupId>io.weir</groupId><artifactId>weir-protocols</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>io.weir</groupId><artifactId>weir-cluster-config</artifactId><version>${project.version}</version></dependency>

@@ -57,7 +57,7 @@ public final class Membership {
     private static final Duration TICK = Duration.ofMillis(50);
 
     /** Nodes of release 0.2.0 take a member without these roles for 0.1.0, and withhold features from the whole cluster. */
-    private static final List<String> CAPABILITIES = List.of(
+    public static final List<String> CAPABILITIES = List.of(
             "node-calls",
             "compares-entries",
             "reads-yaml",

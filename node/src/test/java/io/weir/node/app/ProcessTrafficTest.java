@@ -54,7 +54,7 @@ class ProcessTrafficTest {
     @BeforeEach
     void startBackends() {
         List<String> endpoints = new ArrayList<>();
-        for (int port : Ports.free(3)) {
+        for (int port : Ports.lasting(3)) {
             String name = "b" + (backends.size() + 1);
             backends.add(JvmChild.start(
                     "backend",

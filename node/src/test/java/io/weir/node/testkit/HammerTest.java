@@ -35,7 +35,7 @@ class HammerTest {
 
     @Test
     void clientsOfAKilledProcessAreSeenToFailAndGoOnElsewhere() {
-        int port = Ports.free(1).get(0);
+        int port = Ports.lasting(1).get(0);
         List<String> command = List.of("demo-backend", "--name", "b1", "--port", Integer.toString(port));
         try (JvmChild child = JvmChild.start("backend", folder.resolve("b1.log"), command);
                 DemoBackend other = start("b2")) {

@@ -7,11 +7,13 @@ import io.weir.config.formation.NodeSettings;
 import io.weir.config.formation.NodeSettings.Profile;
 import io.weir.config.formation.NodeSettings.Transport;
 import io.weir.config.model.HostPort;
+import io.weir.node.control.membership.Membership;
 import io.weir.policy.api.testkit.Await;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.Address;
@@ -25,17 +27,29 @@ import org.apache.pekko.cluster.typed.Join;
 
 /** Several control planes in this process, one cluster, on free ports. */
 public final class InProcessCluster implements AutoCloseable {
-    /**
-     * A machine that is short of time must not look like members that died: nobody is removed but by {@link #kill} and
-     * {@link #remove}, and it takes longer until one counts as unreachable.
-     */
-    private static final String PATIENT =
+    /** Nobody is removed but by {@link #kill} and {@link #remove}. Members join and end more quickly than nodes do. */
+    private static final String SETTINGS =
             """
-            pekko.cluster.downing-provider-class = ""
-            pekko.cluster.roles = ["node-calls", "compares-entries", "reads-yaml", "reads-parts", "period-burst", "copies-buckets"]
-            pekko.cluster.failure-detector.acceptable-heartbeat-pause = 6 s
-            pekko.cluster.distributed-data.weir.confirm-within = 5 s
+            pekko.loglevel = ERROR
+            pekko.coordinated-shutdown.run-by-actor-system-terminate = off
+            pekko.remote.artery.advanced.shutdown-flush-timeout = 50 ms
+            pekko.cluster {
+              downing-provider-class = ""
+              failure-detector.implementation-class = io.weir.node.testkit.ScriptedFailureDetector
+              failure-detector.expected-response-after = 500 ms
+              unreachable-nodes-reaper-interval = 100 ms
+              periodic-tasks-initial-delay = 50 ms
+              gossip-interval = 150 ms
+              leader-actions-interval = 100 ms
+              singleton-proxy.singleton-identification-interval = 100 ms
+              distributed-data.weir.confirm-within = 5 s
+            }
             """;
+
+    /** Limits rely on it: no node is removed sooner after its crash. */
+    private static final Duration EARLIEST_REMOVAL = Duration.ofMillis(4_500);
+
+    private static final Duration NOTICED_AFTER = Duration.ofMillis(500);
 
     private final Path directory;
     private final List<ActorSystem<Void>> systems = new ArrayList<>();
@@ -71,6 +85,12 @@ public final class InProcessCluster implements AutoCloseable {
         remove(silence(index));
     }
 
+    /** The same, but no sooner than in a real cluster. */
+    public void killSlowly(int index) {
+        ScriptedFailureDetector.ended(systems.get(index).address(), EARLIEST_REMOVAL);
+        kill(index);
+    }
+
     /** Ends a member without a farewell; for the others it is unreachable after a while, and stays so. */
     public Address silence(int index) {
         ActorSystem<Void> victim = systems.remove(index);
@@ -102,6 +122,9 @@ public final class InProcessCluster implements AutoCloseable {
         ActorSystem<Void> system =
                 ActorSystem.create(Behaviors.empty(), ControlPlaneConfig.SYSTEM_NAME, config(index, settings));
         systems.add(system);
+        Address address = system.address();
+        ScriptedFailureDetector.started(address);
+        system.getWhenTerminated().thenRun(() -> ScriptedFailureDetector.ended(address, NOTICED_AFTER));
         // As on a node: a replicator that starts later does not know at first whom else to ask.
         DistributedData.get(system);
         beforeJoining.accept(system);
@@ -129,10 +152,8 @@ public final class InProcessCluster implements AutoCloseable {
                         Optional.empty()),
                 new NodeSettings.AccessLog(new NodeSettings.Target.Off(), 0, 0),
                 Duration.ofSeconds(1),
-                ConfigFactory.parseString(
-                        "pekko.loglevel = ERROR\npekko.coordinated-shutdown.run-by-actor-system-terminate = off\n"
-                                + PATIENT
-                                + settings));
+                ConfigFactory.parseString(SETTINGS + settings)
+                        .withFallback(ConfigFactory.parseMap(Map.of("pekko.cluster.roles", Membership.CAPABILITIES))));
         return ControlPlaneConfig.pekkoConfig(node);
     }
 

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
@@ -27,27 +26,15 @@ public final class JvmChild implements AutoCloseable {
      * @param log where its output goes
      */
     public static JvmChild start(String role, Path log, List<String> arguments) {
-        List<String> command = new ArrayList<>();
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        command.add("@" + home().resolve("jvm/" + role + ".args"));
-        command.add("-XX:TieredStopAtLevel=1"); // optimizing takes half the CPU of a process that lives for seconds
-        command.add("-Dweir.home=" + home());
-        command.add("io.weir.node.app.Main");
-        command.addAll(arguments);
-        ProcessBuilder builder = new ProcessBuilder(command)
-                .redirectErrorStream(true)
+        // The archive is made for a node's flags. A demo passes it on to its nodes.
+        String archive = role.equals("node") ? TestHome.ARCHIVE_FLAG : "-Dweir.archive=" + TestHome.ARCHIVE_FLAG;
+        ProcessBuilder builder = TestHome.command(role, archive, arguments)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
-        builder.environment().put("CLASSPATH", System.getProperty("java.class.path"));
         try {
             return new JvmChild(builder.start(), log);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-    }
-
-    /** What a distribution's folder has, as far as processes look for it: {@code jvm/} and {@code examples/}. */
-    private static Path home() {
-        return Home.FOLDER;
     }
 
     public long pid() {
@@ -95,30 +82,6 @@ public final class JvmChild implements AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new AssertionError("interrupted while a process ends", e);
-        }
-    }
-
-    /** Made once for each test run. */
-    private static final class Home {
-        static final Path FOLDER = make();
-
-        private static Path make() {
-            try {
-                Path folder = Path.of("target/test-home").toAbsolutePath();
-                Files.createDirectories(folder.resolve("jvm"));
-                Files.createDirectories(folder.resolve("examples"));
-                for (String role : new String[] {"node", "tool", "backend"}) {
-                    copy(Path.of("src/main/dist/jvm", role + ".args"), folder.resolve("jvm/" + role + ".args"));
-                }
-                copy(Path.of("../examples/weir.yaml"), folder.resolve("examples/weir.yaml"));
-                return folder;
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
-        }
-
-        private static void copy(Path from, Path to) throws IOException {
-            Files.copy(from, to, java.nio.file.StandardCopyOption.REPLACE_EXISTING);
         }
     }
 }

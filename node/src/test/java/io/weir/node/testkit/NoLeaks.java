@@ -6,6 +6,7 @@ import ch.qos.logback.core.read.ListAppender;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.util.ResourceLeakDetector;
 import io.weir.policy.api.testkit.Await;
+import java.lang.ref.ReferenceQueue;
 import java.lang.ref.WeakReference;
 import java.util.List;
 import org.junit.jupiter.api.extension.AfterAllCallback;
@@ -15,7 +16,6 @@ import org.slf4j.LoggerFactory;
 
 /** Fails a class of tests that let go of a buffer without releasing it. */
 public final class NoLeaks implements BeforeAllCallback, AfterAllCallback {
-    private static final int ROUNDS = 3;
 
     private final ListAppender<ILoggingEvent> reports = new ListAppender<>();
 
@@ -32,10 +32,8 @@ public final class NoLeaks implements BeforeAllCallback, AfterAllCallback {
 
     @Override
     public void afterAll(ExtensionContext context) {
-        for (int round = 0; round < ROUNDS; round++) {
-            collectGarbage();
-            ByteBufAllocator.DEFAULT.buffer().release(); // this is when the detector looks at what was collected
-        }
+        collectGarbage();
+        ByteBufAllocator.DEFAULT.buffer().release(); // this is when the detector looks at what was collected
         log().detachAppender(reports);
         ResourceLeakDetector.setLevel(ResourceLeakDetector.Level.SIMPLE);
         List<String> leaks =
@@ -46,10 +44,10 @@ public final class NoLeaks implements BeforeAllCallback, AfterAllCallback {
     }
 
     private static void collectGarbage() {
-        WeakReference<Object> witness = new WeakReference<>(new Object());
-        Await.until(() -> "collected", () -> {
-            System.gc();
-            return witness.refersTo(null);
-        });
+        ReferenceQueue<Object> queue = new ReferenceQueue<>();
+        WeakReference<Object> witness = new WeakReference<>(new Object(), queue);
+        System.gc();
+        Await.until(() -> "a collection", () -> queue.poll() == witness);
+        Await.briefly(); // for the other references of that collection
     }
 }

@@ -1,87 +1,58 @@
 package io.weir.node.testkit;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Random;
+import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
 
-/** Ports that were free a moment ago, for processes that must be told theirs. */
+/**
+ * Ports for processes that must be told theirs. Each test JVM has a range of its own below the ephemeral ports, so a port
+ * stays free until its process starts, or starts again.
+ */
 public final class Ports {
-    private static final int LOWEST = 20_000;
-    private static final int SPAN = 10_000;
-    private static final int STEP = 7;
+    private static final int RANGE = 4_000;
+    private static final int PID = (int) ProcessHandle.current().pid();
+    private static final int LOWEST = 12_000 + RANGE * (Integer.getInteger("weir.fork", PID) % 5);
+    /** Base ports come from the start of the range, single ports from its end. */
+    private static final int SPAN = 1_400;
+
+    private static final int STEP = 9;
+
+    private static int position = PID % SPAN;
 
     private Ports() {}
 
-    /** Different free ports. All are held until the last is found. */
-    public static List<Integer> free(int count) {
-        List<ServerSocket> held = new ArrayList<>();
-        try {
-            for (int i = 0; i < count; i++) {
-                held.add(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
-            }
-            return held.stream().map(ServerSocket::getLocalPort).toList();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        } finally {
-            held.forEach(Ports::close);
-        }
-    }
-
-    /**
-     * Different free ports for what is started later, or again: the system gives them to nobody who asks for any port, nor
-     * to a client, which would otherwise reach itself there while it waits for the server.
-     */
+    /** Different free ports. */
     public static List<Integer> lasting(int count) {
-        List<Integer> found = new ArrayList<>();
-        int start = new Random().nextInt(SPAN);
-        for (int i = 0; i < SPAN && found.size() < count; i++) {
-            int port = LOWEST + (start + i * STEP) % SPAN;
-            try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-                found.add(socket.getLocalPort());
-            } catch (IOException taken) {
-                // The next one, then.
-            }
-        }
-        if (found.size() < count) {
-            throw new AssertionError("no ports from " + LOWEST + " on are free");
-        }
-        return found;
+        return IntStream.range(0, count)
+                .mapToObj(i -> next(LOWEST + RANGE - SPAN, Ports::isFree))
+                .toList();
     }
 
-    /** A base port whose whole demo is free: offsets 0 to 2, 100 to 102, 200 to 202, 1021 to 1023. */
+    /** A base port whose whole demo is free: three ports each from the offsets 0, 100, 200, 363 and 1021. */
     public static int freeDemoBase() {
-        int start = (int) (ProcessHandle.current().pid() % SPAN);
-        for (int i = 0; i < SPAN; i += STEP) {
-            int base = LOWEST + (start + i) % SPAN;
-            if (allFree(base)) {
-                return base;
-            }
-        }
-        throw new AssertionError("no base port from " + LOWEST + " on is free");
+        return next(LOWEST, base -> IntStream.of(0, 100, 200, 363, 1021)
+                .flatMap(offset -> IntStream.range(base + offset, base + offset + 3))
+                .allMatch(Ports::isFree));
     }
 
-    private static boolean allFree(int base) {
-        for (int first : new int[] {base, base + 100, base + 200, base + 363, base + 1021}) {
-            for (int port = first; port < first + 3; port++) {
-                try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-                    assert socket.isBound();
-                } catch (IOException e) {
-                    return false;
-                }
+    private static synchronized int next(int first, IntPredicate suitable) {
+        for (int i = 0; i < SPAN; i++) {
+            position = (position + STEP) % SPAN;
+            if (suitable.test(first + position)) {
+                return first + position;
             }
         }
-        return true;
+        throw new AssertionError("no port from " + first + " on is free");
     }
 
-    private static void close(ServerSocket socket) {
-        try {
-            socket.close();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
+    private static boolean isFree(int port) {
+        try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
+            return socket.isBound();
+        } catch (IOException taken) {
+            return false;
         }
     }
 }

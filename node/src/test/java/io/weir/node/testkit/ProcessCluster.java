@@ -36,6 +36,8 @@ public final class ProcessCluster implements AutoCloseable {
     /** A machine that is busy gives a young process a second of work in twenty. */
     private static final Duration READY = Duration.ofMinutes(3);
 
+    private static final long POLL_MILLIS = 150;
+
     private final HttpClient client =
             HttpClient.newBuilder().connectTimeout(Duration.ofSeconds(2)).build();
     private final Path folder;
@@ -91,6 +93,15 @@ public final class ProcessCluster implements AutoCloseable {
 
     /** Starts all nodes (again) and waits until they are ready. */
     public void startAll() {
+        if (adminPorts.size() == 1) {
+            startAllNow();
+        } else {
+            // Two clusters that start at once would take the CPU from those that run.
+            ForkLock.holding("cluster-start", this::startAllNow);
+        }
+    }
+
+    private void startAllNow() {
         nodes.clear();
         for (int node = 0; node < adminPorts.size(); node++) {
             nodes.add(startNode(node));
@@ -176,7 +187,7 @@ public final class ProcessCluster implements AutoCloseable {
                 close();
                 throw new AssertionError("node " + node + " is not ready:\n" + output);
             }
-            Await.briefly();
+            Await.sleep(POLL_MILLIS);
         }
     }
 

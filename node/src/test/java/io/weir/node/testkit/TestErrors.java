@@ -20,10 +20,16 @@ import java.util.function.LongSupplier;
 
 /** Error groups and alerts for tests. */
 public final class TestErrors {
-    public static final ErrorService IDLE =
-            open(Path.of("target", "idle-errors"), new LocalCalls("node-1"), InstantSource.system(), () -> 1);
+    public static final ErrorService IDLE = open(
+            Path.of(
+                    "target",
+                    "idle-errors",
+                    Long.toString(ProcessHandle.current().pid())),
+            new LocalCalls("node-1"),
+            InstantSource.system(),
+            () -> 1);
     public static final AlertService NO_ALERTS = new ClusterAlerts(
-            Path.of("target", "no-alerts"),
+            Path.of("target", "no-alerts", Long.toString(ProcessHandle.current().pid())),
             new LocalCalls("node-1"),
             () -> new ClusterAlerts.Rules(1, true, List.of()),
             rule -> new AlertSignals.Reading(false, ""),

@@ -27,8 +27,13 @@ public final class TestUsage {
     }
 
     private static final class Idle {
-        static final UsageService USAGE =
-                open(Path.of("target", "idle-usage"), new LocalCalls("node-1"), InstantSource.system());
+        static final UsageService USAGE = open(
+                Path.of(
+                        "target",
+                        "idle-usage",
+                        Long.toString(ProcessHandle.current().pid())),
+                new LocalCalls("node-1"),
+                InstantSource.system());
     }
 
     public static ClusterUsage open(Path folder, NodeCalls calls, InstantSource clock) {

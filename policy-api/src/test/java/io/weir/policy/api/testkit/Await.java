@@ -9,17 +9,21 @@ import java.util.function.Supplier;
 /** Waiting on a condition, with a bound. */
 public final class Await {
     private static final Duration BOUND = Duration.ofSeconds(90);
+    private static final long BRIEF_MILLIS = 5;
+    private static final long MAX_PAUSE_MILLIS = 100;
 
     private Await() {}
 
     /** Fails with {@code what} when the condition does not come true within 90 s: a machine may be busy with other things. */
     public static void until(Supplier<String> what, BooleanSupplier condition) {
-        long end = System.nanoTime() + BOUND.toNanos();
+        long start = System.nanoTime();
         while (!condition.getAsBoolean()) {
-            if (System.nanoTime() - end > 0) {
+            Duration waited = Duration.ofNanos(System.nanoTime() - start);
+            if (waited.compareTo(BOUND) > 0) {
                 throw new AssertionError("not within " + BOUND.toSeconds() + " s: " + what.get());
             }
-            briefly();
+            // Frequent polling would take the CPU from what is awaited.
+            sleep(Math.max(BRIEF_MILLIS, Math.min(MAX_PAUSE_MILLIS, waited.toMillis() / 32)));
         }
     }
 
@@ -42,8 +46,13 @@ public final class Await {
 
     /** A few milliseconds, between two looks at something outside this process. */
     public static void briefly() {
+        sleep(BRIEF_MILLIS);
+    }
+
+    /** For tests in which time itself must pass. */
+    public static void sleep(long millis) {
         try {
-            Thread.sleep(5);
+            Thread.sleep(millis);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new AssertionError("interrupted while waiting", e);

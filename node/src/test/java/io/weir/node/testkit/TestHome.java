@@ -1,0 +1,119 @@
+package io.weir.node.testkit;
+
+import java.io.BufferedOutputStream;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.jar.JarEntry;
+import java.util.jar.JarOutputStream;
+import java.util.stream.Stream;
+import java.util.zip.Deflater;
+
+/**
+ * An installation of the classes under test: {@code jvm/}, {@code examples/}, jars, and the class data archive that halves the
+ * start of a node. The first test JVM that needs it makes it for all.
+ */
+final class TestHome {
+    static final Path FOLDER = Path.of("target/test-home").toAbsolutePath();
+    static final String ARCHIVE_FLAG = "-XX:SharedArchiveFile=" + FOLDER.resolve("classes.jsa");
+
+    /** Optimizing would take half the CPU of a process that lives for seconds. */
+    static final String JIT_FLAG = "-XX:TieredStopAtLevel=1";
+
+    private static final List<Path> SOURCES = Stream.of(
+                    System.getProperty("java.class.path").split(File.pathSeparator))
+            .map(entry -> Path.of(entry).toAbsolutePath())
+            .filter(Files::exists)
+            .toList();
+    private static final Path FLAGS = Path.of("src/main/dist/jvm");
+    private static final Path EXAMPLE = Path.of("../examples/weir.yaml");
+
+    static {
+        ForkLock.holding("test-home", TestHome::update);
+    }
+
+    private TestHome() {}
+
+    /** The command that runs {@code weir ARGUMENTS...} with the JVM flags of a role, and one more. */
+    static ProcessBuilder command(String role, String flag, List<String> arguments) {
+        List<String> command = new ArrayList<>(List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "@" + FOLDER.resolve("jvm/" + role + ".args"),
+                JIT_FLAG,
+                flag,
+                "-Dweir.home=" + FOLDER,
+                "io.weir.node.app.Main"));
+        command.addAll(arguments);
+        ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
+        List<String> jars = SOURCES.stream().map(entry -> jar(entry).toString()).toList();
+        builder.environment().put("CLASSPATH", String.join(File.pathSeparator, jars));
+        // For the nodes of a demo.
+        builder.environment().put("WEIR_JAVA_OPTS", JIT_FLAG);
+        return builder;
+    }
+
+    /** The JVM archives classes only from jars. */
+    private static Path jar(Path entry) {
+        return Files.isDirectory(entry) ? FOLDER.resolve("lib/" + SOURCES.indexOf(entry) + ".jar") : entry;
+    }
+
+    private static void update() throws IOException {
+        Path stamp = FOLDER.resolve("stamp");
+        String current = fingerprint();
+        if (Files.exists(stamp) && Files.readString(stamp).equals(current)) {
+            return;
+        }
+        for (String folder : List.of("jvm", "examples", "lib")) {
+            Files.createDirectories(FOLDER.resolve(folder));
+        }
+        for (Path file : files(FLAGS)) {
+            Files.write(FOLDER.resolve("jvm").resolve(file.getFileName()), Files.readAllBytes(file));
+        }
+        Files.write(FOLDER.resolve("examples/weir.yaml"), Files.readAllBytes(EXAMPLE));
+        for (Path entry : SOURCES) {
+            if (Files.isDirectory(entry)) {
+                pack(entry);
+            }
+        }
+        Path archive = FOLDER.resolve("classes.jsa");
+        Path log = FOLDER.resolve("prepare.log");
+        Files.deleteIfExists(archive);
+        // If this fails, nodes only start more slowly.
+        command("node", "-XX:ArchiveClassesAtExit=" + archive, List.of("prepare"))
+                .redirectOutput(log.toFile())
+                .start()
+                .onExit()
+                .join();
+        Files.writeString(stamp, current);
+    }
+
+    private static String fingerprint() throws IOException {
+        StringBuilder all = new StringBuilder(Runtime.version().toString());
+        for (Path entry :
+                Stream.concat(SOURCES.stream(), Stream.of(FLAGS, EXAMPLE)).toList()) {
+            for (Path file : files(entry)) {
+                all.append(file).append(Files.getLastModifiedTime(file).toMillis());
+            }
+        }
+        return Hashes.sha256(all.toString());
+    }
+
+    private static void pack(Path folder) throws IOException {
+        try (JarOutputStream jar = new JarOutputStream(new BufferedOutputStream(Files.newOutputStream(jar(folder))))) {
+            jar.setLevel(Deflater.NO_COMPRESSION);
+            for (Path file : files(folder)) {
+                jar.putNextEntry(new JarEntry(folder.relativize(file).toString()));
+                Files.copy(file, jar);
+            }
+        }
+    }
+
+    private static List<Path> files(Path root) throws IOException {
+        try (Stream<Path> all = Files.walk(root)) {
+            return all.filter(Files::isRegularFile).sorted().toList();
+        }
+    }
+}
