@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.weir.node.testkit.ProcessCluster;
 import io.weir.node.testkit.TestBackend;
+import io.weir.node.testkit.Turns;
 import io.weir.node.testkit.VersionedOrigin;
 import io.weir.node.testkit.WireClient;
 import io.weir.node.testkit.WireMessage;
 import io.weir.policy.api.testkit.Await;
+import io.weir.policy.api.testkit.Scale;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -26,14 +28,17 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Three nodes as real processes with one cache, on disk as well. {@code -Dweir.rounds=N} purges more often,
- * {@code -Dweir.seed=N} chooses the same again.
+ * Three nodes as real processes with one cache, on disk as well. {@code -Dweir.seed=N} chooses the same again.
  */
 class ProcessCacheTest {
     private static final int NODES = 3;
     private static final int CLIENTS = 300;
     private static final int KEYS_IN_A_ROW = 20;
-    private static final int ROUNDS = Integer.getInteger("weir.rounds", 40);
+    /** The first response to a path with this end stops half way. */
+    private static final String HALTING = "/halting";
+
+    private static final String HALF = "0123456789abcdef".repeat(16 * 1024);
+    private static final int ROUNDS = Scale.of(24, 400);
 
     /** Nodes do without one that is silent for 3 s. Where a machine stood still for so long that is right, and proves nothing. */
     private static final long PATIENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(2_500);
@@ -74,10 +79,19 @@ class ProcessCacheTest {
         cold = TestBackend.playing(connection -> {
             while (true) {
                 WireMessage request = connection.request();
-                gate.await();
+                CountDownLatch held = gate;
                 String body = "of " + request.target();
-                connection.write("HTTP/1.1 200 OK\r\nCache-Control: max-age=600\r\nContent-Length: " + body.length()
-                        + "\r\n\r\n" + body);
+                String response = "HTTP/1.1 200 OK\r\nCache-Control: max-age=600\r\nETag: \"e\"\r\nContent-Length: ";
+                if (request.target().endsWith(HALTING)) {
+                    connection.write(response + 2 * HALF.length() + "\r\n\r\n" + HALF);
+                    if (asked(request.target()).size() == 1) {
+                        held.await();
+                    }
+                    connection.write(HALF);
+                } else {
+                    held.await();
+                    connection.write(response + body.length() + "\r\n\r\n" + body);
+                }
             }
         });
         versioned = new VersionedOrigin(PurgeRounds.OFTEN, PurgeRounds.ONCE);
@@ -140,10 +154,39 @@ class ProcessCacheTest {
     }
 
     @Test
+    void clientsThatHaveReadAPartGetTheRestWhenTheNodeThatFetchesIsFrozen() {
+        awaitOneCache();
+        String path = coldPath() + HALTING;
+        try (Turns turns = new Turns();
+                Crowd crowd = new Crowd(path)) {
+            crowd.ask();
+            for (WireClient client : crowd.clients) {
+                assertThat(client.head().status()).isEqualTo(200);
+                assertThat(client.bytes(HALF.length()).equals(HALF)).isTrue();
+            }
+            int fetching = Integer.parseInt(asked(path).get(0).field("X-Node").orElseThrow());
+            cluster.signal(fetching, "STOP");
+            try {
+                for (int i = 0; i < CLIENTS; i++) {
+                    if (i % NODES != fetching) {
+                        assertThat(crowd.clients.get(i).bytes(HALF.length()).equals(HALF))
+                                .isTrue();
+                    }
+                }
+                turns.assertCount(2, asked(path).size());
+            } finally {
+                cluster.signal(fetching, "CONT");
+                gate.countDown();
+                cluster.awaitReady(fetching);
+            }
+        }
+    }
+
+    @Test
     void noNodeGivesWhatWasPurgedOnceTheResponseHasComeThroughKillsAndRestarts() {
         long seed = Long.getLong("weir.seed", System.nanoTime());
         assertThat(new PurgeRounds(cluster, versioned, seed).run(ROUNDS))
-                .as("-Dweir.rounds=" + ROUNDS + " -Dweir.seed=" + seed)
+                .as("-Dweir.seed=" + seed)
                 .isEmpty();
     }
 

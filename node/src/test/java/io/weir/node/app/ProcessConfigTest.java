@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.node.testkit.ProcessCluster;
 import io.weir.policy.api.testkit.Await;
+import io.weir.policy.api.testkit.Scale;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -21,12 +22,12 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Three nodes as real processes whose configuration is changed through any of them, one change after the other, while they are restarted,
- * killed and frozen. {@code -Dweir.rounds=N} goes on longer, {@code -Dweir.seed=N} chooses the same again.
+ * killed and frozen. {@code -Dweir.seed=N} chooses another order.
  */
 class ProcessConfigTest {
     private static final int NODES = 3;
-    private static final int ROUNDS = Integer.getInteger("weir.rounds", 6);
-    private static final int CHANGES_IN_A_ROUND = 40;
+    private static final int ROUNDS = Scale.of(3, 24);
+    private static final int CHANGES_IN_A_ROUND = Scale.of(16, 40);
     private static final String DOCUMENT =
             """
             weir: 1

@@ -1,6 +1,7 @@
 package io.weir.node.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertAll;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -29,6 +30,9 @@ import org.junit.jupiter.api.io.TempDir;
 /** An operator's visit to the dashboard of a real node, in Chromium. */
 final class ProcessDashboardTest {
     private static final String HOSTILE = "<script>alert(1)</script>";
+    /** {@code -Dweir.pictures} saves each page in {@code target/dashboard}. */
+    private static final boolean PICTURES = Boolean.getBoolean("weir.pictures");
+
     private static final String SELECT_ALL = "\uE009a\uE000";
     private static final String CONFIGURATION =
             """
@@ -67,6 +71,7 @@ final class ProcessDashboardTest {
 
     private ProcessCluster cluster;
     private Chromium browser;
+    private String group = "";
     private final List<AutoCloseable> running = new ArrayList<>(List.of(steady, doomed, billing));
     private final List<String> flaws = new ArrayList<>();
 
@@ -90,21 +95,21 @@ final class ProcessDashboardTest {
     void operatorFindsWhatIsWrong() throws Exception {
         signsInOnce();
         sendTraffic();
-        seesAnEndpointDie();
-        findsTheBackendThatFailsForOneCustomerInThreeClicks();
-        commentsResolvesAndMutes();
-        String group = browser.run("return location.hash").asText();
-        seesRejectionsApart();
-        breaksUsageDown();
-        explainsARequest();
-        drainsAndWeighs();
-        createsAConsumer();
-        editsAppliesAndRestores();
-        uploadsACertificateAndFindsItAudited();
-        listsManyRoutesAndEndpoints();
-        viewerOnlyReadsUntilRevoked(group);
-        noticesThatTheNodeIsGone();
-        assertThat(flaws).isEmpty();
+        assertAll(
+                this::seesAnEndpointDie,
+                this::findsTheBackendThatFailsForOneCustomerInThreeClicks,
+                this::commentsResolvesAndMutes,
+                this::seesRejectionsApart,
+                this::breaksUsageDown,
+                this::explainsARequest,
+                this::drainsAndWeighs,
+                this::createsAConsumer,
+                this::editsAppliesAndRestores,
+                this::uploadsACertificateAndFindsItAudited,
+                this::listsManyRoutesAndEndpoints,
+                this::viewerOnlyReadsUntilRevoked,
+                this::noticesThatTheNodeIsGone,
+                () -> assertThat(flaws).isEmpty());
     }
 
     private void signsInOnce() throws IOException {
@@ -156,6 +161,7 @@ final class ProcessDashboardTest {
         press("Mute…");
         press("Mute");
         browser.awaitText("Muted until");
+        group = browser.run("return location.hash").asText();
     }
 
     private void seesRejectionsApart() {
@@ -320,7 +326,7 @@ final class ProcessDashboardTest {
         }
     }
 
-    private void viewerOnlyReadsUntilRevoked(String group) throws IOException {
+    private void viewerOnlyReadsUntilRevoked() throws IOException {
         JsonNode issued = new ObjectMapper()
                 .readTree(cluster.post(0, "/v1/tokens", "{\"name\":\"ann\",\"role\":\"viewer\"}", cluster.token())
                         .body());
@@ -347,14 +353,16 @@ final class ProcessDashboardTest {
         browser.awaitText("Offline", "may be out of date");
     }
 
-    /** Checks the current page in three looks, and saves a picture of each. */
+    /** Checks the current page in three looks. */
     private void inspect(String name) throws IOException {
         Await.until(browser::text, () -> !browser.text().contains("Loading…"));
         Path pictures = Files.createDirectories(Path.of("target", "dashboard"));
         for (String look : List.of("phone", "dark", "light")) {
             boolean phone = look.equals("phone");
             browser.emulate(phone ? 375 : 1360, phone ? 2000 : 1000, phone ? "light" : look);
-            Files.write(pictures.resolve(name + "-" + look + ".png"), browser.screenshot());
+            if (PICTURES) {
+                Files.write(pictures.resolve(name + "-" + look + ".png"), browser.screenshot());
+            }
             browser.accessibilityViolations().forEach(violation -> flaws.add(name + ", " + look + ": " + violation));
             if (browser.run("return document.documentElement.scrollWidth > innerWidth")
                     .asBoolean()) {

@@ -9,6 +9,7 @@ import io.weir.node.testkit.RetryingClients;
 import io.weir.policy.api.testkit.Await;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -73,7 +74,7 @@ class ProcessDayTest {
     /** One node loses its data directory meanwhile, another one gets an old copy of its own back. */
     private void updateOneAfterTheOther(ProcessCluster cluster, Path old) throws IOException {
         for (int node = 0; node < NODES; node++) {
-            cluster.node(node).terminate();
+            assertThat(cluster.node(node).terminate()).as("exit status").isZero();
             Path data = folder.resolve("node-" + node);
             if (node > 0) {
                 delete(data);
@@ -99,8 +100,16 @@ class ProcessDayTest {
         cluster.node(1).kill();
         Await.until(() -> "it is told that the majority is gone", () -> log(cluster, 2)
                 .contains("node-2 cannot reach a majority"));
-        cluster.startAgain(1);
+        Await.until(
+                () -> "it knows that it is alone",
+                () -> cluster.get(2, "/v1/cluster").replace(" ", "").contains("\"isolated\":true"));
+        HttpResponse<String> refused = cluster.tryPut(2, DOCUMENT.replace("@CHANGE@", "refused"));
+        assertThat(refused.statusCode()).as(refused.body()).isEqualTo(503);
+        assertThat(refused.body()).contains("cannot reach a majority of the cluster. Nothing was changed.");
+        assertThat(cluster.isReady(2)).as("it takes traffic").isTrue();
+        cluster.startUnready(1);
         cluster.startAgain(0);
+        cluster.awaitReady(1);
         change(cluster, 0);
         awaitAgreement(cluster);
     }
@@ -130,9 +139,16 @@ class ProcessDayTest {
         awaitAgreement(cluster);
     }
 
+    /** Two of three go on with the newest configuration, also without the first seed. */
     private void endAllAtOnce(ProcessCluster cluster) {
         IntStream.range(0, NODES).parallel().forEach(node -> cluster.node(node).kill());
-        cluster.startAll();
+        cluster.startUnready(2);
+        cluster.startAgain(1);
+        cluster.awaitReady(2);
+        assertThat(List.of(served(cluster.dataPort(1)), served(cluster.dataPort(2))))
+                .containsOnly(Integer.toString(changes));
+        change(cluster, 1);
+        cluster.startAgain(0);
         awaitAgreement(cluster);
     }
 

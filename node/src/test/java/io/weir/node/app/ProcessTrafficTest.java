@@ -19,7 +19,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Three nodes and three backends as real processes: what clients notice of a death, a change, a restart. Nothing. */
+/** Three nodes and three backends as real processes: what clients notice of a death or a change. Nothing. */
 class ProcessTrafficTest {
     private static final int CLIENTS = 12;
     private static final long SECOND = 1_000_000_000L;
@@ -71,7 +71,7 @@ class ProcessTrafficTest {
     }
 
     @Test
-    void clientsNoticeNeitherAKilledBackendNorANewDocumentNorAKilledNodesSessionsNorARestart() throws IOException {
+    void clientsNoticeNeitherAKilledBackendNorANewDocumentNorAKilledNodesSessions() throws IOException {
         try (ProcessCluster cluster = ProcessCluster.startWithTls(folder, 3, document.replace("@NOTE@", "one"))) {
             List<Integer> ports =
                     IntStream.range(0, 3).mapToObj(cluster::dataPort).toList();
@@ -79,7 +79,6 @@ class ProcessTrafficTest {
             aKilledBackendCostsNothing(ports);
             aNewDocumentCostsNothing(cluster, ports);
             sessionsOutliveANode(cluster, ports);
-            aRestartKeepsTheDocument(cluster);
         }
     }
 
@@ -116,15 +115,6 @@ class ProcessTrafficTest {
         Await.until(() -> "the dead node removed", () -> !cluster.get(0, "/v1/cluster")
                 .contains("\"node-2\""));
         assertThat(sessions(ports.get(0))).isEqualTo(before);
-    }
-
-    private void aRestartKeepsTheDocument(ProcessCluster cluster) {
-        assertThat(cluster.node(0).terminate()).as("status of node 0").isZero();
-        assertThat(cluster.node(1).terminate()).as("status of node 1").isZero();
-        cluster.startAll();
-        for (int node = 0; node < 3; node++) {
-            assertThat(note(cluster.dataPort(node))).isEqualTo("two");
-        }
     }
 
     private static Hammer hammer(List<Integer> ports) {

@@ -11,6 +11,7 @@ import io.weir.node.testkit.TestExchange;
 import io.weir.node.testkit.TestHead;
 import io.weir.node.testkit.WireMessage;
 import io.weir.policy.api.Filter.Outcome;
+import io.weir.policy.api.testkit.Scale;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -23,7 +24,7 @@ import org.junit.jupiter.api.Test;
 
 /** Whatever stands in the fields of signed requests: nothing escapes, and nobody is let in. */
 final class SignedRequestsFuzzTest {
-    private static final int ROUNDS = 30_000;
+    private static final int ROUNDS = Scale.of(5_000, 300_000);
     private static final String ALPHABET = "abz019\"\\:;=,()?@% \t*-._/+{}[]<>!#$&'|~\u00e4\u0000";
     private static final List<String> PIECES = List.of(
             "sig1=",

@@ -11,6 +11,7 @@ import io.weir.node.testkit.WireClient;
 import io.weir.node.testkit.WireMessage;
 import io.weir.policy.api.Caches.Purge;
 import io.weir.policy.api.testkit.Await;
+import io.weir.policy.api.testkit.Scale;
 import io.weir.policy.cache.CacheStores;
 import io.weir.policy.cache.PeerCacheServer;
 import java.nio.file.Path;
@@ -34,8 +35,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Three members in one process, with gateways and caches, over real sockets. */
 final class ClusterPeersTest {
-    private static final int ROUNDS = Integer.getInteger("weir.purge.rounds", 10);
-    private static final int RESTART_EVERY = Integer.getInteger("weir.purge.restart", 8);
+    private static final int ROUNDS = Scale.of(10, 100);
+    private static final int RESTART_EVERY = 8;
 
     @TempDir
     private Path directory;
@@ -127,7 +128,7 @@ final class ClusterPeersTest {
 
     @Test
     void whatIsPurgedIsGoneOnAllMembersWhenTheReplyComes() throws Exception {
-        long seed = Long.getLong("weir.purge.seed", System.nanoTime());
+        long seed = Long.getLong("weir.seed", System.nanoTime());
         Random random = new Random(seed);
         AtomicInteger version = new AtomicInteger();
         try (TestBackend backend = TestBackend.answering(request -> answer(Integer.toString(version.get())))) {

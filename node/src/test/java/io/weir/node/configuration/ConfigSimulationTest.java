@@ -6,6 +6,7 @@ import io.weir.node.configuration.ConfigRound.Action;
 import io.weir.node.configuration.ConfigRound.Phase;
 import io.weir.node.configuration.ConfigRound.Step;
 import io.weir.node.configuration.RevisionLedger.Recovery;
+import io.weir.policy.api.testkit.Scale;
 import io.weir.protocol.cluster.ConfigMark;
 import io.weir.protocol.cluster.ConfigWriterMessage.Report;
 import io.weir.protocol.cluster.ConfigWriterMessage.Verdict;
@@ -20,7 +21,7 @@ import org.junit.jupiter.api.Test;
 
 /** Rounds and recovery with members that crash, return and lose messages, in any order that a seed gives. */
 class ConfigSimulationTest {
-    private static final int SCHEDULES = 20_000;
+    private static final int SCHEDULES = Scale.of(4_000, 100_000);
     private static final int STEPS = 60;
 
     @Test

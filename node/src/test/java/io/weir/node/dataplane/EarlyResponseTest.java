@@ -13,6 +13,7 @@ import io.weir.node.testkit.TestCertificates;
 import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.WireClient;
 import io.weir.node.testkit.WireMessage;
+import io.weir.policy.api.testkit.Scale;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 @ExtendWith(NoLeaks.class)
 final class EarlyResponseTest {
     private static final TestCa CA = TestCa.root("early");
-    private static final int ROUNDS = 4;
+    private static final int ROUNDS = Scale.of(2, 12);
     private static final int SIZE = 8_000_000;
     private static final String UPLOAD =
             "POST / HTTP/1.1\r\nHost: localhost\r\nContent-Length: " + SIZE + "\r\n\r\n" + "x".repeat(SIZE);

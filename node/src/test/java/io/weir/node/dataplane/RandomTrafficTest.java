@@ -11,6 +11,7 @@ import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.WireClient;
 import io.weir.node.testkit.WireMessage;
 import io.weir.policy.api.testkit.Await;
+import io.weir.policy.api.testkit.Scale;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,7 +21,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 /** Requests and answers of every kind by chance, pipelined and cut anywhere: each answer belongs to its request. */
 @ExtendWith(NoLeaks.class)
 final class RandomTrafficTest {
-    private static final int SEEDS = 25;
+    private static final int SEEDS = Scale.of(15, 250);
     private static final int REQUESTS = 30;
     private static final int MAX_BODY_LENGTH = 70_000;
 

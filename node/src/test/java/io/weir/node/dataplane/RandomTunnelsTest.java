@@ -11,6 +11,7 @@ import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.WebSocketBackend;
 import io.weir.node.testkit.WireClient;
 import io.weir.policy.api.testkit.Await;
+import io.weir.policy.api.testkit.Scale;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -22,7 +23,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Whatever bytes go through a WebSocket, cut wherever, come out as they were, in every pairing; and nothing is left behind. */
 @ExtendWith(NoLeaks.class)
 final class RandomTunnelsTest {
-    private static final int ROUNDS = 40;
+    private static final int ROUNDS = Scale.of(20, 400);
     /** Less than the windows that the clients here open. */
     private static final int MAX = 60_000;
 

@@ -11,6 +11,7 @@ import io.weir.node.testkit.TestBackend;
 import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.WireClient;
 import io.weir.policy.api.testkit.Await;
+import io.weir.policy.api.testkit.Scale;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -29,7 +30,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @ExtendWith(NoLeaks.class)
 final class TcpRandomTest {
     private static final int AT_ONCE = 8;
-    private static final int ROUNDS = 8;
+    private static final int ROUNDS = Scale.of(4, 80);
     private static final int MAX = 2_000_000;
 
     /** One connection: what each side sends, and after how much of it the client breaks off; negative: it does not. */

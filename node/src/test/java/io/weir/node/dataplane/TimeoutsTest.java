@@ -196,11 +196,12 @@ final class TimeoutsTest {
             CompletableFuture<Void> dripping = CompletableFuture.runAsync(() -> drip(client));
             WireMessage response = client.answer();
             assertThat(response.status() + " " + response.problem()).isEqualTo("408 request-timeout");
+            client.close();
             dripping.join();
         }
     }
 
-    /** A field every now and then, far more often than the time for a head, until the other side closes. */
+    /** A field every now and then, far more often than the time for a head, until the connection is closed. */
     private static void drip(WireClient client) {
         try {
             for (int i = 0; i < 400; i++) {

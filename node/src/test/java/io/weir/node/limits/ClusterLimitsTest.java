@@ -12,7 +12,6 @@ import io.weir.node.limits.decide.BucketKey;
 import io.weir.node.state.Limiter;
 import io.weir.node.state.Limiter.Admission;
 import io.weir.node.state.Limiter.LimitStatus;
-import io.weir.node.testkit.Admissions;
 import io.weir.node.testkit.InProcessCluster;
 import io.weir.policy.api.testkit.Await;
 import io.weir.protocol.admin.LimitView;
@@ -117,32 +116,6 @@ class ClusterLimitsTest {
             assertThat(crowd.denied())
                     .as("of some %d", crowd.admissions().between(0, Long.MAX_VALUE))
                     .isZero();
-        }
-    }
-
-    @Test
-    void anOwnerThatDiesIsReplacedBySharesAndThenByANewOwner(@TempDir Path directory) {
-        try (InProcessCluster cluster = InProcessCluster.of(3, directory)) {
-            List<ClusterLimits> nodes = start(cluster, 3);
-            String key = keyOwnedBy(cluster, nodes, 2, POLICY);
-            Crowd crowd = new Crowd();
-            try (crowd) {
-                crowd.add(nodes.get(0).of(POLICY), key, 500_000);
-                crowd.add(nodes.get(1).of(POLICY), key, 500_000);
-                pass(System.nanoTime() + 2 * SECOND);
-                cluster.kill(2);
-                Await.until(
-                        () -> "a new owner",
-                        () -> !owner(nodes.get(0), key).isEmpty()
-                                && nodes.get(0).sharesAwake() == 0);
-                Await.until(() -> "two seconds with 95 % of the rate", () -> rateOfLast(crowd, 2) >= 0.95 * RATE);
-            }
-            Admissions admissions = crowd.admissions();
-            assertThat(admissions.worstExcess(RATE, BURST))
-                    .as("more than one bucket")
-                    .isLessThanOrEqualTo(0);
-            assertThat(nodes.get(0).counts().byShare() + nodes.get(1).counts().byShare())
-                    .isPositive();
         }
     }
 

@@ -142,8 +142,8 @@ final class LimitPoliciesOverThreeNodesTest {
                     .findFirst()
                     .orElseThrow();
             nodes.gateways.remove(owner).close();
-            nodes.cluster.kill(owner);
-            // The patient failure detector of tests can take longer than a request waits.
+            nodes.cluster.killSlowly(owner);
+            // The removal can take longer than a request waits.
             Await.until(
                     () -> "the removal",
                     () -> Cluster.get(nodes.cluster.system(0)).state().members().size() == 2);
@@ -193,7 +193,7 @@ final class LimitPoliciesOverThreeNodesTest {
             now.set(Instant.parse("2027-03-31T22:00:00Z"));
             assertThat(nodes.admitted(15)).as("April in Zurich").isEqualTo(15);
             nodes.gateways.remove(2).close();
-            nodes.cluster.kill(2);
+            nodes.cluster.killSlowly(2);
             assertThat(nodes.admitted(10)).as("without one node").isEqualTo(7);
         }
     }

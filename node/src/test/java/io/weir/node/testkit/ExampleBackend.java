@@ -18,6 +18,7 @@ public final class ExampleBackend implements AutoCloseable {
     public ExampleBackend(String... arguments) {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        command.addAll(List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));
         command.addAll(List.of(arguments));
         try {
             process = new ProcessBuilder(command)

@@ -7,7 +7,7 @@ import io.weir.config.formation.NodeSettings;
 import io.weir.config.formation.NodeSettings.Profile;
 import io.weir.config.formation.NodeSettings.Transport;
 import io.weir.config.model.HostPort;
-import io.weir.node.control.membership.Membership;
+import io.weir.node.membership.Membership;
 import io.weir.policy.api.testkit.Await;
 import java.nio.file.Path;
 import java.time.Duration;

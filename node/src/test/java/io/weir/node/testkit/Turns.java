@@ -1,5 +1,8 @@
 package io.weir.node.testkit;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -33,9 +36,10 @@ public final class Turns implements AutoCloseable {
         }
     }
 
-    /** Whether it has never waited for half a second since this was made. */
-    public boolean regular() {
-        return longest.get() < 500_000_000L;
+    /** Skips the test if the count differs after this process has stood still for half a second. */
+    public void assertCount(int expected, int actual) {
+        assumeTrue(actual == expected || longest.get() < 500_000_000L, "the machine stood still for half a second");
+        assertThat(actual).isEqualTo(expected);
     }
 
     @Override

@@ -184,9 +184,7 @@ final class CacheThroughDeathsTest {
                 assertEquals(HALF, client.answer().body());
                 client.close();
             }
-            assertTrue(
-                    backend.requests().size() == 1 || !turns.regular(),
-                    () -> backend.requests().size() + " requests");
+            turns.assertCount(1, backend.requests().size());
         }
     }
 
@@ -214,7 +212,7 @@ final class CacheThroughDeathsTest {
                 reader.close();
             }
             fetching.close();
-            assertTrue(backend.requests().size() == 1 || !turns.regular());
+            turns.assertCount(1, backend.requests().size());
         }
     }
 

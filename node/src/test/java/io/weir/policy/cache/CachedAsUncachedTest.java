@@ -9,6 +9,7 @@ import io.weir.node.testkit.TestBackend;
 import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.WireClient;
 import io.weir.node.testkit.WireMessage;
+import io.weir.policy.api.testkit.Scale;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -20,11 +21,10 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Random routes with random policies: whoever asks a gateway with a cache gets what one without gives, whoever asked before, whatever
- * the rules were then, through whatever version it was changed. {@code -Dweir.seed=N} repeats a run, {@code -Dweir.rounds=N} makes more
- * of them.
+ * the rules were then, through whatever version it was changed. {@code -Dweir.seed=N} repeats a run.
  */
 final class CachedAsUncachedTest {
-    private static final int ROUNDS = 60;
+    private static final int ROUNDS = Scale.of(20, 600);
     private static final int REQUESTS = 60;
     private static final Pattern CACHE = Pattern.compile("\\[ store, ");
     private static final List<String> HEADERS = List.of("X-A", "X-B", "X-C");
@@ -183,7 +183,7 @@ final class CachedAsUncachedTest {
     @Test
     void aCacheChangesNoResponse() {
         long seed = Long.getLong("weir.seed", 20_261_223L);
-        int rounds = Integer.getInteger("weir.rounds", ROUNDS);
+        int rounds = ROUNDS;
         String empty = "weir: 1\nlisteners: [ { name: public, address: 127.0.0.1:0 } ]\n";
         int hits = 0;
         int valid = 0;

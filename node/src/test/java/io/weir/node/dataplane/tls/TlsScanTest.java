@@ -163,7 +163,9 @@ class TlsScanTest {
     @EnumSource(TlsEngine.class)
     void http2IsChosenWhateverTheClientLikesBetter(TlsEngine engine) {
         for (String offered : new String[] {"h2,http/1.1", "http/1.1,h2"}) {
-            assertThat(scan(engine, "public", "-alpn " + offered, "").output()).contains("ALPN protocol: h2");
+            assertThat(scan(engine, "public", "-alpn " + offered, OpensslClient.GET)
+                            .output())
+                    .contains("ALPN protocol: h2");
         }
     }
 

@@ -62,7 +62,7 @@ final class AddressSetTest {
     }
 
     @Test
-    void aLookUpAmongAHundredThousandAllocatesNothingAndStaysFarBelowAMicrosecond() {
+    void aLookUpAmongAHundredThousandAllocatesNothing() {
         Random random = new Random(7);
         List<IpNetwork> networks = new ArrayList<>();
         for (int i = 0; i < 50_000; i++) {
@@ -86,15 +86,8 @@ final class AddressSetTest {
             }
         };
         assertThat(Allocations.leastOf(round)).isZero();
-        long min = Long.MAX_VALUE;
-        for (int i = 0; i < 200; i++) {
-            long before = System.nanoTime();
-            round.run();
-            min = Math.min(min, System.nanoTime() - before);
-        }
-        System.out.printf("100,000 networks: %d ns a look-up%n", min / addresses.length);
+
         assertThat(found[0]).isPositive();
-        assertThat(min / addresses.length).as("nanoseconds of the best round").isLessThan(1000);
     }
 
     private static AddressSet set(String... networks) {

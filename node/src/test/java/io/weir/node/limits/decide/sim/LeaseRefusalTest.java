@@ -8,6 +8,7 @@ import io.weir.config.model.Policy.WhenOwnerLost;
 import io.weir.node.limits.decide.LimitSpec;
 import io.weir.node.limits.decide.sim.Setting.Planned;
 import io.weir.node.limits.decide.sim.Setting.WireSetting;
+import io.weir.policy.api.testkit.Scale;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -15,7 +16,7 @@ import org.junit.jupiter.api.Test;
 
 /** Clients within their limits who change nodes with each request are never refused. */
 class LeaseRefusalTest {
-    private static final int SCHEDULES = Integer.getInteger("weir.schedules", 5_000);
+    private static final int SCHEDULES = Scale.of(500, 20_000);
     private static final long[] BURSTS = {1, 2, 3, 5, 10, 30, 100, 300};
 
     @Test

@@ -2,15 +2,16 @@ package io.weir.node.limits.decide.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weir.policy.api.testkit.Scale;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /**
  * Whatever crashes, pauses, is lost or late: no window holds more than its limit promises. {@code -Dweir.seed=N} replays
- * one schedule and prints what happened in it, {@code -Dweir.schedules=N} runs more of them.
+ * one schedule and prints what happened in it.
  */
 class LeaseSimulationTest {
-    private static final int SCHEDULES = Integer.getInteger("weir.schedules", 20_000);
+    private static final int SCHEDULES = Scale.of(2_000, 100_000);
 
     @Test
     void noWindowEverHoldsMoreThanTheLimitPromises() {

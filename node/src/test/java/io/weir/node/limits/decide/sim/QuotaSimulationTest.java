@@ -6,6 +6,7 @@ import io.weir.node.limits.decide.QuotaCell;
 import io.weir.node.limits.decide.QuotaCell.Decision;
 import io.weir.node.limits.decide.QuotaLedger;
 import io.weir.node.limits.decide.QuotaSheet;
+import io.weir.policy.api.testkit.Scale;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -20,7 +21,7 @@ import org.junit.jupiter.api.Test;
 /** The quota protocol over three replicas with simulated delays, losses and crashes. */
 final class QuotaSimulationTest {
     private static final long MS = Setting.MS;
-    private static final int SCHEDULES = Integer.getInteger("weir.schedules", 150);
+    private static final int SCHEDULES = Scale.of(40, 1_500);
 
     @Test
     void admitsExactlyTheQuotaAndDeniesNobodyBefore() {

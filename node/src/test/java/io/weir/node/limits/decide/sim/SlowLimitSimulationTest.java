@@ -7,6 +7,7 @@ import io.weir.node.limits.decide.BucketKey;
 import io.weir.node.limits.decide.LimitSpec;
 import io.weir.node.limits.decide.sim.Setting.Planned;
 import io.weir.node.limits.decide.sim.Setting.WireSetting;
+import io.weir.policy.api.testkit.Scale;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -20,7 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Slow limits across crashes: clients get what they had left, and no more. {@link World} checks each admission. */
 final class SlowLimitSimulationTest {
     private static final long SECOND = Setting.SECOND;
-    private static final int SCHEDULES = Integer.getInteger("weir.schedules", 1_000);
+    private static final int SCHEDULES = Scale.of(200, 10_000);
 
     private static LimitSpec daily(long burst) {
         return new LimitSpec("sim", burst / 86_400.0, burst, Policy.WhenOwnerLost.SHARE);

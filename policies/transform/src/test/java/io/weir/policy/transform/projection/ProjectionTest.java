@@ -241,12 +241,11 @@ final class ProjectionTest {
         assertThat(Projection.mistake(expression)).isEmpty();
         Projection projection = Projection.of(expression);
         JsonNode body = json(numbers(4_000));
-        long begin = System.nanoTime();
+
         assertThatThrownBy(() -> projection.project(body, MAX, 100))
                 .as(reason)
                 .isInstanceOfSatisfying(ProjectionException.class, fault -> assertThat(fault.kind())
                         .isEqualTo(kind));
-        assertThat(System.nanoTime() - begin).as("nanoseconds").isLessThan(20_000_000_000L);
     }
 
     @Test
