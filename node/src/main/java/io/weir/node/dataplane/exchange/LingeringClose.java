@@ -50,7 +50,9 @@ public final class LingeringClose extends ChannelInboundHandlerAdapter {
         channel.pipeline().addFirst(lingering);
         channel.config().setAutoRead(true);
         own.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(sent -> {
-            if (channel.isActive()) {
+            if (channel instanceof DuplexChannel duplex && duplex.isInputShutdown()) {
+                channel.close(); // the client of a tunnel has closed already
+            } else if (channel.isActive()) {
                 lingering.lastNanos = System.nanoTime() + maxNanos;
                 lingering.awaitMore();
                 endOutput(channel, tls);
