@@ -196,12 +196,12 @@ final class TimeoutsTest {
             CompletableFuture<Void> dripping = CompletableFuture.runAsync(() -> drip(client));
             WireMessage response = client.answer();
             assertThat(response.status() + " " + response.problem()).isEqualTo("408 request-timeout");
-            client.close();
+            client.endOutput();
             dripping.join();
         }
     }
 
-    /** A field every now and then, far more often than the time for a head, until the connection is closed. */
+    /** A field every now and then, far more often than the time for a head, until its output is shut down. */
     private static void drip(WireClient client) {
         try {
             for (int i = 0; i < 400; i++) {
