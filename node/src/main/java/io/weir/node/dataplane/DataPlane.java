@@ -98,6 +98,7 @@ public final class DataPlane implements EndpointObservations, Probes {
             loop.start();
             traffic.add(new LoopExchanges(loop, gates, tls.certificates(), maxRequests / settings.loops));
         }
+        traffic.forEach(one -> sockets.onScarcity(one.pools()::closeSomeIdle));
         fronts = new ListenerTlsManager(tls);
         listeners = new ListenerSet(traffic, settings.portOffset, fronts);
         snapshots.onActivate(next -> traffic.forEach(DataPlane::releaseOldRevisions));

@@ -158,6 +158,31 @@ final class NodeOverloadTest {
         }
     }
 
+    @Test
+    void idleConnectionsToEndpointsMakeRoomForClients() {
+        int burst = 6;
+        CountDownLatch arrived = new CountDownLatch(burst);
+        List<WireClient> clients = new ArrayList<>();
+        try (TestBackend backend = TestBackend.playing(connection -> {
+                    connection.request();
+                    arrived.countDown();
+                    arrived.await();
+                    connection.write(TestBackend.ok("ok")).answerAll(request -> TestBackend.ok("ok"));
+                });
+                TestGateway gateway = gateway(new NodeCapacity(16, 100), backend)) {
+            for (int i = 0; i < burst; i++) {
+                clients.add(gateway.client().send(GET));
+            }
+            clients.forEach(client -> assertThat(client.answer().status()).isEqualTo(200));
+            for (int i = 0; i < 5; i++) {
+                clients.add(gateway.client());
+                assertThat(clients.get(burst + i).get("/").status()).isEqualTo(200);
+            }
+            assertThat(gateway.refusals()).isEmpty();
+            clients.forEach(WireClient::close);
+        }
+    }
+
     /** Fails each allocation of an exchange in turn. */
     @EveryTransport
     void aFailedAllocationEndsOneExchangeAndNoLoop(Transport transport) {

@@ -821,6 +821,11 @@ public final class Exchange implements CoreContext, FilterContext.Background {
         }
     }
 
+    /** The status of the response; 0 before it has begun. */
+    public int status() {
+        return record.status;
+    }
+
     public boolean isHttp10() {
         return request.http10();
     }

@@ -31,6 +31,9 @@ import org.jspecify.annotations.Nullable;
 final class Http2ClientStream extends TimerEntry implements ClientStream {
     private static final byte[] VIA = Octets.ascii("Via: 2.0 weir\r\n");
 
+    /** Some clients, such as curl 7.88, discard a response that arrives together with a reset. */
+    private static final long LINGER_NANOS = 500_000_000;
+
     private final Http2ClientConnection connection;
     private final Http2Stream stream;
     private final OutboundQueue out;
@@ -41,6 +44,7 @@ final class Http2ClientStream extends TimerEntry implements ClientStream {
 
     private @Nullable Exchange exchange;
     private boolean unread;
+    private boolean lingers;
     private boolean gone;
     private boolean tunnel;
     private long sentBefore;
@@ -194,6 +198,7 @@ final class Http2ClientStream extends TimerEntry implements ClientStream {
     /** RFC 9113 §8.1: once the response is complete, the client may stop sending the request. */
     @Override
     public void endUnread() {
+        lingers = exchange != null && exchange.status() >= 300;
         exchange = null;
         unread = true;
         request.drop();
@@ -202,6 +207,15 @@ final class Http2ClientStream extends TimerEntry implements ClientStream {
         }
         if (stream.state().localSideOpen()) {
             watchRest();
+        } else {
+            stopRequest();
+        }
+    }
+
+    /** A client that has read an error stops sending by itself, so it gets some time first. */
+    private void stopRequest() {
+        if (lingers) {
+            setDeadline(System.nanoTime() + LINGER_NANOS);
         } else {
             connection.reset(this, Http2Error.NO_ERROR);
         }
@@ -222,7 +236,7 @@ final class Http2ClientStream extends TimerEntry implements ClientStream {
     /** Called when the end of the response has been written. */
     void onResponseSent() {
         if (unread && !gone) {
-            connection.reset(this, Http2Error.NO_ERROR);
+            stopRequest();
         }
     }
 
@@ -284,6 +298,8 @@ final class Http2ClientStream extends TimerEntry implements ClientStream {
         Exchange current = exchange;
         if (current != null) {
             current.onDeadline();
+        } else if (lingers && isResponseSent()) {
+            connection.reset(this, Http2Error.NO_ERROR);
         } else if (out.sent > sentBefore) {
             watchRest();
         } else if (!gone) {

@@ -18,6 +18,8 @@ import io.weir.node.state.EndpointPlan;
 import java.io.IOException;
 import java.net.SocketAddress;
 import java.net.UnixDomainSocketAddress;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,6 +38,7 @@ public final class Sockets {
     private final IoTransport transport;
     private final NetworkMemory memory;
     private final int limit;
+    private final List<Runnable> idleClosers = new CopyOnWriteArrayList<>();
     private final AtomicInteger open = new AtomicInteger();
     private final ChannelFutureListener closed = done -> open.decrementAndGet();
     private volatile long loggedAt = System.nanoTime() - LOG_NANOS;
@@ -74,7 +77,15 @@ public final class Sockets {
         return isBelow(limit - limit / 8);
     }
 
+    /** Registers a way to close idle connections, which is used from three quarters of the limit. Called on any loop. */
+    public void onScarcity(Runnable closeIdle) {
+        idleClosers.add(closeIdle);
+    }
+
     private boolean isBelow(int max) {
+        if (open.get() >= limit - limit / 4) {
+            idleClosers.forEach(Runnable::run);
+        }
         boolean below = open.get() < max;
         if (!below) {
             warn(open.get() + " of " + limit + " are open");

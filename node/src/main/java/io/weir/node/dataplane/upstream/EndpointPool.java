@@ -195,6 +195,11 @@ final class EndpointPool {
         shared.retireAll();
     }
 
+    /** Returns false if no HTTP/1.1 connection is idle. */
+    boolean closeOldestIdle() {
+        return idle.closeOldest();
+    }
+
     void closeIdle() {
         idle.closeAll();
         shared.closeIdle();

@@ -8,12 +8,17 @@ import io.weir.node.state.EndpointPlan;
 import io.weir.node.state.UpstreamPlan;
 import java.util.Arrays;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /** One loop's connection pools for all endpoints. Confined to that loop. */
 public final class UpstreamPools {
     private static final int NEW_ENDPOINTS_PER_SWEEP = 256;
 
+    /** More than the one socket that is needed, so that a burst finds room. */
+    private static final int IDLE_CLOSED_AT_ONCE = 16;
+
+    private final AtomicBoolean closingIdle = new AtomicBoolean();
     private final LoopContext loop;
     private final ConnectionLimits gates;
     private final HeadScratch scratch = new HeadScratch();
@@ -58,6 +63,28 @@ public final class UpstreamPools {
     /** The handshake reporter for {@code endpoint}. */
     public Handshakes handshakes(EndpointPlan endpoint) {
         return pool(endpoint.status().slot()).handshakes();
+    }
+
+    /** Frees sockets for others by closing the oldest idle connections. Any thread. */
+    public void closeSomeIdle() {
+        if (loop.events().inEventLoop()) {
+            closeOldestIdle();
+        } else if (closingIdle.compareAndSet(false, true) && !loop.events().isShuttingDown()) {
+            loop.events().execute(() -> {
+                closingIdle.set(false);
+                closeOldestIdle();
+            });
+        }
+    }
+
+    private void closeOldestIdle() {
+        int left = IDLE_CLOSED_AT_ONCE;
+        for (int slot = 0; slot < bySlot.length && left > 0; slot++) {
+            EndpointPool pool = bySlot[slot];
+            while (pool != null && left > 0 && pool.closeOldestIdle()) {
+                left--;
+            }
+        }
     }
 
     public void closeIdle() {
