@@ -39,7 +39,9 @@ final class ApiReader {
         List<Api.Version> versions =
                 resolveAdapted(versions(fields, path, versioning, adapted), adapted, fields.mistakes());
         Api api = new Api(name, hosts, path, policies, versioning, versions);
-        fields.reserved("listeners", "methods", "openapi", "timeouts", "retry", "cache", "cors")
+        fields.reserved("listeners", "methods", "openapi", "timeouts", "retry")
+                .elsewhere("cache", "a policy with cache, named in policies")
+                .elsewhere("cors", "a policy with cors, named in policies")
                 .end();
         fields.reading().checks().api(api, fields);
         return api;

@@ -153,7 +153,9 @@ final class ConfigLists implements ListItemSink {
         List<Optional<? extends Policy>> read = PolicyKind.all().stream()
                 .<Optional<? extends Policy>>map(kind -> kind.reader().apply(name, fields))
                 .toList();
-        fields.reserved("jwt", "quota", "concurrency", "mirror", "fault")
+        fields.elsewhere("jwt", "authenticate: { jwt: … }")
+                .elsewhere("quota", "rate-limit: { quota: … }")
+                .reserved("concurrency", "mirror", "fault")
                 .reserved("body", "timeout")
                 .end();
         if (PolicyKind.all().stream().filter(kind -> fields.has(kind.word())).count() != 1) {

@@ -115,7 +115,9 @@ public final class ConfigReader {
         List<Alert> alerts = new ArrayList<>();
         for (MappingReader fields : roots) {
             alerts.addAll(AlertReader.readAll(fields, lists, alerts.size()));
-            fields.reserved("caches", "clusters", "plugins", "secrets").end();
+            fields.elsewhere("caches", "a policy with cache in policies")
+                    .reserved("clusters", "plugins", "secrets")
+                    .end();
         }
         lists.checkReused();
         reading.names().check();

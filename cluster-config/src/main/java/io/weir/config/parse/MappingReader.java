@@ -34,6 +34,7 @@ public final class MappingReader {
     private final Set<String> known = new LinkedHashSet<>();
 
     private final List<String> reserved = new ArrayList<>();
+    private final Map<String, String> elsewhere = new HashMap<>();
     private Map<String, String> earlierNames = Map.of();
 
     private MappingReader(ReadContext reading, Mapping mapping, ConfigPath path) {
@@ -295,6 +296,12 @@ public final class MappingReader {
         return this;
     }
 
+    /** Marks a field whose feature exists under another key; it is rejected with {@code instead}. */
+    public MappingReader elsewhere(String name, String instead) {
+        elsewhere.put(name, instead);
+        return this;
+    }
+
     /** Reports all unknown fields. */
     public void end() {
         reading.observer().read(path, known);
@@ -303,7 +310,9 @@ public final class MappingReader {
                 return;
             }
             ConfigLocation place = new ConfigLocation(entry.keyAt(), path.field(name));
-            if (reserved.contains(name)) {
+            if (elsewhere.containsKey(name)) {
+                reading.mistakes().add(place, "is configured in another place", elsewhere.get(name));
+            } else if (reserved.contains(name)) {
                 reading.mistakes().add(place, "is not supported yet", "");
             } else {
                 String message = "is not a known field" + Suggestion.didYouMean(name, known);

@@ -61,7 +61,10 @@ final class RouteReader {
                 rewrite,
                 HeaderEditsReader.read(fields, "request-headers", HeaderEditTarget.REQUEST),
                 HeaderEditsReader.read(fields, "response-headers", HeaderEditTarget.RESPONSE));
-        fields.reserved("cache", "mirror", "cors", "hedge", "metadata").end();
+        fields.reserved("mirror", "hedge", "metadata")
+                .elsewhere("cache", "a policy with cache, named in policies")
+                .elsewhere("cors", "a policy with cors, named in policies")
+                .end();
         fields.reading().checks().route(route, fields.place("policies"), fields.place());
         return route;
     }

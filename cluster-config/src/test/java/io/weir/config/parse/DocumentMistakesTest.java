@@ -147,6 +147,8 @@ class DocumentMistakesTest {
         routes: [{name: a, match: {path: /a/{x}}, respond: {}}, {name: b, match: {path: "/a/{y}"}, respond: {}}] | routes[1]   | matches the same requests as route "a"
         consumers: [{name: a, api-keys: [{sha256: abc}]}]                                         | consumers[0].api-keys[0].sha256 | is something else, which is not shown
         consumers: [{name: a, api-keys: [{key: secret}]}]                                         | consumers[0].api-keys[0].key | not a known field
+        policies: [{name: a, cors: {origins: ["https://a.org"]}, jwt: {}}]                        | policies[0].jwt            | is configured in another place
+        routes: [{name: a, match: {path: /a}, respond: {}, cache: {}}]                            | routes[0].cache            | is configured in another place
         plugins: []                                                                               | plugins                    | not supported yet
         listeners: [{name: a, address: "127.0.0.1:80", tls: {}}]                                  | listeners[0].tls.certificates | is missing
         listeners: [{name: a, address: "127.0.0.1:80", tls: {certificates: []}}]                  | listeners[0].tls.certificates | has no names
