@@ -55,6 +55,20 @@ class DocumentationTest {
         assertThat(broken).isEmpty();
     }
 
+    @Test
+    void theIndexListsEveryPage() throws IOException {
+        Path index = ROOT.resolve("docs/README.md");
+        List<Path> listed = LINK.matcher(Files.readString(index))
+                .results()
+                .map(link -> index.resolveSibling(link.group(1)).normalize())
+                .toList();
+        assertThat(listed)
+                .containsAll(files("/docs/", ".md").stream()
+                        .filter(page -> !page.equals(index))
+                        .map(Path::normalize)
+                        .toList());
+    }
+
     /** As {@code weir check} does it. Other YAML in the documents are manifests of Kubernetes. */
     @Test
     void everyConfigurationInTheDocumentsIsValid() throws IOException {
@@ -161,6 +175,7 @@ class DocumentationTest {
         List<Path> documents = new ArrayList<>(files("/docs/", ".md"));
         documents.add(ROOT.resolve("README.md"));
         documents.add(ROOT.resolve("CONTRIBUTING.md"));
+        documents.add(ROOT.resolve("CHANGELOG.md"));
         return documents;
     }
 
