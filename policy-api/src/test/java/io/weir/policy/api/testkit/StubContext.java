@@ -36,7 +36,7 @@ public interface StubContext
                 FilterContext.Background {
     @Override
     default RouteMatch match() {
-        throw new UnsupportedOperationException();
+        return new RouteMatch();
     }
 
     @Override
