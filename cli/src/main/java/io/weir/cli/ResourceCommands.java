@@ -6,6 +6,8 @@ import io.weir.cli.Command.Option;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 
 /** {@code get}, {@code describe} and {@code delete}, and their other names. */
@@ -126,9 +128,26 @@ final class ResourceCommands {
                 .filter(item -> name.isEmpty() || kind.selects(name, item))
                 .toList();
         if (items.isEmpty() && !name.isEmpty() && !call.has("watch")) {
-            throw new CliException("there is no " + kind.singular() + " '" + name + "'; see weir get " + kind.plural());
+            throw new CliException("there is no " + kind.singular() + " '" + name + "'"
+                    + suggestion(call, kind, name).orElse("; see weir get " + kind.plural()));
         }
         return items;
+    }
+
+    /** The node suggests a name for a mistyped object of the configuration. */
+    private static Optional<String> suggestion(Invocation call, Kind kind, String name) {
+        if (!Set.of(Kind.ROUTES, Kind.UPSTREAMS, Kind.POLICIES, Kind.CONSUMERS, Kind.LISTENERS, Kind.APIS)
+                .contains(kind)) {
+            return Optional.empty();
+        }
+        try {
+            call.api().get(Api.path("config", kind.plural(), name));
+            return Optional.empty();
+        } catch (CliException e) {
+            String message = String.valueOf(e.getMessage());
+            int start = message.lastIndexOf("; did you mean ");
+            return start < 0 ? Optional.empty() : Optional.of(message.substring(start));
+        }
     }
 
     private static ObjectNode one(Invocation call, Kind kind, String name) {

@@ -43,6 +43,7 @@ class CliTest {
     private final List<String> requests = new CopyOnWriteArrayList<>();
     private volatile UnaryOperator<String> responses = target -> "{}";
     private volatile int status = 200;
+    private volatile String notFound = "";
     private String typed = "";
 
     @BeforeEach
@@ -55,7 +56,12 @@ class CliTest {
                     + exchange.getRequestHeaders().getFirst("Authorization"));
             if (status != 0) {
                 exchange.getResponseHeaders().add("Location", url + "/moved");
-                exchange.sendResponseHeaders(status, 0);
+                if (exchange.getRequestURI().getPath().equals(notFound)) {
+                    exchange.getResponseHeaders().add("Content-Type", "application/problem+json");
+                    exchange.sendResponseHeaders(404, 0);
+                } else {
+                    exchange.sendResponseHeaders(status, 0);
+                }
                 exchange.getResponseBody()
                         .write(responses
                                 .apply(exchange.getRequestURI().toString())
@@ -134,6 +140,15 @@ class CliTest {
         assertThat(result.out).isEmpty();
         assertThat(result.err).contains(message).doesNotContain("hunter2");
         assertThat(requests).isEmpty();
+    }
+
+    @Test
+    void showsTheNodesSuggestionForAMistypedName() {
+        notFound = "/v1/config/routes/al";
+        responses = target -> "{'title': 'Not found', 'detail': 'There is no al in routes; did you mean all?'}";
+
+        assertThat(run("get routes al").err).contains("there is no route 'al'; did you mean all?");
+        assertThat(run("get routes other").err).contains("there is no route 'other'; see weir get routes");
     }
 
     @Test

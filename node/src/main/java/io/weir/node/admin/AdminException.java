@@ -1,8 +1,10 @@
 package io.weir.node.admin;
 
+import io.weir.config.parse.Suggestion;
 import io.weir.protocol.admin.ProblemReport;
 import io.weir.protocol.http.Problem;
 import java.util.List;
+import java.util.stream.Stream;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
 
 /** Aborts an admin request with a problem response. */
@@ -28,6 +30,22 @@ public final class AdminException extends RuntimeException {
     public static AdminException notFound(String field, String detail, String expected) {
         Problem problem = new Problem(404, "not-found", "Not found", detail);
         return new AdminException(ProblemReport.of(problem).at(field, expected));
+    }
+
+    /**
+     * A 404 error for a name, with the nearest known one if it looks like a typo.
+     *
+     * @param kind such as {@code upstream}
+     */
+    public static AdminException unknown(
+            String field, String kind, String name, Stream<String> known, String expected) {
+        return notFound(field, "There is no " + kind + " \"" + name + "\"" + suggestion(name, known), expected);
+    }
+
+    /** The end of a sentence about an unknown name. */
+    public static String suggestion(String name, Stream<String> known) {
+        String question = Suggestion.didYouMean(name, known.toList());
+        return question.isEmpty() ? "." : question;
     }
 
     public static AdminException of(int status, String type, String title, String detail) {

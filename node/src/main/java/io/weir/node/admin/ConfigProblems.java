@@ -8,6 +8,7 @@ import io.weir.protocol.admin.ProblemReport;
 import io.weir.protocol.http.Problem;
 import java.time.Instant;
 import java.util.OptionalLong;
+import java.util.stream.Stream;
 
 /** The errors of configuration changes. */
 public final class ConfigProblems {
@@ -91,8 +92,8 @@ public final class ConfigProblems {
                         + ". Its author or an admin must first run weir confirm or weir rollback (POST or DELETE /v1/config/confirm). Nothing was changed.");
     }
 
-    public static AdminException noSuchPart(String name) {
-        return AdminException.notFound("part", "There is no part \"" + name + "\".", "a name of GET /v1/config/parts");
+    public static AdminException noSuchPart(String name, Stream<String> known) {
+        return AdminException.unknown("part", "part", name, known, "a name of GET /v1/config/parts");
     }
 
     public static ProblemReport unusable(String reason) {

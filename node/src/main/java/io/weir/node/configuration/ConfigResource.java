@@ -117,7 +117,7 @@ public final class ConfigResource implements AdminExtension {
 
     static String existing(Parts parts, String part) {
         if (!parts.texts().containsKey(part)) {
-            throw ConfigProblems.noSuchPart(part);
+            throw ConfigProblems.noSuchPart(part, parts.texts().keySet().stream());
         }
         return parts.text(part);
     }

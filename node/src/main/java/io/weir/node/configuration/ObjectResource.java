@@ -28,6 +28,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
@@ -148,14 +149,19 @@ final class ObjectResource {
         return index.of(parts, part).find(target.section(), target.name());
     }
 
-    private static AdminException missing(Target target) {
+    private AdminException missing(Target target) {
+        Parts parts = config.live().configuration().parts();
+        Stream<String> known = parts.texts().keySet().stream()
+                .flatMap(part -> index.of(parts, part).items(target.section()).stream())
+                .map(PartText.Item::name);
         return AdminException.notFound(
                 "name",
-                "There is no \"" + target.name() + "\" in " + target.section() + ".",
+                "There is no \"" + target.name() + "\" in " + target.section()
+                        + AdminException.suggestion(target.name(), known),
                 "a name of GET /v1/config/" + target.section());
     }
 
-    private static SyntaxNode existing(AdminRequest call, Optional<SyntaxNode> value) {
+    private SyntaxNode existing(AdminRequest call, Optional<SyntaxNode> value) {
         return value.orElseThrow(() -> isEndpoint(call)
                 ? AdminException.notFound(
                         "endpoint",

@@ -2,6 +2,7 @@ package io.weir.node.discovery;
 
 import io.weir.config.model.Endpoint;
 import io.weir.config.model.HostPort;
+import io.weir.config.model.Upstream;
 import io.weir.config.parse.Units;
 import io.weir.config.parse.ValueParsers;
 import io.weir.node.admin.AdminException;
@@ -100,8 +101,12 @@ public final class RegistrationResource implements AdminExtension {
         String upstream = call.segment("upstream");
         if (config.live().document().upstreams().stream()
                 .noneMatch(one -> one.name().equals(upstream))) {
-            throw AdminException.notFound(
-                    "upstream", "There is no upstream \"" + upstream + "\".", "an upstream of GET /v1/upstreams");
+            throw AdminException.unknown(
+                    "upstream",
+                    "upstream",
+                    upstream,
+                    config.live().document().upstreams().stream().map(Upstream::name),
+                    "an upstream of GET /v1/upstreams");
         }
         String expected = "a duration from 1s to 7d, such as ?ttl=30s";
         Duration ttl = Units.duration(call.requiredQuery("ttl", expected))

@@ -122,8 +122,12 @@ public final class UpstreamResource implements AdminExtension {
             if (spread.isEmpty()
                     && config.live().document().upstreams().stream()
                             .noneMatch(there -> there.name().equals(upstream))) {
-                throw AdminException.notFound(
-                        "upstream", "There is no upstream \"" + upstream + "\".", "an upstream of GET /v1/upstreams");
+                throw AdminException.unknown(
+                        "upstream",
+                        "upstream",
+                        upstream,
+                        config.live().document().upstreams().stream().map(Upstream::name),
+                        "an upstream of GET /v1/upstreams");
             }
             if (spread.isEmpty()) {
                 throw AdminException.notFound(

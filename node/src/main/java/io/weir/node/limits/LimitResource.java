@@ -46,16 +46,20 @@ public final class LimitResource implements AdminExtension {
         String name = call.requiredQuery("policy", "the name of a rate-limit policy");
         String key = call.requiredQuery("key", "a consumer, an address, … depending on the policy's key");
         GatewayConfig document = config.live().document();
-        Policy.RateLimit named = document.policies().stream()
+        List<Policy.RateLimit> known = document.policies().stream()
                 .filter(Policy.RateLimit.class::isInstance)
                 .map(Policy.RateLimit.class::cast)
                 .flatMap(limit -> Stream.concat(
                         Stream.of(limit), limit.plans().keySet().stream().map(limit::ofPlan)))
+                .toList();
+        Policy.RateLimit named = known.stream()
                 .filter(limit -> limit.name().equals(name))
                 .findFirst()
-                .orElseThrow(() -> AdminException.notFound(
+                .orElseThrow(() -> AdminException.unknown(
                         "policy",
-                        "There is no rate-limit policy \"" + name + "\".",
+                        "rate-limit policy",
+                        name,
+                        known.stream().map(Policy::name),
                         "the name of a rate-limit policy, or NAME/PLAN"));
         Policy.RateLimit policy = ofPlan(named, key, document.consumers());
         byte[] bytes = limitKey(policy.keys(), key, document.consumers());
@@ -123,9 +127,11 @@ public final class LimitResource implements AdminExtension {
                 consumers.stream().anyMatch(consumer -> consumer.name().equals(text))
                         ? plain
                         : address(text)
-                                .orElseThrow(() -> AdminException.notFound(
+                                .orElseThrow(() -> AdminException.unknown(
                                         "key",
-                                        "There is no consumer \"" + text + "\".",
+                                        "consumer",
+                                        text,
+                                        consumers.stream().map(Consumer::name),
                                         "a consumer's name, or the address of an anonymous client"));
         };
     }

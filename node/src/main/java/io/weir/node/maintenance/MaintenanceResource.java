@@ -89,8 +89,12 @@ public final class MaintenanceResource implements AdminExtension {
                 .findFirst();
         boolean removesLeftover = on.isEmpty() && service.switches().has(name);
         if (configured.isEmpty() && !removesLeftover) {
-            throw AdminException.notFound(
-                    "policy", "There is no maintenance policy \"" + name + "\".", "a policy of GET /v1/maintenance");
+            throw AdminException.unknown(
+                    "policy",
+                    "maintenance policy",
+                    name,
+                    policies().map(Policy::name),
+                    "a policy of GET /v1/maintenance");
         }
         boolean enabled = on.or(() -> configured).orElse(false);
         return service.set(name, on).thenApply(result -> {

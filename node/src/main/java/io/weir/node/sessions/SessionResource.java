@@ -49,8 +49,12 @@ public final class SessionResource implements AdminExtension {
         Upstream known = config.live().document().upstreams().stream()
                 .filter(candidate -> candidate.name().equals(upstream))
                 .findFirst()
-                .orElseThrow(() -> AdminException.notFound(
-                        "upstream", "There is no upstream \"" + upstream + "\".", "a name of GET /v1/upstreams"));
+                .orElseThrow(() -> AdminException.unknown(
+                        "upstream",
+                        "upstream",
+                        upstream,
+                        config.live().document().upstreams().stream().map(Upstream::name),
+                        "a name of GET /v1/upstreams"));
         return sessions.sessions(upstream, max).thenApply(view -> AdminResponses.json(200, redacted(known, view)));
     }
 

@@ -55,8 +55,12 @@ public final class VersionResource implements AdminExtension {
         Api api = live.document().apis().stream()
                 .filter(one -> one.name().equals(name))
                 .findFirst()
-                .orElseThrow(() -> AdminException.notFound(
-                        "api", "There is no api \"" + name + "\".", "one of apis of GET /v1/config"));
+                .orElseThrow(() -> AdminException.unknown(
+                        "api",
+                        "api",
+                        name,
+                        live.document().apis().stream().map(Api::name),
+                        "one of apis of GET /v1/config"));
         return traffic.traffic().thenApply(all -> AdminResponses.json(200, report(api, live.revision(), all)));
     }
 

@@ -362,6 +362,23 @@ class AdminServerTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "POST, /v1/upstreams/ordres/endpoints/127.0.0.1:9001/drain, orders",
+        "PUT, /v1/upstreams/ordres/registrations/127.0.0.1:9001?ttl=30s, orders",
+        "GET, /v1/sessions?upstream=ordres, orders",
+        "GET, /v1/limits?policy=per-cleint&key=10.0.0.1, per-client",
+        "GET, /v1/apis/shpo/versions, shop",
+        "GET, /v1/config/routes/al, all",
+        "GET, /v1/config/policies/per-cleint, per-client",
+        "GET, /v1/config/parts/mian, main"
+    })
+    void suggestsANameForAMistypedOne(String method, String target, String name) throws Exception {
+        HttpResponse<String> response = send(request(target).method(method, HttpRequest.BodyPublishers.noBody()));
+        assertThat(response.statusCode()).isEqualTo(404);
+        assertThat(json(response).path("detail").asText()).endsWith("; did you mean " + name + "?");
+    }
+
     @Test
     void drainingNamesTheNodesThatHaveNotHeardOfIt() throws Exception {
         String endpoint = "/v1/upstreams/orders/endpoints/127.0.0.1:9001";
