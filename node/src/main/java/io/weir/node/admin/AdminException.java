@@ -60,12 +60,19 @@ public final class AdminException extends RuntimeException {
         return headers;
     }
 
+    /** For a change of distributed data, which nodes apply before they store it. */
     public static AdminException notStored() {
+        return notStored("It is in effect, and is written as soon as the disk has room. If the nodes restart before"
+                + " that, it may be lost and must be repeated.");
+    }
+
+    /** @param effect what has become of the change */
+    public static AdminException notStored(String effect) {
         Problem problem = new Problem(
                 503,
                 "not-stored",
                 "The change could not be stored",
-                "This node could not write the change to disk. It is not in effect.");
+                "A node could not write the change to disk; weir status names a node whose disk is full. " + effect);
         return new AdminException(ProblemReport.of(problem), AdminResponses.header("Retry-After", "2"));
     }
 

@@ -176,7 +176,8 @@ public final class CertificateManager implements CertificateService {
                 failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
         if (cause instanceof NotReplicatedException) {
             return new Outcome.Unavailable(
-                    "No majority of the members confirmed it in time; those that got it may have it in use.");
+                    "No majority of the members confirmed it in time; those that got it may have it in use."
+                            + " A member with a full disk does not confirm, and loses the change if it restarts before the disk has room.");
         }
         throw new CompletionException(cause);
     }

@@ -19,6 +19,7 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -93,14 +94,20 @@ public final class TokenResource implements AdminExtension {
                     .changed(List.of(
                             "token " + name + " (" + role.word() + (part.isEmpty() ? "" : ":" + part) + "): added"));
             return tokens.create(name, role, expires, call.caller().name(), part)
-                    .thenApply(TokenResource::issued);
+                    .thenCompose(issued -> issued.spread().stored()
+                            ? CompletableFuture.completedFuture(issued(issued))
+                            : withdraw(issued.token()));
+        });
+    }
+
+    /** Nobody gets the secret, so the token would only occupy its name. */
+    private CompletionStage<HttpResponse> withdraw(Token token) {
+        return tokens.revoke(token.id()).thenApply(spread -> {
+            throw AdminException.notStored("The token was not created.");
         });
     }
 
     private static HttpResponse issued(AdminTokens.Issued issued) {
-        if (!issued.spread().stored()) {
-            throw AdminException.notStored();
-        }
         return AdminResponses.json(
                 issued.spread().everywhere() ? 201 : 202,
                 new TokensReport.Issued(

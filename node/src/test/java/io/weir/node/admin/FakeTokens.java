@@ -12,7 +12,7 @@ import java.util.concurrent.ConcurrentHashMap;
 /** Tokens in memory; the secret of a token is "secret-of-" and its name. */
 public final class FakeTokens implements AdminTokens {
     public final Map<String, Token> bySecret = new ConcurrentHashMap<>();
-    volatile ReplicationResult spread = new ReplicationResult(List.of("node-1", "node-2"), List.of(), true);
+    public volatile ReplicationResult spread = new ReplicationResult(List.of("node-1", "node-2"), List.of(), true);
 
     public String secretOf(String name, AdminRole role) {
         return create(name, role, Optional.empty(), "test")

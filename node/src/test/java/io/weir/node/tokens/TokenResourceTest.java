@@ -7,6 +7,7 @@ import io.weir.node.admin.AdminClient;
 import io.weir.node.admin.AdminRole;
 import io.weir.node.admin.AdminTokens;
 import io.weir.node.admin.FakeNode;
+import io.weir.node.support.ReplicationResult;
 import java.net.http.HttpResponse;
 import java.time.Instant;
 import java.util.List;
@@ -30,6 +31,19 @@ class TokenResourceTest {
     @AfterEach
     void stop() {
         admin.close();
+    }
+
+    @Test
+    void aChangeThatIsNotStoredReportsItsEffect() throws Exception {
+        node.tokens.secretOf("old", AdminRole.VIEWER);
+        node.tokens.spread = new ReplicationResult(List.of("node-1"), List.of(), false);
+        HttpResponse<String> created = admin.post("/v1/tokens", "{\"name\":\"ci\",\"role\":\"operator\"}");
+        assertThat(created.statusCode()).isEqualTo(503);
+        assertThat(created.body()).contains("The token was not created");
+        HttpResponse<String> revoked = admin.delete("/v1/tokens/id-old");
+        assertThat(revoked.statusCode()).isEqualTo(503);
+        assertThat(revoked.body()).contains("It is in effect", "must be repeated");
+        assertThat(node.tokens.list()).isEmpty();
     }
 
     @Test
