@@ -197,7 +197,7 @@ public final class ClusterUsage implements UsageService, AutoCloseable {
     /** Saves the last counts. Call after the event loops have stopped. */
     @Override
     public void close() {
-        replicator.save();
+        replicator.saveAndFlush();
         Stream.of(counting, reports, disk).forEach(Worker::stop);
     }
 }

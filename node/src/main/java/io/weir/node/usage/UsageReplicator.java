@@ -63,9 +63,18 @@ final class UsageReplicator {
         });
     }
 
+    /** Also writes what the disk did not take earlier. A failure is logged. */
+    CompletableFuture<Boolean> saveAndFlush() {
+        save();
+        return disk.call(() -> {
+            store.flush();
+            return true;
+        });
+    }
+
     /** Called periodically. */
     void tick() {
-        save();
+        saveAndFlush();
         List<String> members = calls.members();
         peers.keySet().retainAll(members);
         members.stream().filter(node -> !node.equals(calls.self())).forEach(node -> peer(node)

@@ -41,12 +41,17 @@ final class UsageStore {
     private static final Map<Step, Long> KEPT_DAYS = Map.of(Step.MINUTE, 1L, Step.HOUR, 90L, Step.DAY, 731L);
     private static final int BLOCK_BYTES = 4096;
     private static final int MAX_LISTED = 2_000;
+    private static final int MAX_UNWRITTEN_BYTES = 16 << 20;
 
     private final Path folder;
     private final long maxBytes;
     private final InstantSource clock;
     private final Map<Step, NavigableMap<Long, Map<Long, Stored>>> periods = new EnumMap<>(Step.class);
     private final NavigableMap<Long, Segment> changes = new TreeMap<>();
+
+    /** Segments that the disk did not take, by {@link #periodOf}. They are read and copied like the others. */
+    private final Map<Segment, Unwritten> unwritten = new LinkedHashMap<>();
+
     private final Map<Step, Long> trimmedUntil = new ConcurrentHashMap<>();
     private final long epoch = new SecureRandom().nextLong();
     private long sequence;
@@ -64,6 +69,9 @@ final class UsageStore {
     record Listing(List<Segment> segments, Cursor next, boolean more) {}
 
     private record Stored(Segment segment, long bytes, long sequence) {}
+
+    /** @param onDisk the older copy, whose file stays until this one is written */
+    private record Unwritten(Content content, @Nullable Segment onDisk) {}
 
     UsageStore(Path folder, long maxBytes, InstantSource clock) throws IOException {
         this.folder = folder;
@@ -134,18 +142,55 @@ final class UsageStore {
         return segment.start >= keptSince(segment.step) && isNewer(segment);
     }
 
-    /** On return the segment, or a newer one, is on the disk. */
+    /** On return the segment, or a newer one, is on the disk. If the disk fails, it waits in memory for {@link #flush}. */
     synchronized void put(Content content) throws IOException {
-        if (isNewer(content.segment)) {
-            PrivateFiles.replace(file(content.segment), ByteBuffer.wrap(content.bytes));
-            enter(content.segment, content.bytes.length);
+        if (!isNewer(content.segment)) {
+            return;
         }
+        try {
+            write(content);
+        } catch (IOException e) {
+            if (unwritten.values().stream()
+                            .mapToLong(held -> held.content.bytes.length)
+                            .sum()
+                    > MAX_UNWRITTEN_BYTES) {
+                throw e;
+            }
+            Stored old = find(content.segment);
+            unwritten.put(periodOf(content.segment), new Unwritten(content, old == null ? null : onDisk(old)));
+            index(content.segment, content.bytes.length);
+        }
+    }
+
+    /** Writes the segments that wait in memory. */
+    synchronized void flush() throws IOException {
+        for (Unwritten held : List.copyOf(unwritten.values())) {
+            write(held.content);
+        }
+    }
+
+    private void write(Content content) throws IOException {
+        PrivateFiles.replace(file(content.segment), ByteBuffer.wrap(content.bytes));
+        enter(content.segment, content.bytes.length);
+    }
+
+    private @Nullable Segment onDisk(Stored stored) {
+        Unwritten held = unwritten.get(periodOf(stored.segment));
+        return held == null ? stored.segment : held.onDisk;
     }
 
     private void enter(Segment segment, long bytes) throws IOException {
         Stored old = find(segment);
         if (old != null) {
             delete(old);
+        }
+        index(segment, bytes);
+    }
+
+    private void index(Segment segment, long bytes) {
+        Stored old = find(segment);
+        if (old != null) {
+            changes.remove(old.sequence);
         }
         changes.put(++sequence, segment);
         of(segment.step)
@@ -154,7 +199,11 @@ final class UsageStore {
     }
 
     private void delete(Stored stored) throws IOException {
-        Files.deleteIfExists(file(stored.segment));
+        Segment written = onDisk(stored);
+        if (written != null) {
+            Files.deleteIfExists(file(written));
+        }
+        unwritten.remove(periodOf(stored.segment));
         changes.remove(stored.sequence);
         of(stored.segment.step).computeIfPresent(stored.segment.start, (start, origins) -> {
             origins.remove(stored.segment.origin);
@@ -167,6 +216,10 @@ final class UsageStore {
         Stored stored = find(segment);
         if (stored == null) {
             return Optional.empty();
+        }
+        Unwritten held = unwritten.get(periodOf(segment));
+        if (held != null) {
+            return Optional.of(held.content);
         }
         Path file = file(stored.segment);
         byte[] bytes = Files.exists(file) ? Files.readAllBytes(file) : new byte[0];
@@ -226,6 +279,10 @@ final class UsageStore {
         return parts.values().stream().flatMap(List::stream).toList();
     }
 
+    private static Segment periodOf(Segment segment) {
+        return periodOf(segment, segment.step);
+    }
+
     private static Segment periodOf(Segment segment, Step step) {
         return new Segment(step, step.floor(segment.start), segment.origin, 0);
     }
@@ -251,6 +308,7 @@ final class UsageStore {
                 }
             }
         }
+        flush(); // the parts of a sum must stay until it is on the disk
         for (Step step : Step.values()) {
             trim(step, longer(step).floor(settled));
         }

@@ -98,6 +98,46 @@ class ClusterUsageTest {
     }
 
     @Test
+    void countsThatTheDiskDoesNotTakeAreReportedAndWrittenLater() throws IOException {
+        Node a = start("a");
+        Node b = start("b");
+        Files.delete(folder.resolve("a"));
+        for (int count = 1; count <= 2; count++) {
+            a.loop.accept(request("r", "", 200, 1));
+            b.loop.accept(request("r", "", 200, 1));
+            for (Node node : List.of(a, b)) {
+                assertThat(report(node).total().requests()).isEqualTo(2L * count);
+                assertThat(report(node).missing()).isEmpty();
+            }
+        }
+        Files.createDirectory(folder.resolve("a"));
+        a.usage.compact().join();
+        assertThat(files("a")).hasSize(2);
+        b.calls.remove();
+        a.calls.remove();
+        assertThat(report(start("a")).total().requests()).isEqualTo(4);
+    }
+
+    @Test
+    void theOlderFileStaysUntilTheNewerCountsAreWritten() throws IOException {
+        Node a = start("a");
+        a.loop.accept(request("r", "", 200, 1));
+        report(a);
+        Path older;
+        try (var files = Files.list(folder.resolve("a"))) {
+            older = files.findFirst().orElseThrow();
+        }
+        Path obstacle = Files.createDirectory(Path.of(older.toString().replace("-1.usage1", "-2.usage1.new")));
+        a.loop.accept(request("r", "", 200, 1));
+        assertThat(report(a).total().requests()).isEqualTo(2);
+        assertThat(older).exists();
+        Files.delete(obstacle);
+        a.usage.compact().join();
+        assertThat(older).doesNotExist();
+        assertThat(files("a")).hasSize(1);
+    }
+
+    @Test
     void whatANodeHasReportedOutlivesIt() throws IOException {
         Node first = start("a");
         Node second = start("b");
