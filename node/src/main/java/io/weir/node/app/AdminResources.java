@@ -32,10 +32,10 @@ import io.weir.node.sessions.SessionResource;
 import io.weir.node.sessions.SessionService.SessionQuery;
 import io.weir.node.state.ExplainService;
 import io.weir.node.state.MaintenanceService;
-import io.weir.node.state.NodeResources;
 import io.weir.node.state.RecentRequests;
 import io.weir.node.status.ClusterResource;
 import io.weir.node.status.DiagnosticsResource;
+import io.weir.node.status.NodeFigures;
 import io.weir.node.status.StatusResource;
 import io.weir.node.telemetry.LogResource;
 import io.weir.node.tokens.TokenResource;
@@ -70,7 +70,7 @@ public record AdminResources(
         RegistrationService registrations,
         RecentRequests recent,
         ExplainService explainer,
-        Supplier<CompletionStage<Map<String, NodeResources>>> resources,
+        Supplier<CompletionStage<Map<String, NodeFigures>>> resources,
         DiagnosticsResource diagnostics)
         implements AdminExtension {
 

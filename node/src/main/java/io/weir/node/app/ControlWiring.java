@@ -253,7 +253,11 @@ final class ControlWiring {
                 registrations,
                 telemetry.recentRequests(),
                 dataPlane.explainer(limits, telemetry.recentRequests(), calls, stager::candidate),
-                StatusResource.share(calls, dataPlane::resources),
+                StatusResource.share(
+                        calls,
+                        dataPlane::resources,
+                        settings.dataDir(),
+                        system.dispatchers().lookup(DispatcherSelector.blocking())),
                 new DiagnosticsResource(
                         calls,
                         health.names(),

@@ -102,9 +102,11 @@ final class Findings {
     }
 
     /** The nodes that use more than three quarters of something. From seven eighths they may reject new requests. */
-    static List<Finding> ofResources(Map<String, NodeResources> byNode) {
+    static List<Finding> ofResources(Map<String, NodeFigures> byNode) {
         List<Finding> found = new ArrayList<>();
-        byNode.forEach((node, has) -> {
+        byNode.forEach((node, figures) -> {
+            ofDisk(node, figures).ifPresent(found::add);
+            NodeResources has = figures.dataPlane();
             ofShare(
                             node,
                             has.bufferBytes() >> 20,
@@ -121,6 +123,19 @@ final class Findings {
                     .ifPresent(found::add);
         });
         return found;
+    }
+
+    /** Nearly full is less than a tenth and less than 256 MiB, so that neither small nor large disks warn early. */
+    private static Optional<Finding> ofDisk(String node, NodeFigures figures) {
+        long free = figures.freeDiskBytes();
+        if (free >= Math.min(figures.diskBytes() / 10, 256L << 20)) {
+            return Optional.empty();
+        }
+        String disk = "the disk of " + figures.dataDir();
+        return Optional.of(
+                free < 1 << 20
+                        ? ofNode(CRITICAL, node, disk + " is full: changes cannot be stored")
+                        : ofNode(WARNING, node, disk + " is nearly full: " + (free >> 20) + " MiB free"));
     }
 
     private static Optional<Finding> ofShare(String node, long used, long max, String text) {

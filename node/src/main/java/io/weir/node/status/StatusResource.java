@@ -19,6 +19,7 @@ import io.weir.protocol.admin.StatusReport;
 import io.weir.protocol.admin.StatusReport.Finding;
 import io.weir.protocol.admin.StatusReport.LastMinute;
 import io.weir.protocol.admin.UsageReport;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -32,6 +33,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -41,8 +43,8 @@ import org.jspecify.annotations.Nullable;
 
 /** {@code /v1/status}, the same as a stream in {@code /v1/events}, and {@code /v1/whoami}. */
 public final class StatusResource implements AdminExtension {
-    private static final NodeCalls.Topic<Integer, NodeResources> RESOURCES =
-            new NodeCalls.Topic<>("resources", Integer.class, NodeResources.class);
+    private static final NodeCalls.Topic<Integer, NodeFigures> RESOURCES =
+            new NodeCalls.Topic<>("resources", Integer.class, NodeFigures.class);
     private static final Duration RESOURCES_TIMEOUT = Duration.ofSeconds(1);
     private static final Duration TICK = Duration.ofMillis(250);
     private static final Duration MAX_AGE = Duration.ofSeconds(2);
@@ -70,7 +72,7 @@ public final class StatusResource implements AdminExtension {
             AlertService alerts,
             HealthService health,
             CertificateService certificates,
-            Supplier<CompletionStage<Map<String, NodeResources>>> resources,
+            Supplier<CompletionStage<Map<String, NodeFigures>>> resources,
             InstantSource clock) {
         checks.put("resources", new Part<>(() -> resources.get().thenApply(Findings::ofResources)));
         this.clock = clock;
@@ -108,9 +110,11 @@ public final class StatusResource implements AdminExtension {
     }
 
     /** Serves this node's figures, and returns a reader for those of all nodes that reply, by name. */
-    public static Supplier<CompletionStage<Map<String, NodeResources>>> share(
-            NodeCalls calls, Supplier<NodeResources> own) {
-        calls.serve(RESOURCES, request -> CompletableFuture.completedFuture(own.get()));
+    public static Supplier<CompletionStage<Map<String, NodeFigures>>> share(
+            NodeCalls calls, Supplier<NodeResources> own, Path dataDir, Executor blocking) {
+        calls.serve(
+                RESOURCES,
+                request -> CompletableFuture.supplyAsync(() -> NodeFigures.read(own.get(), dataDir), blocking));
         return () -> calls.callAll(RESOURCES, 0, RESOURCES_TIMEOUT).thenApply(NodeCalls.Replies::byNode);
     }
 

@@ -47,13 +47,28 @@ class StatusResourceTest {
         return new HealthService.Outage(upstream, endpoints, Map.of("b:80", "connection refused"), NOW);
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "0, 8, critical a: the disk of /data is full: changes cannot be stored",
+        "50, 1000, warning a: the disk of /data is nearly full: 50 MiB free",
+        "7, 8, ''",
+        "300, 100000, ''"
+    })
+    void namesANodeWhoseDiskIsFull(long freeMib, long totalMib, String expected) {
+        NodeFigures figures =
+                new NodeFigures(new NodeResources(0, 1L << 30, 0, 100, 0, 100), "/data", freeMib << 20, totalMib << 20);
+        assertThat(Findings.ofResources(Map.of("a", figures)))
+                .map(finding -> finding.severity() + " " + finding.name() + ": " + finding.text())
+                .isEqualTo(expected.isEmpty() ? List.of() : List.of(expected));
+    }
+
     @Test
     void namesTheNodesThatAreLowOnMemoryOrSockets() {
         long mib = 1 << 20;
-        Map<String, NodeResources> nodes = new TreeMap<>(Map.of(
-                "calm", new NodeResources(96 * mib, 128 * mib, 10, 1000, 10, 1000),
-                "crowded", new NodeResources(0, 128 * mib, 800, 1000, 900, 1000),
-                "full", new NodeResources(120 * mib, 128 * mib, 10, 1000, 10, 1000)));
+        Map<String, NodeFigures> nodes = new TreeMap<>(Map.of(
+                "calm", new NodeFigures(new NodeResources(96 * mib, 128 * mib, 10, 1000, 10, 1000), "/data", 0, 0),
+                "crowded", new NodeFigures(new NodeResources(0, 128 * mib, 800, 1000, 900, 1000), "/data", 0, 0),
+                "full", new NodeFigures(new NodeResources(120 * mib, 128 * mib, 10, 1000, 10, 1000), "/data", 0, 0)));
         assertThat(Findings.ofResources(nodes))
                 .map(finding -> finding.severity() + " " + finding.name() + ": " + finding.text())
                 .containsExactly(

@@ -1,0 +1,20 @@
+package io.weir.node.status;
+
+import io.weir.node.state.NodeResources;
+import java.nio.file.Path;
+
+/**
+ * What one node reports for the status.
+ *
+ * @param diskBytes the size of the data directory's file system; 0 if unknown
+ */
+public record NodeFigures(NodeResources dataPlane, String dataDir, long freeDiskBytes, long diskBytes) {
+    /** Blocks on the disk, but needs no file descriptor. */
+    static NodeFigures read(NodeResources dataPlane, Path dataDir) {
+        return new NodeFigures(
+                dataPlane,
+                dataDir.toAbsolutePath().toString(),
+                dataDir.toFile().getUsableSpace(),
+                dataDir.toFile().getTotalSpace());
+    }
+}
