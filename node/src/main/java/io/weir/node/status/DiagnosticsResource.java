@@ -12,10 +12,11 @@ import io.weir.node.admin.AdminServices;
 import io.weir.node.cluster.NodeCalls;
 import io.weir.node.discovery.HostResolver;
 import io.weir.node.status.NodeChecks.ClockReading;
+import io.weir.node.support.OpenFiles;
 import io.weir.node.support.PeriodicWork;
-import io.weir.protocol.admin.DiagnosticsReport;
 import io.weir.protocol.admin.DiagnosticsReport.Check;
 import io.weir.protocol.admin.DiagnosticsReport.Task;
+import io.weir.protocol.admin.DiagnosticsReport;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -169,7 +170,7 @@ public final class DiagnosticsResource implements AdminExtension {
                         .filter(InetAddress::isLoopbackAddress)
                         .isPresent())));
         if (ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix) {
-            checks.add(judge.files(unix.getOpenFileDescriptorCount(), unix.getMaxFileDescriptorCount()));
+            checks.add(judge.files(OpenFiles.count(unix), unix.getMaxFileDescriptorCount()));
         }
         checks.add(judge.disk(dataDir.toFile().getUsableSpace(), Files.isWritable(dataDir)));
         List<Task> periodic = new ArrayList<>();

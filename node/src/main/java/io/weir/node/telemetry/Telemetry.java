@@ -15,6 +15,7 @@ import io.weir.node.state.ExchangeRecord;
 import io.weir.node.state.NodeResources;
 import io.weir.node.state.RecentRequests;
 import io.weir.node.state.TrafficRecorder;
+import io.weir.node.support.OpenFiles;
 import io.weir.node.telemetry.Instruments.GaugeSet;
 import io.weir.node.telemetry.Instruments.MetricSource;
 import io.weir.node.versions.TrafficService.VersionCallers;
@@ -366,7 +367,7 @@ public final class Telemetry implements TrafficRecorder.Factory, AutoCloseable {
             set(to, Metric.JVM_DIRECT_MEMORY, directMemory());
             set(to, Metric.JVM_THREADS, ManagementFactory.getThreadMXBean().getThreadCount());
             if (system instanceof UnixOperatingSystemMXBean unix) {
-                set(to, Metric.PROCESS_OPEN_FILES, unix.getOpenFileDescriptorCount());
+                set(to, Metric.PROCESS_OPEN_FILES, OpenFiles.count(unix));
                 set(to, Metric.PROCESS_MAX_FILES, unix.getMaxFileDescriptorCount());
             }
         }
