@@ -45,7 +45,7 @@ public interface AuditLog {
     }
 
     /**
-     * @param id the entry id; empty if even the local write failed
+     * @param id the entry id; empty if the entry is lost
      * @param replicated whether a majority has it on disk
      */
     record Receipt(String id, boolean replicated) {}

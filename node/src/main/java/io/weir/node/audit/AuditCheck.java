@@ -4,6 +4,7 @@ import io.weir.config.parse.NamedFiles;
 import io.weir.protocol.admin.AuditReport.Entry;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,10 +26,14 @@ public final class AuditCheck {
         List<String> places = new ArrayList<>();
         for (Path file : files) {
             int number = 0;
-            for (String line : NamedFiles.text("weir audit", file).lines().toList()) {
+            byte[] content = read(file);
+            for (String line : AuditLine.completeLines(content)) {
                 number++;
                 lines.add(line);
                 places.add(file + ":" + number);
+            }
+            if (AuditLine.completeBytes(content) < content.length) {
+                out.println(file + ":" + (number + 1) + ": has no line end and is not checked");
             }
         }
         int broken = AuditLine.firstBroken(lines);
@@ -43,5 +48,13 @@ public final class AuditCheck {
                         .map(entry -> "; older ones are in another file")
                         .orElse(""));
         return true;
+    }
+
+    private static byte[] read(Path file) throws IOException {
+        try {
+            return Files.readAllBytes(file);
+        } catch (IOException e) {
+            throw new IOException("weir audit: " + NamedFiles.unreadable(file, e), e);
+        }
     }
 }

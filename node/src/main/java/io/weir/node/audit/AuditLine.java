@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.weir.protocol.admin.AuditReport.Entry;
 import io.weir.protocol.hash.Sha256;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 
@@ -44,6 +45,21 @@ final class AuditLine {
         } catch (JsonProcessingException e) {
             return Optional.empty();
         }
+    }
+
+    /** The length of a file's content without a last line whose write has not ended. */
+    static int completeBytes(byte[] content) {
+        int end = content.length;
+        while (end > 0 && content[end - 1] != '\n') {
+            end--;
+        }
+        return end;
+    }
+
+    static List<String> completeLines(byte[] content) {
+        return new String(content, 0, completeBytes(content), StandardCharsets.UTF_8)
+                .lines()
+                .toList();
     }
 
     /** Zero-based index of the first line that was altered or breaks the chain, or -1. */

@@ -4,7 +4,9 @@ import io.weir.node.admin.AuditLog;
 import io.weir.node.cluster.SharedEntries;
 import io.weir.protocol.admin.AuditReport.Entry;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -17,13 +19,14 @@ import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.function.Predicate;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
+import org.apache.pekko.actor.typed.Scheduler;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import scala.concurrent.ExecutionContextExecutor;
 
 /** Replicates a bounded number of entries from all nodes. This node's entries are retained longer in its journal. Thread-safe. */
 public final class ClusterAudit implements AuditLog {
@@ -33,6 +36,7 @@ public final class ClusterAudit implements AuditLog {
     private static final int SHARDS = 512;
     private static final long ROTATE_BYTES = 10L * 1024 * 1024;
     private static final int KEEP = 20;
+    private static final Duration RETRY = Duration.ofSeconds(2);
 
     /** Keeps an entry well below the frame size. */
     private static final int MAX_CHANGES = 10;
@@ -45,15 +49,22 @@ public final class ClusterAudit implements AuditLog {
 
     private final String node;
     private final AuditJournal journal;
-    private final Executor blocking;
+    private final ExecutionContextExecutor blocking;
+    private final Scheduler scheduler;
+    private final Duration retryAfter;
     private final Semaphore writing = new Semaphore(1, true);
     private final ConcurrentSkipListMap<String, Entry> held = new ConcurrentSkipListMap<>();
     private final SharedEntries entries;
     private long lastMillis;
     private int number;
 
-    private ClusterAudit(ActorSystem<?> system, String node, AuditJournal journal) {
+    /** The journal has failed, and a retry is scheduled. */
+    private boolean retrying;
+
+    ClusterAudit(ActorSystem<?> system, String node, AuditJournal journal, Duration retryAfter) {
         this.node = node;
+        this.scheduler = system.scheduler();
+        this.retryAfter = retryAfter;
         this.journal = journal;
         this.blocking = system.dispatchers().lookup(DispatcherSelector.blocking());
         this.entries = SharedEntries.start(system, "audit", SHARDS, this::changed);
@@ -66,7 +77,10 @@ public final class ClusterAudit implements AuditLog {
      */
     public static ClusterAudit start(ActorSystem<?> system, String nodeName, Path dataDir) throws IOException {
         return new ClusterAudit(
-                system, nodeName, AuditJournal.open(dataDir.resolve("audit/audit.jsonl"), ROTATE_BYTES, KEEP));
+                system,
+                nodeName,
+                AuditJournal.open(dataDir.resolve("audit/audit.jsonl"), ROTATE_BYTES, KEEP, FileChannel::write),
+                RETRY);
     }
 
     private void changed(Map<String, String> texts) {
@@ -110,9 +124,38 @@ public final class ClusterAudit implements AuditLog {
             String id = nextId(System.currentTimeMillis());
             String line = AuditLine.of(entry(id, event, journal.last()));
             journal.add(line);
+            flush(false);
             return new Written(id, line);
         } catch (IOException e) {
             throw new java.io.UncheckedIOException(e);
+        } finally {
+            writing.release();
+        }
+    }
+
+    /** Requires {@link #writing}. */
+    private void flush(boolean isRetry) {
+        try {
+            journal.flush();
+            if (isRetry) {
+                retrying = false;
+                LOG.info("the audit log is written again");
+            }
+        } catch (IOException e) {
+            if (!retrying) {
+                LOG.error("the audit log cannot be written: {}. Entries wait in memory until it can", e.toString());
+            }
+            if (isRetry || !retrying) {
+                scheduler.scheduleOnce(retryAfter, this::retry, blocking);
+            }
+            retrying = true;
+        }
+    }
+
+    private void retry() {
+        writing.acquireUninterruptibly();
+        try {
+            flush(true);
         } finally {
             writing.release();
         }

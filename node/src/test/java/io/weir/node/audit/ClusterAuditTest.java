@@ -4,15 +4,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.node.admin.AuditLog.Event;
 import io.weir.node.admin.AuditLog.Receipt;
+import io.weir.node.support.SmallDisk;
 import io.weir.node.testkit.InProcessCluster;
 import io.weir.policy.api.testkit.Await;
 import io.weir.protocol.admin.AuditReport.Entry;
 import java.io.ByteArrayOutputStream;
+import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -23,6 +28,28 @@ import org.junit.jupiter.api.io.TempDir;
 class ClusterAuditTest {
     @TempDir
     private Path directory;
+
+    private final SmallDisk disk = new SmallDisk();
+
+    @Test
+    void entriesOfAFullDiskAreListedAndWrittenOnceThereIsRoom() throws Exception {
+        Path file = directory.resolve("log");
+        try (InProcessCluster cluster = InProcessCluster.of(1, directory)) {
+            ClusterAudit audit = new ClusterAudit(
+                    cluster.system(0), "node-1", AuditJournal.open(file, 1 << 20, 2, disk), Duration.ofMillis(20));
+            done(audit.append(event("a", "/", List.of())));
+            long before = Files.size(file);
+            disk.setRoom(40);
+            done(audit.append(event("b", "/", List.of())));
+            done(audit.append(event("c", "/", List.of())));
+            Await.until(() -> "all are listed", () -> read(audit).size() == 3);
+            assertThat(file).hasSize(before);
+
+            disk.setRoom(Integer.MAX_VALUE);
+            Await.until(() -> "all are written", () -> file.toFile().length() == 3 * before);
+            assertThat(AuditLine.firstBroken(Files.readAllLines(file))).isEqualTo(-1);
+        }
+    }
 
     @Test
     void whatIsDoneOnOneNodeIsReadOnTheOther() throws Exception {
@@ -70,9 +97,10 @@ class ClusterAuditTest {
 
     @Test
     void tamperingShows() throws Exception {
-        AuditJournal journal = AuditJournal.open(directory.resolve("log"), 1 << 20, 2);
+        AuditJournal journal = AuditJournal.open(directory.resolve("log"), 1 << 20, 2, disk);
         for (int i = 0; i < 6; i++) {
             journal.add(AuditLine.of(entry(i, journal.last())));
+            journal.flush();
         }
         List<String> lines = Files.readAllLines(directory.resolve("log"));
         assertThat(AuditLine.firstBroken(lines)).isEqualTo(-1);
@@ -98,9 +126,10 @@ class ClusterAuditTest {
     @Test
     void aJournalThatHasGrownIsPutAsideAndTheChainGoesOn() throws Exception {
         Path file = directory.resolve("log");
-        AuditJournal journal = AuditJournal.open(file, 1000, 2);
+        AuditJournal journal = AuditJournal.open(file, 1000, 2, disk);
         for (int i = 0; i < 20; i++) {
             journal.add(AuditLine.of(entry(i, journal.last())));
+            journal.flush();
         }
         List<String> all = new ArrayList<>(Files.readAllLines(directory.resolve("log.2")));
         all.addAll(Files.readAllLines(directory.resolve("log.1")));
@@ -113,9 +142,10 @@ class ClusterAuditTest {
     @Test
     void theCheckNamesTheFirstLineThatIsNotAsItWasWritten() throws Exception {
         Path file = directory.resolve("log");
-        AuditJournal journal = AuditJournal.open(file, 1 << 20, 2);
+        AuditJournal journal = AuditJournal.open(file, 1 << 20, 2, disk);
         for (int i = 0; i < 3; i++) {
             journal.add(AuditLine.of(entry(i, journal.last())));
+            journal.flush();
         }
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         PrintStream print = new PrintStream(out, true, StandardCharsets.UTF_8);
@@ -128,18 +158,22 @@ class ClusterAuditTest {
     }
 
     @Test
-    void aLineThatWasCutOffStaysAndTheNextOneStandsByItself() throws Exception {
+    void aLineThatACrashCutOffIsNoBreak() throws Exception {
         Path file = directory.resolve("log");
-        AuditJournal journal = AuditJournal.open(file, 1 << 20, 2);
+        AuditJournal journal = AuditJournal.open(file, 1 << 20, 2, disk);
         journal.add(AuditLine.of(entry(0, journal.last())));
+        journal.flush();
         String whole = Files.readString(file);
-        Files.writeString(file, whole + whole.substring(0, 40));
-        AuditJournal again = AuditJournal.open(file, 1 << 20, 2);
+        Files.write(file, Arrays.copyOf(Files.readAllBytes(file), whole.indexOf('ä') + 1), StandardOpenOption.APPEND);
+        assertThat(AuditCheck.run(List.of(file), new PrintStream(OutputStream.nullOutputStream())))
+                .isTrue();
+        AuditJournal again = AuditJournal.open(file, 1 << 20, 2, disk);
         again.add(AuditLine.of(entry(1, again.last())));
+        again.flush();
         List<String> lines = Files.readAllLines(file);
-        assertThat(lines).hasSize(3);
-        assertThat(AuditLine.firstBroken(lines)).isEqualTo(1);
-        assertThat(AuditLine.read(lines.get(2)).orElseThrow().previous())
+        assertThat(lines).hasSize(2);
+        assertThat(AuditLine.firstBroken(lines)).isEqualTo(-1);
+        assertThat(AuditLine.read(lines.get(1)).orElseThrow().previous())
                 .isEqualTo(AuditLine.read(lines.get(0)).orElseThrow().hash());
     }
 
