@@ -12,6 +12,7 @@ import io.weir.node.state.ExchangeRecord;
 import io.weir.node.state.TcpRecord;
 import io.weir.node.state.TcpRecord.TcpCloseReason;
 import io.weir.node.state.UpstreamPlan;
+import io.weir.node.support.ChannelWriter;
 import io.weir.node.telemetry.JsonLine.AddressFormatter;
 import io.weir.node.telemetry.JsonLine.TimestampFormatter;
 import io.weir.node.telemetry.LineWriter.LineRing;
@@ -52,7 +53,9 @@ final class AccessLog {
             return to(new SyslogSink(syslog), settings);
         }
         if (settings.to() instanceof NodeSettings.Target.File file) {
-            return to(new RotatingFile(file.path(), settings.rotateBytes(), settings.keep()), settings);
+            return to(
+                    new RotatingFile(file.path(), settings.rotateBytes(), settings.keep(), FileChannel::write),
+                    settings);
         }
         return settings.to() instanceof NodeSettings.Target.Stdout
                 ? to(new StandardOutput(), settings)
@@ -230,11 +233,13 @@ final class AccessLog {
         private final Path path;
         private final long rotateBytes;
         private final int keep;
+        private final ChannelWriter writer;
         private @Nullable FileChannel open;
         private long size;
 
         /** @param keep the number of rotated files to retain; may be 0 */
-        RotatingFile(Path path, long rotateBytes, int keep) {
+        RotatingFile(Path path, long rotateBytes, int keep, ChannelWriter writer) {
+            this.writer = writer;
             this.path = path;
             this.rotateBytes = rotateBytes;
             this.keep = keep;
@@ -242,10 +247,10 @@ final class AccessLog {
 
         @Override
         public void write(ByteBuffer lines) throws IOException {
-            FileChannel channel = open == null ? opened() : open;
             try {
+                FileChannel channel = open == null ? opened() : open;
                 while (lines.hasRemaining()) {
-                    size += channel.write(lines);
+                    size += writer.write(channel, lines);
                 }
                 if (size >= rotateBytes) {
                     rotate();
@@ -266,7 +271,7 @@ final class AccessLog {
             size = channel.size();
             if (size > 0 && lastByte() != '\n') {
                 // A crash or a full disk left a partial line.
-                size += channel.write(ByteBuffer.wrap(new byte[] {'\n'}));
+                size += writer.write(channel, ByteBuffer.wrap(new byte[] {'\n'}));
             }
             return channel;
         }

@@ -1,7 +1,9 @@
 package io.weir.node.telemetry;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 
+import io.weir.node.support.SmallDisk;
 import io.weir.node.telemetry.AccessLog.RotatingFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -16,6 +18,7 @@ class RotatingFileTest {
     @TempDir
     private Path folder;
 
+    private final SmallDisk disk = new SmallDisk();
     private Path path;
 
     @BeforeEach
@@ -24,8 +27,20 @@ class RotatingFileTest {
     }
 
     @Test
+    void aLineThatAFullDiskCutOffIsNotJoinedToTheNext() throws IOException {
+        try (RotatingFile file = new RotatingFile(path, 100, 1, disk)) {
+            disk.setRoom(3);
+            assertThatIOException().isThrownBy(() -> write(file, "torn\n"));
+            assertThatIOException().isThrownBy(() -> write(file, "lost\n"));
+            disk.setRoom(100);
+            write(file, "next\n");
+        }
+        assertThat(path).hasContent("tor\nnext\n");
+    }
+
+    @Test
     void aFileThatHasGrownIsPutAsideAndTheOldestGoes() throws IOException {
-        try (RotatingFile file = new RotatingFile(path, 8, 2)) {
+        try (RotatingFile file = new RotatingFile(path, 8, 2, disk)) {
             for (String line : new String[] {"1111\n", "2222\n", "3333\n", "4444\n", "5555\n", "6666\n", "7777\n"}) {
                 write(file, line);
             }
@@ -38,7 +53,7 @@ class RotatingFileTest {
 
     @Test
     void withNoneKeptTheFileBeginsAnew() throws IOException {
-        try (RotatingFile file = new RotatingFile(path, 8, 0)) {
+        try (RotatingFile file = new RotatingFile(path, 8, 0, disk)) {
             write(file, "1111\n");
             write(file, "2222\n");
             write(file, "3333\n");
@@ -51,7 +66,7 @@ class RotatingFileTest {
     void whatWasThereBeforeCountsAndATornLineIsEnded() throws IOException {
         Files.createDirectories(folder.resolve("logs"));
         Files.writeString(path, "whole\ntor");
-        try (RotatingFile file = new RotatingFile(path, 15, 1)) {
+        try (RotatingFile file = new RotatingFile(path, 15, 1, disk)) {
             write(file, "next\n");
             write(file, "after\n");
         }
