@@ -2,6 +2,7 @@ package io.weir.node.app;
 
 import io.weir.config.parse.NamedFiles;
 import io.weir.node.cluster.DurableDataAge;
+import io.weir.node.support.ChannelWriter;
 import io.weir.node.support.PrivateFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -56,19 +57,34 @@ final class DataDirectory implements AutoCloseable {
      * @throws IOException naming the setting and the cause, also if another process holds the directory
      */
     static DataDirectory open(Path folder) throws IOException {
-        return open(folder, FileChannel::tryLock);
+        return open(folder, FileChannel::tryLock, FileChannel::write);
     }
 
-    static DataDirectory open(Path folder, Locking locking) throws IOException {
+    static DataDirectory open(Path folder, Locking locking, ChannelWriter writer) throws IOException {
         Path file = folder.resolve(LOCK);
         FileChannel channel = prepare(folder, file);
         if (!lock(channel, file, locking)) {
             channel.close();
             throw new IOException(SETTING + folder + " is in use by " + holder(file));
         }
-        channel.truncate(0);
-        channel.write(ByteBuffer.wrap((ProcessHandle.current().pid() + "\n").getBytes(StandardCharsets.US_ASCII)));
+        try {
+            channel.truncate(0);
+            writer.write(
+                    channel,
+                    ByteBuffer.wrap((ProcessHandle.current().pid() + "\n").getBytes(StandardCharsets.US_ASCII)));
+        } catch (IOException e) {
+            LOG.warn("{} cannot be written: {}", file, e.getMessage());
+        }
         return new DataDirectory(channel);
+    }
+
+    /** Adds the directory to a failed start if its disk is full, because the system's error names no path. */
+    static Optional<IOException> blameFullDisk(Path folder, long freeBytes, Exception failure) {
+        return freeBytes < 1 << 20
+                ? Optional.of(new IOException(
+                        SETTING + "the disk of " + folder + " is full; free some space (" + failure.getMessage() + ")",
+                        failure))
+                : Optional.empty();
     }
 
     /** The state of this node's persisted copy of the replicated data. */

@@ -121,6 +121,13 @@ final class WeirNode implements RejoinLoop.Node {
         try {
             NativeLibraries.chooseFolder(settings.dataDir());
             return runAlone();
+        } catch (IOException | RuntimeException e) {
+            Optional<IOException> full = DataDirectory.blameFullDisk(
+                    settings.dataDir(), settings.dataDir().toFile().getUsableSpace(), e);
+            if (full.isPresent()) {
+                throw full.get();
+            }
+            throw e;
         } finally {
             held.close();
         }

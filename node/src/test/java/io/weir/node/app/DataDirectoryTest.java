@@ -3,10 +3,12 @@ package io.weir.node.app;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.weir.node.support.SmallDisk;
 import io.weir.node.testkit.JvmChild;
 import io.weir.node.testkit.Logged;
 import io.weir.policy.api.testkit.Await;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
@@ -36,6 +38,17 @@ final class DataDirectoryTest {
     private static void awaitReady(JvmChild node) {
         Await.until(node::output, () -> node.output().contains("admin API on") || !node.isAlive());
         assertThat(node.isAlive()).as(node.output()).isTrue();
+    }
+
+    @Test
+    void opensOnAFullDiskAndIsNamedIfTheStartFailsLater() throws IOException {
+        SmallDisk disk = new SmallDisk();
+        disk.setRoom(0);
+        DataDirectory.open(data(), FileChannel::tryLock, disk).close();
+        IOException failure = new IOException("No space left on device");
+        assertThat(DataDirectory.blameFullDisk(data(), 0, failure).orElseThrow())
+                .hasMessageContainingAll("weir.node.data-dir", data() + " is full", "No space left");
+        assertThat(DataDirectory.blameFullDisk(data(), 1L << 30, failure)).isEmpty();
     }
 
     @Test
@@ -109,7 +122,7 @@ final class DataDirectoryTest {
     void anIdThatIsNoProcessOfThisMachineIsNotNamed() throws IOException {
         Files.createDirectories(data());
         Files.writeString(data().resolve("lock"), Long.MAX_VALUE / 10 + "\n");
-        assertThatThrownBy(() -> DataDirectory.open(data(), channel -> null))
+        assertThatThrownBy(() -> DataDirectory.open(data(), channel -> null, FileChannel::write))
                 .hasMessage("weir.node.data-dir: " + data()
                         + " is in use by another process, perhaps of another container or machine");
     }
@@ -117,9 +130,12 @@ final class DataDirectoryTest {
     @Test
     void aFileSystemThatCannotLockIsWarnedOf() throws IOException {
         try (Logged log = Logged.of(DataDirectory.class.getName())) {
-            DataDirectory.open(data(), channel -> {
-                        throw new IOException("No locks available");
-                    })
+            DataDirectory.open(
+                            data(),
+                            channel -> {
+                                throw new IOException("No locks available");
+                            },
+                            FileChannel::write)
                     .close();
             assertThat(log.lines()).anyMatch(line -> line.contains("cannot be locked (No locks available)"));
         }
