@@ -3,6 +3,7 @@ package io.weir.node.errors;
 import io.weir.node.errors.ErrorGroup.Seen;
 import io.weir.node.state.ExchangeRecord;
 import io.weir.node.state.ExchangeRecord.Reset;
+import io.weir.node.state.NodeResources;
 import io.weir.node.state.RoutePlan;
 import io.weir.node.usage.UsageService;
 import io.weir.protocol.admin.ErrorsReport.Sample;
@@ -101,6 +102,14 @@ final class ErrorCollector implements Consumer<ExchangeRecord> {
                 : "";
     }
 
+    /** Empty if the node itself is the cause, so that the group does not point at a healthy backend. */
+    private static String endpoint(ExchangeRecord exchange) {
+        boolean byNode = NodeResources.LOW_MEMORY.equals(exchange.problem)
+                || NodeResources.LOW_SOCKETS.equals(exchange.problem)
+                || exchange.reset == Reset.GATEWAY && exchange.problemType == null && exchange.status < 500;
+        return exchange.endpoint == null || byNode ? "" : exchange.endpoint.id();
+    }
+
     private void count(ExchangeRecord exchange, boolean byClient, String type, int status, String cause) {
         Table table = byClient ? rejections : failures;
         Cell cell = table.cell(exchange, type, status, cause);
@@ -138,7 +147,7 @@ final class ErrorCollector implements Consumer<ExchangeRecord> {
             }
             String route = exchange.route == null ? "" : exchange.route.name();
             String upstream = upstream(exchange);
-            String endpoint = exchange.endpoint == null ? "" : exchange.endpoint.id();
+            String endpoint = endpoint(exchange);
             int hash = ((type.hashCode() + status) * 31 + route.hashCode()) * 8191
                     + endpoint.hashCode()
                     + cause.hashCode();

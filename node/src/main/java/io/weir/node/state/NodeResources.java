@@ -1,5 +1,7 @@
 package io.weir.node.state;
 
+import io.weir.protocol.http.Problem;
+
 /**
  * What the data plane of a node holds now, and its limits.
  *
@@ -8,4 +10,7 @@ package io.weir.node.state;
  * @param requests requests in progress, including WebSockets
  */
 public record NodeResources(
-        long bufferBytes, long maxBufferBytes, int sockets, int maxSockets, int requests, int maxRequests) {}
+        long bufferBytes, long maxBufferBytes, int sockets, int maxSockets, int requests, int maxRequests) {
+    public static final Problem LOW_MEMORY = Problem.of(503, "overloaded", "The node is low on memory");
+    public static final Problem LOW_SOCKETS = Problem.of(503, "overloaded", "The node is low on sockets");
+}

@@ -3,13 +3,17 @@ package io.weir.node.errors;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.node.errors.ErrorService.Action;
+import io.weir.node.state.EndpointStatus.EndpointStatuses;
 import io.weir.node.state.ExchangeRecord;
+import io.weir.node.state.NodeResources;
+import io.weir.node.telemetry.SampleExchange;
 import io.weir.node.testkit.Allocations;
 import io.weir.node.testkit.LocalCalls;
 import io.weir.node.testkit.TestErrors;
 import io.weir.node.testkit.TestUsage;
 import io.weir.protocol.admin.ErrorsReport;
 import io.weir.protocol.admin.ErrorsReport.Group;
+import io.weir.protocol.http.Problem;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -83,6 +87,23 @@ class ClusterErrorsTest {
                 .toCompletableFuture()
                 .join()
                 .orElseThrow();
+    }
+
+    @Test
+    void aShortageOfTheNodeNamesNoEndpoint() {
+        Consumer<ExchangeRecord> loop = a.forLoop();
+        Problem ofBackend = Problem.of(503, "overloaded", "Too many requests are waiting");
+        for (Problem problem : List.of(NodeResources.LOW_MEMORY, NodeResources.LOW_SOCKETS, ofBackend)) {
+            ExchangeRecord exchange = TestUsage.request("orders", "", 503, 1);
+            exchange.endpoint = SampleExchange.endpoint(new EndpointStatuses(), "orders", "b:80");
+            exchange.problem = problem;
+            exchange.problemType = problem.type();
+            loop.accept(exchange);
+        }
+        assertThat(groups(a))
+                .map(group -> group.cause() + "|" + group.endpoint())
+                .containsExactlyInAnyOrder(
+                        "The node is low on memory|", "The node is low on sockets|", ofBackend.title() + "|b:80");
     }
 
     @Test

@@ -60,7 +60,7 @@ public final class SampleExchange extends ExchangeRecord {
                 version);
     }
 
-    static EndpointPlan endpoint(EndpointStatuses statuses, String upstream, String id) {
+    public static EndpointPlan endpoint(EndpointStatuses statuses, String upstream, String id) {
         return new EndpointPlan(upstream, id, InetSocketAddress.createUnresolved("h", 1), 1, statuses.of(upstream, id));
     }
 

@@ -2,6 +2,7 @@ package io.weir.node.dataplane.exchange;
 
 import io.weir.config.model.EnumNames;
 import io.weir.node.dataplane.upstream.UpstreamFailure;
+import io.weir.node.state.NodeResources;
 import io.weir.node.state.StalenessGuard;
 import io.weir.policy.api.RequestIds;
 import io.weir.protocol.http.HeadFault;
@@ -18,8 +19,8 @@ final class DataPlaneProblems {
             .withDetail("grpc-timeout is invalid: expected up to eight digits and a unit");
     static final Problem BODY_TOO_LARGE = Problem.of(413, "body-too-large", "The request body is too large");
     static final Problem TOO_MANY_BODIES = Problem.of(503, "overloaded", "Too many request bodies in transit");
-    static final Problem LOW_MEMORY = Problem.of(503, "overloaded", "The node is low on memory");
-    private static final Problem NO_SOCKET = Problem.of(503, "overloaded", "The node is low on sockets");
+    static final Problem LOW_MEMORY = NodeResources.LOW_MEMORY;
+    private static final Problem NO_SOCKET = NodeResources.LOW_SOCKETS;
     static final Problem BAD_BODY = Problem.of(400, "bad-request", "The request is malformed")
             .withDetail("The chunks of the body are malformed");
     static final Problem BAD_HANDSHAKE = Problem.of(400, "bad-request", "The request is malformed");
