@@ -96,12 +96,13 @@ public final class TokenResource implements AdminExtension {
             return tokens.create(name, role, expires, call.caller().name(), part)
                     .thenCompose(issued -> issued.spread().stored()
                             ? CompletableFuture.completedFuture(issued(issued))
-                            : withdraw(issued.token()));
+                            : withdraw(call, issued.token()));
         });
     }
 
     /** Nobody gets the secret, so the token would only occupy its name. */
-    private CompletionStage<HttpResponse> withdraw(Token token) {
+    private CompletionStage<HttpResponse> withdraw(AdminRequest call, Token token) {
+        call.attempt().changed(List.of());
         return tokens.revoke(token.id()).thenApply(spread -> {
             throw AdminException.notStored("The token was not created.");
         });
