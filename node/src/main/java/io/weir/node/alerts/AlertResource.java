@@ -13,9 +13,9 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 
 /** {@code /v1/alerts}. */
 public final class AlertResource implements AdminExtension {
-    private final AlertService alerts;
+    private final ClusterAlerts alerts;
 
-    public AlertResource(AlertService alerts) {
+    public AlertResource(ClusterAlerts alerts) {
         this.alerts = alerts;
     }
 

@@ -4,8 +4,8 @@ import io.weir.config.model.Alert;
 import io.weir.config.model.Alert.Condition;
 import io.weir.config.model.Alert.Scope;
 import io.weir.node.health.HealthService.EndpointHealth;
-import io.weir.node.usage.UsageService;
-import io.weir.node.usage.UsageService.Dimension;
+import io.weir.node.usage.ClusterUsage;
+import io.weir.node.usage.ClusterUsage.Dimension;
 import io.weir.protocol.admin.UsageReport.Figures;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
@@ -38,7 +38,7 @@ public final class AlertSignals {
 
     private record Cached(Figures figures, Instant until) {}
 
-    private final UsageService usage;
+    private final ClusterUsage usage;
     private final BiFunction<String, Duration, CompletionStage<Long>> limited;
     private final Supplier<List<EndpointHealth>> endpoints;
     private final Supplier<Map<String, Double>> daysLeft;
@@ -46,7 +46,7 @@ public final class AlertSignals {
     private final Map<Period, Cached> cache = new HashMap<>();
 
     public AlertSignals(
-            UsageService usage,
+            ClusterUsage usage,
             BiFunction<String, Duration, CompletionStage<Long>> limited,
             Supplier<List<EndpointHealth>> endpoints,
             Supplier<Map<String, Double>> daysLeft,
@@ -112,8 +112,8 @@ public final class AlertSignals {
                     Map<Dimension, String> where = period.scope() == Scope.ALL
                             ? Map.of()
                             : Map.of(Dimension.valueOf(period.scope().name()), period.subject());
-                    UsageService.Query query = new UsageService.Query(
-                            now.minus(period.window()), now, UsageService.Selection.of(where), Optional.empty(), false);
+                    ClusterUsage.Query query = new ClusterUsage.Query(
+                            now.minus(period.window()), now, ClusterUsage.Selection.of(where), Optional.empty(), false);
                     return new Cached(
                             await(usage.stored(query)).total(),
                             now.plusSeconds(Math.min(300, 3 + window.toMinutes() / 2)));

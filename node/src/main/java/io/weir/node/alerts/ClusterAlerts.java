@@ -29,7 +29,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Evaluates the rules while this node decides. Each attempt to notify is stored on a majority before it begins, and its result afterwards, so that the next deciding node continues where this one stopped. */
-public final class ClusterAlerts implements AlertService, AutoCloseable {
+public final class ClusterAlerts implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterAlerts.class);
     private static final Duration INTERVAL = Duration.ofSeconds(2);
 
@@ -191,7 +191,6 @@ public final class ClusterAlerts implements AlertService, AutoCloseable {
         }
     }
 
-    @Override
     public CompletionStage<AlertsReport> report() {
         return register.read().thenApply(view -> {
             Map<String, String> measured = view.decider().map(Candidate::values).orElse(Map.of());
@@ -206,7 +205,7 @@ public final class ClusterAlerts implements AlertService, AutoCloseable {
         });
     }
 
-    @Override
+    /** Sends a test message from this node to each receiver. Empty for an unknown rule. */
     public CompletionStage<Optional<AlertsReport.Test>> test(String name, String by) {
         return rules.get().alerts().stream()
                 .filter(rule -> rule.name().equals(name))

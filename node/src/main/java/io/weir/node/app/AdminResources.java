@@ -5,7 +5,7 @@ import io.weir.node.admin.AdminRoutes;
 import io.weir.node.admin.AdminServices;
 import io.weir.node.admin.ConfigService;
 import io.weir.node.alerts.AlertResource;
-import io.weir.node.alerts.AlertService;
+import io.weir.node.alerts.ClusterAlerts;
 import io.weir.node.audit.AuditResource;
 import io.weir.node.auth.revocation.RevocationResource;
 import io.weir.node.auth.revocation.RevocationService;
@@ -19,8 +19,8 @@ import io.weir.node.configuration.ConfigResource;
 import io.weir.node.configuration.RouteResource;
 import io.weir.node.discovery.RegistrationResource;
 import io.weir.node.discovery.RegistrationService;
+import io.weir.node.errors.ClusterErrors;
 import io.weir.node.errors.ErrorResource;
-import io.weir.node.errors.ErrorService;
 import io.weir.node.explain.ExplainResource;
 import io.weir.node.health.HealthService;
 import io.weir.node.health.UpstreamResource;
@@ -39,9 +39,9 @@ import io.weir.node.status.NodeFigures;
 import io.weir.node.status.StatusResource;
 import io.weir.node.telemetry.LogResource;
 import io.weir.node.tokens.TokenResource;
+import io.weir.node.usage.ClusterUsage;
 import io.weir.node.usage.NameCheck;
 import io.weir.node.usage.UsageResource;
-import io.weir.node.usage.UsageService;
 import io.weir.node.versions.TrafficService;
 import io.weir.node.versions.VersionResource;
 import java.time.InstantSource;
@@ -63,9 +63,9 @@ public record AdminResources(
         PurgeService purges,
         CertificateService certificates,
         TrafficService traffic,
-        UsageService usage,
-        ErrorService errors,
-        AlertService alerts,
+        ClusterUsage usage,
+        ClusterErrors errors,
+        ClusterAlerts alerts,
         MaintenanceService maintenance,
         RegistrationService registrations,
         RecentRequests recent,

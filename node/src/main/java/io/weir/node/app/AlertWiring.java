@@ -5,7 +5,6 @@ import io.weir.config.model.Alert;
 import io.weir.config.model.GatewayConfig;
 import io.weir.node.admin.ConfigService;
 import io.weir.node.alerts.AlertSender;
-import io.weir.node.alerts.AlertService;
 import io.weir.node.alerts.AlertSignals;
 import io.weir.node.alerts.ClusterAlerts;
 import io.weir.node.certificates.CertificateWiring;
@@ -13,14 +12,13 @@ import io.weir.node.certificates.NodeCertificates;
 import io.weir.node.cluster.NodeCalls;
 import io.weir.node.configuration.Stager;
 import io.weir.node.errors.ClusterErrors;
-import io.weir.node.errors.ErrorService;
 import io.weir.node.health.HealthService;
 import io.weir.node.membership.Membership;
 import io.weir.node.outbound.OutboundCalls;
 import io.weir.node.secrets.LocalSecrets;
 import io.weir.node.state.Snapshots;
 import io.weir.node.telemetry.Telemetry;
-import io.weir.node.usage.UsageService;
+import io.weir.node.usage.ClusterUsage;
 import io.weir.policy.api.StagingException;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -85,12 +83,12 @@ final class AlertWiring {
         }
     }
 
-    ErrorService errors() {
+    ClusterErrors errors() {
         return errors;
     }
 
     /** Starts the evaluation of alerts. */
-    AlertService open(ConfigService config, UsageService usage, HealthService health, NodeCertificates certificates) {
+    ClusterAlerts open(ConfigService config, ClusterUsage usage, HealthService health, NodeCertificates certificates) {
         InstantSource clock = InstantSource.system();
         AlertSignals signals =
                 new AlertSignals(usage, errors::limited, health::endpoints, certificates::daysLeft, clock);

@@ -19,7 +19,7 @@ import io.weir.node.app.Main.BuildVersion;
 import io.weir.node.auth.Revocations;
 import io.weir.node.auth.token.IdentityProviders;
 import io.weir.node.auth.token.OidcAdminRoles;
-import io.weir.node.balancing.EndpointPicker.EndpointPickers;
+import io.weir.node.balancing.EndpointPickers;
 import io.weir.node.certificates.AdminTls;
 import io.weir.node.certificates.CertificateWiring;
 import io.weir.node.certificates.NodeCertificates;

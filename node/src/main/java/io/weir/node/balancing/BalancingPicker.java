@@ -14,8 +14,8 @@ import io.weir.protocol.http.value.Cookies;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** Picks by session affinity, then by the upstream's balancer. Holds the state of one event loop. */
-final class BalancingPicker implements EndpointPicker, Balancer.Request {
+/** Picks by session affinity, then by the upstream's balancer. Confined to one event loop; never blocks. */
+public final class BalancingPicker implements Balancer.Request {
     // The route is not available here, and hashing by route would send everything to one endpoint anyway.
     private static final byte[] NO_ROUTE = new byte[0];
 
@@ -58,7 +58,14 @@ final class BalancingPicker implements EndpointPicker, Balancer.Request {
         this.seed = Rendezvous.mix(seed);
     }
 
-    @Override
+    /**
+     * The endpoint of the exchange's session while it can be used, else the balancer's choice; null when no endpoint can
+     * be used. Calls {@link CoreContext#setSessionCookie} when a cookie session begins or moves.
+     *
+     * @param excludedMask bit {@code i % 64} is set when endpoint {@code i} failed in this exchange. In an upstream of
+     *     more than 64 endpoints each failure excludes all that share its bit
+     * @param random uniformly drawn from all ints
+     */
     public @Nullable EndpointPlan pick(
             UpstreamPlan upstream, CoreContext exchange, LoopLoad loopLoad, long excludedMask, int random) {
         endpoints = upstream.endpoints();
@@ -87,7 +94,11 @@ final class BalancingPicker implements EndpointPicker, Balancer.Request {
         return chosen;
     }
 
-    @Override
+    /**
+     * Picks the endpoint of a TCP connection, using only the balancer.
+     *
+     * @param client its address, 4 or 16 bytes
+     */
     public @Nullable EndpointPlan pickFor(
             UpstreamPlan upstream, byte[] client, LoopLoad loopLoad, long excludedMask, int random) {
         endpoints = upstream.endpoints();

@@ -54,7 +54,7 @@ public final class Eligibility {
     }
 
     private static boolean isExcluded(long mask, int index) {
-        return (mask >>> index & 1) != 0; // Java shifts by index % 64, as EndpointPicker specifies
+        return (mask >>> index & 1) != 0; // Java shifts by index % 64, as BalancingPicker specifies
     }
 
     /** The first priority with an available endpoint. */

@@ -8,7 +8,7 @@ import io.weir.node.admin.ConfigService;
 import io.weir.node.admin.ConfigService.Live;
 import io.weir.node.admin.ConfigService.Outcome;
 import io.weir.node.cluster.NodeCalls;
-import io.weir.node.usage.UsageService;
+import io.weir.node.usage.ClusterUsage;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
@@ -36,7 +36,7 @@ final class AutomaticRollback {
     private static final String AUTHOR = "automatic rollback";
 
     private final ConfigService config;
-    private final UsageService usage;
+    private final ClusterUsage usage;
     private final NodeCalls calls;
     private final InstantSource clock;
     /** Newest first. */
@@ -50,7 +50,7 @@ final class AutomaticRollback {
     private String loggedFailure = "";
     private long notBeforeMillis;
 
-    AutomaticRollback(ConfigService config, UsageService usage, NodeCalls calls, InstantSource clock) {
+    AutomaticRollback(ConfigService config, ClusterUsage usage, NodeCalls calls, InstantSource clock) {
         this.config = config;
         this.usage = usage;
         this.calls = calls;
@@ -102,7 +102,7 @@ final class AutomaticRollback {
                 samples.removeLast();
             }
         }
-        sampling = usage.watch(UsageService.Selection.of(Map.of(), UsageService.Dimension.ROUTE), SAMPLE)
+        sampling = usage.watch(ClusterUsage.Selection.of(Map.of(), ClusterUsage.Dimension.ROUTE), SAMPLE)
                 .thenApply(report -> ErrorRate.of(report, pending.routes()))
                 .exceptionally(failure -> ErrorRate.NONE)
                 .toCompletableFuture();

@@ -28,7 +28,7 @@ import io.weir.node.auth.revocation.RevocationService;
 import io.weir.node.certificates.CertificateService;
 import io.weir.node.cluster.ClusterView;
 import io.weir.node.configuration.ConfigChange.Applied;
-import io.weir.node.usage.UsageService;
+import io.weir.node.usage.ClusterUsage;
 import io.weir.protocol.admin.ConfigReport;
 import io.weir.protocol.admin.UsageReport;
 import java.time.Duration;
@@ -78,7 +78,7 @@ public final class ConfigChanges {
 
     /** What a change consults besides the configuration. */
     public record Services(
-            ClusterView cluster, UsageService usage, CertificateService certificates, RevocationService revocations) {}
+            ClusterView cluster, ClusterUsage usage, CertificateService certificates, RevocationService revocations) {}
 
     ConfigChanges(ConfigService config, Services ports, PartIndex index, Executor blocking) {
         this.ports = ports;
@@ -101,10 +101,10 @@ public final class ConfigChanges {
         }
         Instant now = Instant.now();
         return ports.usage()
-                .report(new UsageService.Query(
+                .report(new ClusterUsage.Query(
                         now.minus(BASELINE),
                         now,
-                        UsageService.Selection.of(Map.of(), UsageService.Dimension.ROUTE),
+                        ClusterUsage.Selection.of(Map.of(), ClusterUsage.Dimension.ROUTE),
                         Optional.empty(),
                         false))
                 .thenApply(Optional::of);

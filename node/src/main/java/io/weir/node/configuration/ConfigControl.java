@@ -13,7 +13,7 @@ import io.weir.node.cluster.RecentMembers;
 import io.weir.node.cluster.SystemActors;
 import io.weir.node.configuration.ConfigWriter.WriterView;
 import io.weir.node.support.PeriodicWork;
-import io.weir.node.usage.UsageService;
+import io.weir.node.usage.ClusterUsage;
 import io.weir.protocol.cluster.ConfigAgentMessage;
 import io.weir.protocol.cluster.ConfigMark;
 import io.weir.protocol.cluster.ConfigWriterMessage;
@@ -123,7 +123,7 @@ public final class ConfigControl implements ConfigService {
     }
 
     /** Starts the automatic rollback of pending changes, and the copying of revisions that this node has missed. */
-    public void watch(NodeCalls calls, UsageService usage) {
+    public void watch(NodeCalls calls, ClusterUsage usage) {
         var executor = system.dispatchers().lookup(DispatcherSelector.blocking());
         Periodic.startBlocking(
                 system,

@@ -8,7 +8,7 @@ import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.HostPort;
 import io.weir.config.model.Listener;
 import io.weir.config.model.Upstream.Health;
-import io.weir.node.balancing.EndpointPicker.EndpointPickers;
+import io.weir.node.balancing.EndpointPickers;
 import io.weir.node.cluster.NodeCalls;
 import io.weir.node.dataplane.accept.ListenerSet;
 import io.weir.node.dataplane.accept.ListenerSet.PeerListener;

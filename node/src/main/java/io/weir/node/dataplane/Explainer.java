@@ -4,7 +4,7 @@ import io.netty.channel.DefaultEventLoop;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.weir.config.model.GatewayConfig;
-import io.weir.node.balancing.EndpointPicker.EndpointPickers;
+import io.weir.node.balancing.EndpointPickers;
 import io.weir.node.dataplane.accept.ListenerSet;
 import io.weir.node.dataplane.exchange.DryRunner;
 import io.weir.node.dataplane.loop.LoopContext;

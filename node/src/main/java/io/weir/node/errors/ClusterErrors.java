@@ -11,6 +11,7 @@ import io.weir.protocol.admin.ErrorsReport.Detail;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Comparator;
 import java.util.List;
@@ -25,8 +26,28 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
-/** Keeps all error groups on this node. It fetches the changes of the other nodes periodically and before each report. */
-public final class ClusterErrors implements ErrorService, AutoCloseable {
+/** Keeps all error groups on this node. It fetches the changes of the other nodes periodically and before each report. Thread-safe, never blocks. */
+public final class ClusterErrors implements AutoCloseable {
+    public enum Action {
+        RESOLVE,
+        MUTE,
+        REOPEN,
+        COMMENT
+    }
+
+    /** Selects groups. An empty set or text selects all.
+     *
+     * @param statuses {@code 4xx}, {@code 5xx} or {@code reset} */
+    public record Query(
+            Set<String> states,
+            Set<String> statuses,
+            String route,
+            String upstream,
+            String consumer,
+            Instant from,
+            Instant to,
+            int limit) {}
+
     /** @param collect first take the latest counts of the event loops */
     record Fetch(Cursor cursor, boolean collect) {}
 
@@ -117,7 +138,7 @@ public final class ClusterErrors implements ErrorService, AutoCloseable {
         return calls.callAll(STORE, calls.self(), TIMEOUT.multipliedBy(2)).thenApply(NodeCalls.Replies::missing);
     }
 
-    @Override
+    /** Includes every request that had ended before the call, on all nodes that are not missing. */
     public CompletionStage<ErrorsReport> list(Query query) {
         return fetchAll()
                 .thenCompose(calls::withCutOff)
@@ -146,7 +167,6 @@ public final class ClusterErrors implements ErrorService, AutoCloseable {
                 }));
     }
 
-    @Override
     public CompletionStage<Optional<Detail>> find(String id) {
         return fetchAll().thenCompose(calls::withCutOff).thenCompose(missing -> detail(id, missing));
     }
@@ -155,7 +175,9 @@ public final class ClusterErrors implements ErrorService, AutoCloseable {
         return worker.call(() -> collect().find(id).map(group -> group.detail(clock.millis(), missing)));
     }
 
-    @Override
+    /** Completes when all nodes that are not missing have stored the change. Empty for an unknown group.
+     *
+     * @param length of a mute; zero for no end */
     public CompletionStage<Optional<Detail>> change(String id, Action action, String by, String text, Duration length) {
         return fetchAll()
                 .thenRunAsync(

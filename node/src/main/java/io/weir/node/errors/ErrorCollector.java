@@ -5,7 +5,7 @@ import io.weir.node.state.ExchangeRecord;
 import io.weir.node.state.ExchangeRecord.Reset;
 import io.weir.node.state.NodeResources;
 import io.weir.node.state.RoutePlan;
-import io.weir.node.usage.UsageService;
+import io.weir.node.usage.ClusterUsage;
 import io.weir.protocol.admin.ErrorsReport.Sample;
 import io.weir.protocol.grpc.GrpcCode;
 import java.time.InstantSource;
@@ -137,7 +137,7 @@ final class ErrorCollector implements Consumer<ExchangeRecord> {
 
         Table(boolean byClient) {
             overflow = new Cell(new ErrorGroup.Key(
-                    UsageService.OTHER, byClient ? 400 : 500, "", "", "", "Too many different errors", byClient));
+                    ClusterUsage.OTHER, byClient ? 400 : 500, "", "", "", "Too many different errors", byClient));
         }
 
         Cell cell(ExchangeRecord exchange, String type, int status, String cause) {
@@ -221,8 +221,8 @@ final class ErrorCollector implements Consumer<ExchangeRecord> {
             if (counter != null) {
                 return counter;
             }
-            if (counts.size() > ErrorGroup.MAX_CONSUMERS && !consumer.equals(UsageService.OTHER)) {
-                return counter(UsageService.OTHER);
+            if (counts.size() > ErrorGroup.MAX_CONSUMERS && !consumer.equals(ClusterUsage.OTHER)) {
+                return counter(ClusterUsage.OTHER);
             }
             return counts.computeIfAbsent(consumer, name -> new AtomicLong());
         }

@@ -1,8 +1,8 @@
 package io.weir.node.errors;
 
 import io.weir.config.model.EnumNames;
-import io.weir.node.errors.ErrorService.Action;
-import io.weir.node.usage.UsageService;
+import io.weir.node.errors.ClusterErrors.Action;
+import io.weir.node.usage.ClusterUsage;
 import io.weir.protocol.admin.ErrorsReport;
 import io.weir.protocol.admin.ErrorsReport.Sample;
 import io.weir.protocol.hash.Sha256;
@@ -109,9 +109,9 @@ record ErrorGroup(
             Map<String, Share> all = new HashMap<>(consumers);
             more.forEach((name, added) -> {
                 if (!name.isEmpty()) {
-                    int named = all.size() - (all.containsKey(UsageService.OTHER) ? 1 : 0);
+                    int named = all.size() - (all.containsKey(ClusterUsage.OTHER) ? 1 : 0);
                     all.merge(
-                            named < MAX_CONSUMERS || all.containsKey(name) ? name : UsageService.OTHER,
+                            named < MAX_CONSUMERS || all.containsKey(name) ? name : ClusterUsage.OTHER,
                             new Share(added, time, time),
                             Share::plus);
                 }
@@ -205,7 +205,7 @@ record ErrorGroup(
         return mute(now).isPresent() ? "muted" : "open";
     }
 
-    boolean matches(ErrorService.Query query, long now) {
+    boolean matches(ClusterErrors.Query query, long now) {
         return (query.states().isEmpty() || query.states().contains(state(now)))
                 && (query.statuses().isEmpty()
                         || query.statuses().contains(key.status() == 0 ? "reset" : key.status() / 100 + "xx"))

@@ -9,7 +9,7 @@ import io.weir.node.admin.AdminRole;
 import io.weir.node.admin.AdminRoutes;
 import io.weir.node.admin.AdminServices;
 import io.weir.node.admin.JsonBody;
-import io.weir.node.errors.ErrorService.Action;
+import io.weir.node.errors.ClusterErrors.Action;
 import io.weir.node.usage.NameCheck;
 import io.weir.node.usage.UsageResource;
 import io.weir.protocol.admin.ErrorsReport;
@@ -29,11 +29,11 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 public final class ErrorResource implements AdminExtension {
     private static final int MAX_COMMENT = 2000;
 
-    private final ErrorService errors;
+    private final ClusterErrors errors;
     private final NameCheck names;
     private final InstantSource clock;
 
-    public ErrorResource(ErrorService errors, NameCheck names, InstantSource clock) {
+    public ErrorResource(ClusterErrors errors, NameCheck names, InstantSource clock) {
         this.errors = errors;
         this.names = names;
         this.clock = clock;
@@ -77,7 +77,7 @@ public final class ErrorResource implements AdminExtension {
             throw AdminException.badRequest("from", "The period is empty.", "a time before " + to);
         }
         call.rejectRepeatedQuery();
-        return errors.list(new ErrorService.Query(
+        return errors.list(new ClusterErrors.Query(
                         words(call, "state", "open", "regressed", "resolved", "muted"),
                         words(call, "status", "4xx", "5xx", "reset"),
                         call.query("route").orElse(""),

@@ -8,8 +8,8 @@ import io.weir.node.admin.AdminResponses;
 import io.weir.node.admin.AdminRole;
 import io.weir.node.admin.AdminRoutes;
 import io.weir.node.admin.AdminServices;
-import io.weir.node.usage.UsageService;
-import io.weir.node.usage.UsageService.Dimension;
+import io.weir.node.usage.ClusterUsage;
+import io.weir.node.usage.ClusterUsage.Dimension;
 import io.weir.protocol.admin.LimitView;
 import io.weir.protocol.admin.UsageReport;
 import java.nio.charset.StandardCharsets;
@@ -30,15 +30,15 @@ import org.apache.pekko.actor.typed.ActorSystem;
 
 /** {@code /v1/limits/consumers}: who is near a limit. Buckets cannot be listed, so those of the busiest consumers are looked up. */
 public final class ConsumerLimitsResource implements AdminExtension {
-    private static final UsageService.Selection BUSIEST = new UsageService.Selection(
-            List.of(Dimension.CONSUMER, Dimension.ROUTE), Map.of(), UsageService.Sort.REQUESTS, 200);
+    private static final ClusterUsage.Selection BUSIEST = new ClusterUsage.Selection(
+            List.of(Dimension.CONSUMER, Dimension.ROUTE), Map.of(), ClusterUsage.Sort.REQUESTS, 200);
 
     private record Bucket(String consumer, Policy.RateLimit policy, List<String> key) {}
 
     private final LimitQuery limits;
-    private final UsageService usage;
+    private final ClusterUsage usage;
 
-    public ConsumerLimitsResource(LimitQuery limits, UsageService usage) {
+    public ConsumerLimitsResource(LimitQuery limits, ClusterUsage usage) {
         this.limits = limits;
         this.usage = usage;
     }
@@ -60,9 +60,9 @@ public final class ConsumerLimitsResource implements AdminExtension {
                 });
     }
 
-    private static CompletionStage<Stream<UsageReport.Row>> busiest(UsageService usage, Duration period) {
+    private static CompletionStage<Stream<UsageReport.Row>> busiest(ClusterUsage usage, Duration period) {
         Instant now = Instant.now();
-        return usage.stored(new UsageService.Query(now.minus(period), now, BUSIEST, Optional.empty(), false))
+        return usage.stored(new ClusterUsage.Query(now.minus(period), now, BUSIEST, Optional.empty(), false))
                 .thenApply(report -> report.rows().stream());
     }
 

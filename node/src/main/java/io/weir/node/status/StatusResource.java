@@ -7,13 +7,13 @@ import io.weir.node.admin.AdminRole;
 import io.weir.node.admin.AdminRoutes;
 import io.weir.node.admin.AdminServices;
 import io.weir.node.admin.AdminStreams;
-import io.weir.node.alerts.AlertService;
+import io.weir.node.alerts.ClusterAlerts;
 import io.weir.node.certificates.CertificateService;
 import io.weir.node.cluster.NodeCalls;
-import io.weir.node.errors.ErrorService;
+import io.weir.node.errors.ClusterErrors;
 import io.weir.node.health.HealthService;
 import io.weir.node.state.NodeResources;
-import io.weir.node.usage.UsageService;
+import io.weir.node.usage.ClusterUsage;
 import io.weir.protocol.admin.ClusterReport;
 import io.weir.protocol.admin.StatusReport;
 import io.weir.protocol.admin.StatusReport.Finding;
@@ -49,7 +49,7 @@ public final class StatusResource implements AdminExtension {
     private static final Duration TICK = Duration.ofMillis(250);
     private static final Duration MAX_AGE = Duration.ofSeconds(2);
     private static final Duration PART_TIMEOUT = Duration.ofSeconds(5);
-    private static final ErrorService.Query FAILURES = new ErrorService.Query(
+    private static final ClusterErrors.Query FAILURES = new ClusterErrors.Query(
             Set.of("open", "regressed"),
             Set.of("5xx", "reset"),
             "",
@@ -67,9 +67,9 @@ public final class StatusResource implements AdminExtension {
 
     /** @param resources those of the nodes that reply, by name */
     public StatusResource(
-            UsageService usage,
-            ErrorService errors,
-            AlertService alerts,
+            ClusterUsage usage,
+            ClusterErrors errors,
+            ClusterAlerts alerts,
             HealthService health,
             CertificateService certificates,
             Supplier<CompletionStage<Map<String, NodeFigures>>> resources,
@@ -163,10 +163,10 @@ public final class StatusResource implements AdminExtension {
                 self, ports.node().version(), revision, members.members(), problems, lastMinute.latest.orElse(null));
     }
 
-    private static CompletionStage<LastMinute> readLastMinute(UsageService usage, Instant now) {
+    private static CompletionStage<LastMinute> readLastMinute(ClusterUsage usage, Instant now) {
         Instant from = now.minusSeconds(60).truncatedTo(ChronoUnit.MINUTES);
         return usage.stored(
-                        new UsageService.Query(from, now, UsageService.Selection.of(Map.of()), Optional.empty(), false))
+                        new ClusterUsage.Query(from, now, ClusterUsage.Selection.of(Map.of()), Optional.empty(), false))
                 .thenApply(UsageReport::total)
                 .thenApply(total -> new LastMinute(
                         Duration.between(from, now).toSeconds(),

@@ -9,10 +9,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.time.LocalDate;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -21,8 +23,8 @@ import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
-/** Runs the counting, storing and copying of usage, and answers queries. */
-public final class ClusterUsage implements UsageService, AutoCloseable {
+/** The requests of all nodes over time: counts, stores and copies them, and answers queries. Thread-safe, never blocks. */
+public final class ClusterUsage implements AutoCloseable {
     private static final NodeCalls.Topic<Tap, byte[]> LIVE =
             new NodeCalls.Topic<>("usage-live", Tap.class, byte[].class);
     private static final Duration DRAIN = Duration.ofMillis(100);
@@ -48,6 +50,90 @@ public final class ClusterUsage implements UsageService, AutoCloseable {
     private final InstantSource clock;
 
     record Tap(long millis, boolean own) {}
+
+    /** Stands for the rarest values of a dimension when there are too many. */
+    public static final String OTHER = "(other)";
+
+    /** {@code STATUS} is the class, such as {@code 5xx}. {@code ENDPOINT} is only known to {@link #live}. */
+    public enum Dimension {
+        API,
+        VERSION,
+        ROUTE,
+        UPSTREAM,
+        ENDPOINT,
+        CONSUMER,
+        METHOD,
+        STATUS
+    }
+
+    public enum Sort {
+        REQUESTS,
+        ERRORS,
+        BYTES,
+        P99
+    }
+
+    /** The resolutions, in UTC. */
+    public enum Step {
+        MINUTE(60),
+        HOUR(3_600),
+        DAY(86_400);
+
+        public final long seconds;
+
+        Step(long seconds) {
+            this.seconds = seconds;
+        }
+
+        public long floor(long epochSecond) {
+            return epochSecond - Math.floorMod(epochSecond, seconds);
+        }
+
+        public long ceiling(long epochSecond) {
+            return floor(epochSecond + seconds - 1);
+        }
+
+        /** The start of the step that has this time. Only days depend on the zone. */
+        public Instant start(Instant time, ZoneId zone) {
+            return this == DAY
+                    ? LocalDate.ofInstant(time, zone).atStartOfDay(zone).toInstant()
+                    : Instant.ofEpochSecond(floor(time.getEpochSecond()));
+        }
+
+        /** The start of the step after it. */
+        public Instant next(Instant time, ZoneId zone) {
+            return this == DAY
+                    ? LocalDate.ofInstant(time, zone)
+                            .plusDays(1)
+                            .atStartOfDay(zone)
+                            .toInstant()
+                    : start(time, zone).plusSeconds(seconds);
+        }
+    }
+
+    /** @param top the number of keys to return */
+    public record Selection(List<Dimension> by, Map<Dimension, String> where, Sort sort, int top) {
+        public static Selection of(Map<Dimension, String> where, Dimension... by) {
+            return new Selection(List.of(by), where, Sort.REQUESTS, Integer.MAX_VALUE);
+        }
+
+        public boolean uses(Dimension dimension) {
+            return by.contains(dimension) || where.containsKey(dimension);
+        }
+    }
+
+    /**
+     * The period is widened to the resolution that is kept. Reports that must not overlap {@link #round} it first.
+     *
+     * @param compare also count the period before
+     * @param zone in which the steps of a day begin
+     */
+    public record Query(
+            Instant from, Instant to, Selection selection, Optional<Step> step, boolean compare, ZoneId zone) {
+        public Query(Instant from, Instant to, Selection selection, Optional<Step> step, boolean compare) {
+            this(from, to, selection, step, compare, ZoneOffset.UTC);
+        }
+    }
 
     /** Answers other nodes at once; periodic work begins with {@link #start}. */
     public ClusterUsage(Path folder, long maxBytes, NodeCalls calls, InstantSource clock) throws IOException {
@@ -90,7 +176,7 @@ public final class ClusterUsage implements UsageService, AutoCloseable {
         return replicator.sync();
     }
 
-    @Override
+    /** Includes every request that had ended before the call, and has stored them on all nodes that are not missing. */
     public CompletionStage<UsageReport> report(Query query) {
         int damaged = store.damaged();
         return replicator
@@ -101,7 +187,7 @@ public final class ClusterUsage implements UsageService, AutoCloseable {
                         store.damaged() == damaged ? CompletableFuture.completedFuture(report) : report(query));
     }
 
-    @Override
+    /** From this node's copy alone, which is some seconds behind. */
     public CompletionStage<UsageReport> stored(Query query) {
         return reports.call(() -> read(query, List.of()));
     }
@@ -166,12 +252,12 @@ public final class ClusterUsage implements UsageService, AutoCloseable {
         }
     }
 
-    @Override
+    /** Counts on all nodes from now on for a few seconds. */
     public CompletionStage<UsageReport> live(Selection selection, Duration length) {
         return live(selection, length, false);
     }
 
-    @Override
+    /** As {@link #live}, for the gateway's own decisions, which other live reports must not crowd out. */
     public CompletionStage<UsageReport> watch(Selection selection, Duration length) {
         return live(selection, length, true);
     }
@@ -189,9 +275,21 @@ public final class ClusterUsage implements UsageService, AutoCloseable {
                 }));
     }
 
-    @Override
+    /** The oldest time that is kept in this resolution. */
     public Instant keptSince(Step step) {
         return Instant.ofEpochSecond(store.keptSince(step));
+    }
+
+    /**
+     * Where the counts can be divided for this time: at its minute, or at the nearest hour or UTC day if only these are kept. Both
+     * ends of a period are rounded alike, so that neighbouring periods count no request twice.
+     */
+    public Instant round(Instant time) {
+        Step kept = !time.isBefore(keptSince(Step.MINUTE))
+                ? Step.MINUTE
+                : time.isBefore(keptSince(Step.HOUR)) ? Step.DAY : Step.HOUR;
+        return Instant.ofEpochSecond(
+                kept.floor(time.getEpochSecond() + (kept == Step.MINUTE ? 0 : (kept.seconds - 1) / 2)));
     }
 
     /** Saves the last counts. Call after the event loops have stopped. */

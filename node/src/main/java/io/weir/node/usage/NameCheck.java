@@ -9,7 +9,7 @@ import io.weir.config.parse.Suggestion;
 import io.weir.node.admin.AdminRequest;
 import io.weir.node.admin.AdminResponses;
 import io.weir.node.admin.ConfigService;
-import io.weir.node.usage.UsageService.Dimension;
+import io.weir.node.usage.ClusterUsage.Dimension;
 import io.weir.protocol.http.value.Unicode;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -34,9 +34,9 @@ public final class NameCheck {
             List.of(Dimension.API, Dimension.VERSION, Dimension.ROUTE, Dimension.UPSTREAM, Dimension.CONSUMER);
 
     private final ConfigService config;
-    private final UsageService usage;
+    private final ClusterUsage usage;
 
-    public NameCheck(ConfigService config, UsageService usage) {
+    public NameCheck(ConfigService config, ClusterUsage usage) {
         this.config = config;
         this.usage = usage;
     }
@@ -51,7 +51,7 @@ public final class NameCheck {
         CompletionStage<List<String>> all = CompletableFuture.completedFuture(List.of());
         for (Dimension dimension : NAMED) {
             String name = Unicode.normalize(call.query(EnumNames.of(dimension)).orElse(""));
-            if (!found && !name.isEmpty() && !name.equals(UsageService.OTHER)) {
+            if (!found && !name.isEmpty() && !name.equals(ClusterUsage.OTHER)) {
                 all = all.thenCombine(of(dimension, name, from), (some, more) -> {
                     List<String> both = new ArrayList<>(some);
                     more.ifPresent(both::add);
@@ -79,10 +79,10 @@ public final class NameCheck {
                         : Suggestion.didYouMean(name, configured));
         Instant now = Instant.now();
         Instant recent = now.minus(RECENT);
-        return usage.report(new UsageService.Query(
+        return usage.report(new ClusterUsage.Query(
                         from.isBefore(recent) ? from : recent,
                         now,
-                        UsageService.Selection.of(Map.of(dimension, name)),
+                        ClusterUsage.Selection.of(Map.of(dimension, name)),
                         Optional.empty(),
                         false))
                 .thenApply(report ->

@@ -1,6 +1,6 @@
 package io.weir.node.usage;
 
-import io.weir.node.usage.UsageService.Step;
+import io.weir.node.usage.ClusterUsage.Step;
 import io.weir.node.usage.UsageStore.Content;
 import io.weir.node.usage.UsageStore.Segment;
 import java.security.SecureRandom;

@@ -1,10 +1,10 @@
 package io.weir.node.usage;
 
-import static io.weir.node.usage.UsageService.OTHER;
+import static io.weir.node.usage.ClusterUsage.OTHER;
 
 import io.weir.config.model.EnumNames;
-import io.weir.node.usage.UsageService.Dimension;
-import io.weir.node.usage.UsageService.Selection;
+import io.weir.node.usage.ClusterUsage.Dimension;
+import io.weir.node.usage.ClusterUsage.Selection;
 import io.weir.protocol.admin.UsageReport;
 import io.weir.protocol.admin.UsageReport.Figures;
 import io.weir.protocol.admin.UsageReport.Row;

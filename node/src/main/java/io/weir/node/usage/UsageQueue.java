@@ -1,6 +1,6 @@
 package io.weir.node.usage;
 
-import static io.weir.node.usage.UsageService.OTHER;
+import static io.weir.node.usage.ClusterUsage.OTHER;
 
 import io.weir.node.state.EndpointPlan;
 import io.weir.node.state.ExchangeRecord;

@@ -1,6 +1,6 @@
 package io.weir.node.usage;
 
-import static io.weir.node.usage.UsageService.OTHER;
+import static io.weir.node.usage.ClusterUsage.OTHER;
 
 import io.weir.config.model.EnumNames;
 import io.weir.config.parse.Units;
@@ -11,9 +11,9 @@ import io.weir.node.admin.AdminResponses;
 import io.weir.node.admin.AdminRole;
 import io.weir.node.admin.AdminRoutes;
 import io.weir.node.admin.AdminServices;
-import io.weir.node.usage.UsageService.Dimension;
-import io.weir.node.usage.UsageService.Selection;
-import io.weir.node.usage.UsageService.Step;
+import io.weir.node.usage.ClusterUsage.Dimension;
+import io.weir.node.usage.ClusterUsage.Selection;
+import io.weir.node.usage.ClusterUsage.Step;
 import io.weir.protocol.admin.UsageReport;
 import io.weir.protocol.admin.UsageReport.Figures;
 import io.weir.protocol.http.value.Unicode;
@@ -61,11 +61,11 @@ public final class UsageResource implements AdminExtension {
         CSV
     }
 
-    private final UsageService usage;
+    private final ClusterUsage usage;
     private final NameCheck names;
     private final InstantSource clock;
 
-    public UsageResource(UsageService usage, NameCheck names, InstantSource clock) {
+    public UsageResource(ClusterUsage usage, NameCheck names, InstantSource clock) {
         this.names = names;
         this.usage = usage;
         this.clock = clock;
@@ -105,8 +105,8 @@ public final class UsageResource implements AdminExtension {
         Step whole = step.orElse(Step.MINUTE);
         from = isDate(first) || (first.isEmpty() && isDate(last)) ? from : whole.start(from, zone);
         to = isDate(last) ? to : to.equals(now) ? whole.next(to, zone) : whole.start(to, zone);
-        UsageService.Query query =
-                new UsageService.Query(usage.round(from), usage.round(to), selection, step, call.flag("compare"), zone);
+        ClusterUsage.Query query =
+                new ClusterUsage.Query(usage.round(from), usage.round(to), selection, step, call.flag("compare"), zone);
         step.filter(wanted -> wanted != Step.DAY).ifPresent(wanted -> checkKept(query, wanted));
         Format format = call.query("format")
                 .map(text -> word("format", text, List.of(Format.values())))
@@ -148,7 +148,7 @@ public final class UsageResource implements AdminExtension {
         }
     }
 
-    private void checkKept(UsageService.Query query, Step step) {
+    private void checkKept(ClusterUsage.Query query, Step step) {
         long from = step.floor(query.from().getEpochSecond());
         long first = query.compare() ? 2 * from - step.ceiling(query.to().getEpochSecond()) : from;
         if (first < usage.keptSince(step).getEpochSecond()) {
@@ -190,7 +190,7 @@ public final class UsageResource implements AdminExtension {
                         .distinct()
                         .toList(),
                 where,
-                word("sort", call.query("sort").orElse("requests"), List.of(UsageService.Sort.values())),
+                word("sort", call.query("sort").orElse("requests"), List.of(ClusterUsage.Sort.values())),
                 call.number("top", 1, 50_000, Integer.MAX_VALUE));
     }
 
@@ -227,7 +227,7 @@ public final class UsageResource implements AdminExtension {
                 "a time such as 2026-12-01T14:00:00Z, a date, or how long ago, such as 24h");
     }
 
-    private static HttpResponse csvResponse(UsageService.Query query, UsageReport report) {
+    private static HttpResponse csvResponse(ClusterUsage.Query query, UsageReport report) {
         List<String> head = new ArrayList<>();
         query.step().ifPresent(step -> head.add("time"));
         query.selection().by().forEach(dimension -> head.add(EnumNames.of(dimension)));

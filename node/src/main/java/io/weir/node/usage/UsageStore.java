@@ -2,7 +2,7 @@ package io.weir.node.usage;
 
 import io.weir.config.model.EnumNames;
 import io.weir.node.support.PrivateFiles;
-import io.weir.node.usage.UsageService.Step;
+import io.weir.node.usage.ClusterUsage.Step;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;

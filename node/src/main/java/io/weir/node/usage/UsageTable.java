@@ -2,13 +2,13 @@ package io.weir.node.usage;
 
 import static com.datadoghq.sketch.ddsketch.encoding.VarEncodingHelper.decodeUnsignedVarLong;
 import static com.datadoghq.sketch.ddsketch.encoding.VarEncodingHelper.encodeUnsignedVarLong;
-import static io.weir.node.usage.UsageService.OTHER;
+import static io.weir.node.usage.ClusterUsage.OTHER;
 
 import com.datadoghq.sketch.ddsketch.encoding.ByteArrayInput;
 import com.datadoghq.sketch.ddsketch.encoding.GrowingByteArrayOutput;
 import com.datadoghq.sketch.ddsketch.encoding.Input;
 import com.datadoghq.sketch.ddsketch.encoding.Output;
-import io.weir.node.usage.UsageService.Dimension;
+import io.weir.node.usage.ClusterUsage.Dimension;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;

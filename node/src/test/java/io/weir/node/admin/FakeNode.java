@@ -10,7 +10,7 @@ import io.weir.node.admin.AdminServices.NodeInfo;
 import io.weir.node.app.AdminResources;
 import io.weir.node.cluster.ClusterView;
 import io.weir.node.discovery.RegistrationService;
-import io.weir.node.errors.ErrorService;
+import io.weir.node.errors.ClusterErrors;
 import io.weir.node.health.HealthService;
 import io.weir.node.health.decide.DrainMode;
 import io.weir.node.limits.LimitQuery;
@@ -22,7 +22,7 @@ import io.weir.node.telemetry.Telemetry;
 import io.weir.node.testkit.LocalCalls;
 import io.weir.node.testkit.TestErrors;
 import io.weir.node.testkit.TestUsage;
-import io.weir.node.usage.UsageService;
+import io.weir.node.usage.ClusterUsage;
 import io.weir.node.versions.TrafficService;
 import io.weir.protocol.admin.ExplainReport;
 import io.weir.protocol.admin.LimitView;
@@ -70,8 +70,8 @@ public final class FakeNode implements LimitQuery, ClusterView, ConfigService, H
             """;
 
     final Set<String> drained = ConcurrentHashMap.newKeySet();
-    public volatile ErrorService errors = TestErrors.IDLE;
-    public volatile UsageService usage = TestUsage.idle();
+    public volatile ClusterErrors errors = TestErrors.IDLE;
+    public volatile ClusterUsage usage = TestUsage.idle();
     public final FakePurges purges = new FakePurges();
     public final FakeRevocations revocations = new FakeRevocations();
     volatile AdminIssuer issuer = AdminIssuer.NONE;

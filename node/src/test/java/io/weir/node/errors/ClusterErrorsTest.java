@@ -2,7 +2,7 @@ package io.weir.node.errors;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.node.errors.ErrorService.Action;
+import io.weir.node.errors.ClusterErrors.Action;
 import io.weir.node.state.EndpointStatus.EndpointStatuses;
 import io.weir.node.state.ExchangeRecord;
 import io.weir.node.state.NodeResources;
@@ -71,7 +71,7 @@ class ClusterErrorsTest {
     }
 
     private static List<Group> groups(ClusterErrors node, long from, long to) {
-        return node.list(new ErrorService.Query(
+        return node.list(new ClusterErrors.Query(
                         Set.of(), Set.of(), "", "", "", Instant.ofEpochMilli(from), Instant.ofEpochMilli(to), 1000))
                 .toCompletableFuture()
                 .join()
@@ -232,7 +232,7 @@ class ClusterErrorsTest {
         Instant from = Instant.ofEpochMilli(now.addAndGet(60_000));
         groups(a);
         fail(a, "later", 1);
-        assertThat(Stream.of("earlier", "later").filter(name -> !b.list(new ErrorService.Query(
+        assertThat(Stream.of("earlier", "later").filter(name -> !b.list(new ClusterErrors.Query(
                                 Set.of(), Set.of(), "", "", name, from, from.plusSeconds(60), 10))
                         .toCompletableFuture()
                         .join()
@@ -265,7 +265,7 @@ class ClusterErrorsTest {
         }
         List<Instant> ends = List.of(start.minusSeconds(60), start, start.plusSeconds(61), start.plusSeconds(600));
         assertThat(Stream.of(0, 1, 2).map(i -> a
-                        .list(new ErrorService.Query(Set.of(), Set.of(), "", "", "", ends.get(i), ends.get(i + 1), 10))
+                        .list(new ClusterErrors.Query(Set.of(), Set.of(), "", "", "", ends.get(i), ends.get(i + 1), 10))
                         .toCompletableFuture()
                         .join()
                         .groups()

@@ -4,12 +4,10 @@ import io.weir.config.model.Alert;
 import io.weir.config.parse.ConfigReader;
 import io.weir.config.parse.ParseResult;
 import io.weir.node.alerts.AlertSender;
-import io.weir.node.alerts.AlertService;
 import io.weir.node.alerts.AlertSignals;
 import io.weir.node.alerts.ClusterAlerts;
 import io.weir.node.cluster.NodeCalls;
 import io.weir.node.errors.ClusterErrors;
-import io.weir.node.errors.ErrorService;
 import io.weir.node.outbound.OutboundCalls;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -20,7 +18,7 @@ import java.util.function.LongSupplier;
 
 /** Error groups and alerts for tests. */
 public final class TestErrors {
-    public static final ErrorService IDLE = open(
+    public static final ClusterErrors IDLE = open(
             Path.of(
                     "target",
                     "idle-errors",
@@ -28,7 +26,7 @@ public final class TestErrors {
             new LocalCalls("node-1"),
             InstantSource.system(),
             () -> 1);
-    public static final AlertService NO_ALERTS = new ClusterAlerts(
+    public static final ClusterAlerts NO_ALERTS = new ClusterAlerts(
             Path.of("target", "no-alerts", Long.toString(ProcessHandle.current().pid())),
             new LocalCalls("node-1"),
             () -> new ClusterAlerts.Rules(1, true, List.of()),

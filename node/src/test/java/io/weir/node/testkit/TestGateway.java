@@ -5,7 +5,7 @@ import io.netty.channel.uring.IoUring;
 import io.weir.config.formation.NodeSettings.Transport;
 import io.weir.config.model.HostPort;
 import io.weir.config.parse.ConfigReader;
-import io.weir.node.balancing.EndpointPicker.EndpointPickers;
+import io.weir.node.balancing.EndpointPickers;
 import io.weir.node.dataplane.DataPlane;
 import io.weir.node.dataplane.accept.ListenerSet;
 import io.weir.node.dataplane.loop.NetworkMemory;

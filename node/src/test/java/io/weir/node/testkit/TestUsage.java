@@ -5,7 +5,6 @@ import io.weir.node.state.ExchangeRecord;
 import io.weir.node.state.RoutePlan;
 import io.weir.node.telemetry.SampleExchange;
 import io.weir.node.usage.ClusterUsage;
-import io.weir.node.usage.UsageService;
 import io.weir.policy.api.ConsumerPlan;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -22,12 +21,12 @@ public final class TestUsage {
     private TestUsage() {}
 
     /** Shared by the tests that count nothing. */
-    public static UsageService idle() {
+    public static ClusterUsage idle() {
         return Idle.USAGE;
     }
 
     private static final class Idle {
-        static final UsageService USAGE = open(
+        static final ClusterUsage USAGE = open(
                 Path.of(
                         "target",
                         "idle-usage",

@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.withinPercentage;
 
 import io.weir.node.state.ExchangeRecord;
 import io.weir.node.testkit.LocalCalls;
-import io.weir.node.usage.UsageService.Dimension;
-import io.weir.node.usage.UsageService.Query;
-import io.weir.node.usage.UsageService.Selection;
+import io.weir.node.usage.ClusterUsage.Dimension;
+import io.weir.node.usage.ClusterUsage.Query;
+import io.weir.node.usage.ClusterUsage.Selection;
 import io.weir.protocol.admin.UsageReport;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -14,8 +14,8 @@ import io.weir.node.admin.JsonBody;
 import io.weir.node.auth.Revocations.Kind;
 import io.weir.node.auth.revocation.RevocationService.Revocation;
 import io.weir.node.support.ReplicationResult;
+import io.weir.node.usage.ClusterUsage;
 import io.weir.node.usage.NameCheck;
-import io.weir.node.usage.UsageService;
 import io.weir.protocol.admin.RevocationsReport;
 import io.weir.protocol.http.value.Unicode;
 import java.time.Duration;
@@ -152,7 +152,7 @@ public final class RevocationResource implements AdminExtension {
                 };
         return target.kind == Kind.CONSUMER
                 // The revocation is in force, so a failure to read usage must not fail the request.
-                ? names.of(UsageService.Dimension.CONSUMER, target.value, Instant.now())
+                ? names.of(ClusterUsage.Dimension.CONSUMER, target.value, Instant.now())
                         .exceptionally(failure -> Optional.of("The consumer is not configured"))
                 : CompletableFuture.completedFuture(sentence.filter(text -> matches.isEmpty()));
     }

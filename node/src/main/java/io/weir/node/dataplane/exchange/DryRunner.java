@@ -10,7 +10,7 @@ import io.weir.config.model.Listener;
 import io.weir.config.model.Policy;
 import io.weir.config.model.Route.Action;
 import io.weir.config.model.Upstream.UpstreamProtocol;
-import io.weir.node.balancing.EndpointPicker;
+import io.weir.node.balancing.BalancingPicker;
 import io.weir.node.dataplane.loop.HeadBuffer;
 import io.weir.node.dataplane.loop.LoopContext;
 import io.weir.node.dataplane.upstream.UpstreamPools;
@@ -63,7 +63,11 @@ public final class DryRunner {
 
     /** @param limits empty for a replay, which leaves out current state and other candidate routes */
     public DryRunner(
-            Snapshot snapshot, LoopContext like, EventLoop events, EndpointPicker picker, Optional<LimitQuery> limits) {
+            Snapshot snapshot,
+            LoopContext like,
+            EventLoop events,
+            BalancingPicker picker,
+            Optional<LimitQuery> limits) {
         this.snapshot = snapshot;
         this.limits = limits;
         GatewayConfig document = snapshot.document();

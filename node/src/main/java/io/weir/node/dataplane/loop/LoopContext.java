@@ -3,7 +3,7 @@ package io.weir.node.dataplane.loop;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.EventLoop;
-import io.weir.node.balancing.EndpointPicker;
+import io.weir.node.balancing.BalancingPicker;
 import io.weir.node.state.EndpointPlan;
 import io.weir.node.state.EndpointStatus;
 import io.weir.node.state.Snapshots;
@@ -24,7 +24,7 @@ public final class LoopContext {
     private final EventLoop events;
     private final Sockets sockets;
     private final Snapshots snapshots;
-    private final EndpointPicker picker;
+    private final BalancingPicker picker;
     private final TrafficRecorder recorder;
     private final LoopTimer timer = new LoopTimer(System.nanoTime());
     private final LoopCounters counters = new LoopCounters();
@@ -41,7 +41,7 @@ public final class LoopContext {
             EventLoop events,
             Sockets sockets,
             Snapshots snapshots,
-            EndpointPicker picker,
+            BalancingPicker picker,
             TrafficRecorder recorder,
             Consumer<EndpointStatus> ejected) {
         this.index = index;
@@ -111,7 +111,7 @@ public final class LoopContext {
         return snapshots;
     }
 
-    public EndpointPicker picker() {
+    public BalancingPicker picker() {
         return picker;
     }
 
