@@ -38,6 +38,7 @@ import io.weir.node.outbound.OutboundCalls;
 import io.weir.node.routing.CompilerPorts;
 import io.weir.node.routing.SnapshotCompiler;
 import io.weir.node.secrets.Sealer;
+import io.weir.node.sessions.CookieKeys;
 import io.weir.node.state.EndpointStatus.EndpointStatuses;
 import io.weir.node.state.HttpCalls;
 import io.weir.node.state.Secrets;
@@ -219,7 +220,7 @@ final class WeirNode implements RejoinLoop.Node {
         if (!ended.isDone()) {
             lifecycle.starting("the node is starting");
             DataPlane dataPlane = open(own, control, telemetry, admin);
-            control.tokens().announce(settings.name(), listening.token().digest());
+            control.tokens.announce(settings.name(), listening.token().digest());
             lifecycle.started();
             Periodic.start(
                     own.system(),
@@ -274,7 +275,7 @@ final class WeirNode implements RejoinLoop.Node {
                         new NetworkMemory(NetworkBudget.bytes(), loops),
                         NodeCapacity.ofProcess()),
                 snapshots,
-                new EndpointPickers(control.signer(), settings.zone()),
+                new EndpointPickers(CookieKeys.start(own.system()), settings.zone()),
                 telemetry,
                 tls);
         lifecycle.watchLoops(dataPlane::stall);
@@ -314,27 +315,27 @@ final class WeirNode implements RejoinLoop.Node {
                 ownTls -> Periodic.startBlocking(own.system(), "admin-tls-files", FILE_POLL_INTERVAL, ownTls::refresh));
         HttpCalls calls = new OutboundCalls();
         IdentityProviders providers = new IdentityProviders(
-                calls, secrets, keys.sealing(), blocking, (name, forget, by) -> control.revocations()
+                calls, secrets, keys.sealing(), blocking, (name, forget, by) -> control.revocations
                         .revoke(Revocations.Kind.SESSION, name, Optional.of(forget), by)
                         .thenApply(ReplicationResult::stored));
-        telemetry.watch(providers);
+        providers.registerMetrics(telemetry);
         EndpointStatuses statuses = new EndpointStatuses();
-        PeerWiring.open(settings.cluster(), own.system(), dataPlane, control.caches(), control.peers(), statuses);
+        control.cache.openPeers(settings.cluster(), own.system(), dataPlane, statuses);
         SnapshotCompiler compiler = new SnapshotCompiler(new CompilerPorts(
                 statuses,
-                control.limits(),
-                control.sessions(),
+                control.limits,
+                control.sessions,
                 control.endpoints(),
                 certificates,
                 backendTls,
                 secrets,
-                control.revocations().index(),
+                control.revocations.index(),
                 calls,
                 files,
                 CryptoWorkers.start(),
                 providers,
-                control.replays(),
-                control.caches()));
+                control.replays,
+                control.cache.caches()));
         GatewayStager stager = new GatewayStager(
                 certificates,
                 compiler,
@@ -344,16 +345,16 @@ final class WeirNode implements RejoinLoop.Node {
         Periodic.startBlocking(own.system(), "configuration-files", WatchedFiles.INTERVAL, stager::reloadFiles);
         own.beforeLeaving("drain", () -> {
             control.endWaiting();
-            control.caches().leave();
+            control.cache.caches().leave();
             return dataPlane.drain(settings.shutdownGrace()).thenApply(drained -> {
-                control.caches().close();
-                control.sessions().save();
+                control.cache.caches().close();
+                control.sessions.save();
                 return Done.getInstance();
             });
         });
-        own.afterDraining("usage", () -> control.usage().handOver().thenApply(missing -> Done.getInstance()));
+        own.afterDraining("usage", () -> control.usage.handOver().thenApply(missing -> Done.getInstance()));
         snapshots.onActivate(
-                snapshot -> control.caches().live(snapshot.document().policies()));
+                snapshot -> control.cache.caches().live(snapshot.document().policies()));
         snapshots.onActivate(snapshot -> {
             if (snapshot.revision() > 0) {
                 logListeners();
@@ -364,8 +365,7 @@ final class WeirNode implements RejoinLoop.Node {
         });
         AdminIssuer issuer = settings.admin()
                 .oidc()
-                .map(oidc ->
-                        OidcAdminRoles.of(oidc, providers, control.revocations().index(), blocking))
+                .map(oidc -> OidcAdminRoles.of(oidc, providers, control.revocations.index(), blocking))
                 .orElse(AdminIssuer.NONE);
         lifecycle.starting("the cluster's revocations");
         awaitRevocations(control, own);
@@ -391,14 +391,14 @@ final class WeirNode implements RejoinLoop.Node {
      */
     private static void awaitRevocations(ControlWiring control, Membership own) {
         CompletableFuture<?> known = CompletableFuture.anyOf(
-                control.revocations()
+                control.revocations
                         .whenCaughtUp()
-                        .thenCompose(done -> control.registrations().whenCaughtUp())
+                        .thenCompose(done -> control.registrations.whenCaughtUp())
                         .toCompletableFuture(),
                 own.whenEnded().toCompletableFuture());
         known.completeOnTimeout(null, REVOCATIONS_BOUND_SECONDS, TimeUnit.SECONDS)
                 .join();
-        if (!control.revocations().caughtUp() && !own.isEnding()) {
+        if (!control.revocations.caughtUp() && !own.isEnding()) {
             LOG.warn("waiting for the revocation lists of a majority of the nodes");
         }
     }

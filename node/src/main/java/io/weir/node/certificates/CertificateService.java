@@ -87,12 +87,4 @@ public interface CertificateService {
         /** No majority confirmed the change; it may still take effect. */
         record Unavailable(String reason) implements Outcome {}
     }
-
-    /** Outcomes of this node's ACME orders since startup. Thread-safe. */
-    interface OrderCounters {
-        long issued();
-
-        /** Failed attempts. */
-        long failed();
-    }
 }

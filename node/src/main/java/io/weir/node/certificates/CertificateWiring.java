@@ -1,17 +1,24 @@
 package io.weir.node.certificates;
 
 import io.weir.config.formation.NodeSettings;
+import io.weir.config.model.GatewayConfig;
+import io.weir.node.certificates.acme.AcmeOrders;
 import io.weir.node.secrets.ClusterSecret;
 import io.weir.node.secrets.ClusterVault;
 import io.weir.node.secrets.LocalSecrets;
 import io.weir.node.secrets.Sealer;
 import io.weir.node.secrets.Vault;
 import io.weir.node.state.TicketKeys;
+import io.weir.node.support.Metrics;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.InstantSource;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.DispatcherSelector;
 
 /**
  * Wires the node's secrets and certificates.
@@ -40,6 +47,36 @@ public record CertificateWiring(
         system.getWhenTerminated().whenComplete((done, error) -> certificates.close());
         TicketKeys tickets = ClusterTicketKeys.start(system, sealing, clock);
         return new CertificateWiring(secrets, sealing, vault, kept, challenges, certificates, tickets);
+    }
+
+    /** Starts the renewal by ACME, registers the metrics, and returns the service for the admin API. */
+    public CertificateService open(ActorSystem<?> system, Supplier<GatewayConfig> live, Metrics metrics) {
+        AcmeOrders orders = AcmeOrders.start(
+                system,
+                new AcmeOrders.Ports(vault, kept, challenges, certificates, secrets, InstantSource.system()),
+                live);
+        metrics.gauges(
+                "weir.certificate.expiry.days",
+                "Days until the certificate expires",
+                "certificate",
+                certificates::daysLeft);
+        metrics.counter(
+                "weir.certificate.failures",
+                "Files of certificates that changed and could not be used",
+                certificates::failures);
+        metrics.gauges(
+                "weir.certificate.on.schedule",
+                "1: ACME renews the certificate, and that is not overdue",
+                "certificate",
+                () -> certificates.renewedInTime().entrySet().stream()
+                        .collect(Collectors.toMap(Map.Entry::getKey, inTime -> inTime.getValue() ? 1.0 : 0.0)));
+        metrics.counters(
+                "weir.acme.orders",
+                "Certificates that this node ordered for the cluster",
+                "outcome",
+                () -> Map.of("issued", orders.issued(), "failed", orders.failed()));
+        return new CertificateManager(
+                certificates, kept, orders, system.dispatchers().lookup(DispatcherSelector.blocking()));
     }
 
     /** @throws IOException when the cluster's secret cannot be read */

@@ -2,6 +2,7 @@ package io.weir.node.configuration;
 
 import io.weir.config.change.ConfigDiff;
 import io.weir.config.change.ConfigDiff.ResourceChange;
+import io.weir.config.formation.NodeSettings;
 import io.weir.config.model.GatewayConfig;
 import io.weir.config.parse.Configuration;
 import io.weir.config.parse.ParseResult;
@@ -13,6 +14,7 @@ import io.weir.node.cluster.RecentMembers;
 import io.weir.node.cluster.SystemActors;
 import io.weir.node.configuration.ConfigWriter.WriterView;
 import io.weir.node.support.PeriodicWork;
+import io.weir.node.support.WatchedFiles;
 import io.weir.node.usage.ClusterUsage;
 import io.weir.protocol.cluster.ConfigAgentMessage;
 import io.weir.protocol.cluster.ConfigMark;
@@ -137,6 +139,13 @@ public final class ConfigControl implements ConfigService {
                 HistoryCopier.INTERVAL,
                 new HistoryCopier(work.store(), calls, blocking)::poll,
                 executor);
+    }
+
+    /** Follows {@code weir.node.document}, if it is set. */
+    public void watchStartFile(NodeSettings settings) {
+        settings.document()
+                .ifPresent(file -> Periodic.startBlocking(
+                        system, "start-file", WatchedFiles.INTERVAL, new StartFile(file, settings, this)::poll));
     }
 
     /** Whether the data directory has a live revision. Blocks. */

@@ -5,6 +5,7 @@ import io.weir.node.cluster.Members;
 import io.weir.node.cluster.Periodic;
 import io.weir.node.cluster.SharedEntries;
 import io.weir.node.state.Snapshots;
+import io.weir.node.support.Metrics;
 import java.io.IOException;
 import java.net.UnknownHostException;
 import java.nio.file.Path;
@@ -139,6 +140,10 @@ public final class ClusterDns implements HostResolver {
         snapshots.onActivate(snapshot -> dns.live = snapshot.document().dnsNames());
         Periodic.startBlocking(system, "dns", TICK, dns::tick);
         return dns;
+    }
+
+    public void registerMetrics(Metrics metrics) {
+        metrics.counter("weir.dns.failures", "Look-ups of the names of endpoints that failed", this::failures);
     }
 
     @Override

@@ -6,7 +6,6 @@ import io.weir.node.cluster.PartitionExtractor;
 import io.weir.node.cluster.SystemActors;
 import io.weir.node.limits.LimitAgentCommand.Own;
 import io.weir.node.limits.LimitNodeContext.OwnedPartitions;
-import io.weir.node.limits.LimitQuery.LimitCounters;
 import io.weir.node.limits.decide.BucketKey;
 import io.weir.node.limits.decide.LimitCell;
 import io.weir.node.limits.decide.LimitCellTable;
@@ -18,6 +17,8 @@ import io.weir.node.limits.decide.NodeLeases;
 import io.weir.node.state.Limiter;
 import io.weir.node.state.Limiter.LimitStatus;
 import io.weir.node.state.Limiter.Limiters;
+import io.weir.node.state.Snapshots;
+import io.weir.node.support.Metrics;
 import io.weir.node.support.PeriodicWork;
 import io.weir.protocol.admin.LimitView;
 import io.weir.protocol.cluster.LimitDeskMessage;
@@ -53,7 +54,7 @@ import org.jspecify.annotations.Nullable;
  * Exact cluster-wide limits ({@code docs/limits.md}): leases on this node, buckets at sharded owners. The decision
  * logic is in {@code decide.limit}. Thread-safe.
  */
-public final class ClusterLimits implements Limiters, LimitQuery, LimitCounters {
+public final class ClusterLimits implements Limiters, LimitQuery {
     private static final Duration OWNER_TIMEOUT = Duration.ofSeconds(1);
     private static final Duration PLACEMENT_TIMEOUT = Duration.ofSeconds(30);
     private static final LimitMessage.Bucket NO_BUCKET = new LimitMessage.Bucket(0, 0, "", List.of());
@@ -114,6 +115,37 @@ public final class ClusterLimits implements Limiters, LimitQuery, LimitCounters 
                     return CompletableFuture.completedFuture(Done.getInstance());
                 });
         return limits;
+    }
+
+    public void registerMetrics(Metrics metrics) {
+        NodeCounts counts = counts();
+        metrics.counter("weir.limit.asks", "Lease requests sent to owners", counts::asks);
+        metrics.counter("weir.limit.grants", "Leases received", counts::grants);
+        metrics.counter("weir.limit.tokens.granted", "Requests allowed by the leases received", counts::tokens);
+        metrics.counter("weir.limit.refusals", "Replies from owners that a limit is exhausted", counts::refusals);
+        metrics.counter(
+                "weir.limit.grants.ignored", "Leases that came too late or from an outdated owner", counts::ignored);
+        metrics.counter("weir.limit.denials", "Requests denied", counts::denied);
+        metrics.counters(
+                "weir.limit.shadow.denials",
+                "Requests that a limit in shadow mode would have denied",
+                "policy",
+                this::shadowDenials);
+        metrics.counter("weir.limit.share.admissions", "Requests admitted from fallback shares", counts::byShare);
+        metrics.gauge(
+                "weir.limit.shares.awake",
+                "Partitions without an owner, in which fallback shares apply",
+                this::sharesAwake);
+        metrics.gauge("weir.limit.partitions.owned", "Partitions of limits that this node owns", this::partitionsOwned);
+    }
+
+    /** Call before the first configuration goes live. */
+    public void follow(Snapshots snapshots) {
+        snapshots.onActivate(snapshot -> {
+            if (snapshot.revision() > 0) {
+                live(snapshot.document().policies().stream().anyMatch(Policy.RateLimit.class::isInstance));
+            }
+        });
     }
 
     private Behavior<LimitAgentCommand> agent() {
@@ -199,8 +231,7 @@ public final class ClusterLimits implements Limiters, LimitQuery, LimitCounters 
         (known != null ? known : shadowDenials.computeIfAbsent(policy, name -> new LongAdder())).increment();
     }
 
-    @Override
-    public Map<String, Long> shadowDenials() {
+    Map<String, Long> shadowDenials() {
         Map<String, Long> totals = new HashMap<>();
         shadowDenials.forEach((policy, count) -> totals.put(policy, count.sum()));
         return totals;
@@ -252,17 +283,14 @@ public final class ClusterLimits implements Limiters, LimitQuery, LimitCounters 
                 quota);
     }
 
-    @Override
     public NodeCounts counts() {
         return nodeLeases.counts();
     }
 
-    @Override
-    public long sharesAwake() {
+    long sharesAwake() {
         return nodeLeases.lost(node.times().wake(), System.nanoTime()).size();
     }
 
-    @Override
     public long partitionsOwned() {
         return node.owned().size();
     }

@@ -1,9 +1,7 @@
 package io.weir.node.limits;
 
 import io.weir.config.model.Policy;
-import io.weir.node.limits.decide.NodeCounts;
 import io.weir.protocol.admin.LimitView;
-import java.util.Map;
 import java.util.concurrent.CompletionStage;
 
 /** Rate limit inspection for the admin API. Thread-safe. */
@@ -18,20 +16,4 @@ public interface LimitQuery {
 
     /** Fills the key's bucket and quota. */
     CompletionStage<?> reset(Policy.RateLimit policy, byte[] key);
-
-    /** This node's rate limit counters since startup. Thread-safe and cheap to read. */
-    interface LimitCounters {
-
-        /** Counts of leases and admissions; the values are live. */
-        NodeCounts counts();
-
-        /** Requests that policies in shadow mode would have denied, by policy. */
-        Map<String, Long> shadowDenials();
-
-        /** Gauge: partitions whose owner is missing, so that shares are active. */
-        long sharesAwake();
-
-        /** Gauge: partitions that this node owns. */
-        long partitionsOwned();
-    }
 }

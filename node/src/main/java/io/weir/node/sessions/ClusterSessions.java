@@ -1,5 +1,6 @@
 package io.weir.node.sessions;
 
+import io.weir.config.model.Upstream.Sticky;
 import io.weir.node.cluster.PartitionExtractor;
 import io.weir.node.cluster.Periodic;
 import io.weir.node.control.session.PartitionEnvelope;
@@ -8,6 +9,9 @@ import io.weir.node.sessions.SessionPartition.SessionPartitionCommand;
 import io.weir.node.sessions.SessionService.SessionQuery;
 import io.weir.node.sessions.decide.SessionTable.SessionKey;
 import io.weir.node.state.EndpointStatus;
+import io.weir.node.state.Snapshots;
+import io.weir.node.state.UpstreamPlan;
+import io.weir.node.support.Metrics;
 import io.weir.protocol.admin.SessionsView;
 import io.weir.protocol.cluster.SessionDeskMessage;
 import io.weir.protocol.cluster.SessionMessage;
@@ -60,13 +64,27 @@ public final class ClusterSessions implements SessionService, SessionQuery {
                                 envelope -> new SessionPartitionCommand.Wire(envelope.message()))));
     }
 
+    /** Call before the node joins. Blocks. */
+    public static ClusterSessions start(ActorSystem<?> system, Snapshots snapshots, Path dataDir) {
+        return start(
+                system,
+                upstream -> idleMillis(snapshots.current().upstreams().get(upstream)),
+                dataDir.resolve("sessions"));
+    }
+
+    private static long idleMillis(@Nullable UpstreamPlan plan) {
+        return plan != null && plan.model().sticky().orElse(null) instanceof Sticky.Learned learned
+                ? learned.idle().toMillis()
+                : 0;
+    }
+
     /**
      * Blocks while reading {@code file}.
      *
      * @param idleMillis the session idle timeout by upstream name
      * @param file persists this node's sessions across restarts; need not exist
      */
-    public static ClusterSessions start(ActorSystem<?> system, ToLongFunction<String> idleMillis, Path file) {
+    static ClusterSessions start(ActorSystem<?> system, ToLongFunction<String> idleMillis, Path file) {
         ClusterSessions sessions = new ClusterSessions(system, idleMillis, SessionFile.open(file));
         Periodic.startBlocking(system, "session-file", SAVE_EVERY, sessions::save);
         system.systemActorOf(
@@ -139,14 +157,9 @@ public final class ClusterSessions implements SessionService, SessionQuery {
         return desks.thenCompose(listing -> gather(upstream, max, listing));
     }
 
-    /** Assignments owned by partitions on this node, all upstreams. */
-    public long ownedHere() {
-        return owned.size();
-    }
-
-    /** Assignments cached on this node. */
-    public long cachedHere() {
-        return cache.size();
+    public void registerMetrics(Metrics metrics) {
+        metrics.gauge("weir.sessions.owned", "Learned sessions that this node owns", owned::size);
+        metrics.gauge("weir.sessions.cached", "Learned sessions cached on this node", cache::size);
     }
 
     private CompletionStage<SessionsView> gather(String upstream, int max, Receptionist.Listing listing) {

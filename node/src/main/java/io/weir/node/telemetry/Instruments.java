@@ -118,23 +118,32 @@ final class Instruments {
 
     /** The series of one gauge: those that are not set any more disappear. Only one thread at a time. */
     static final class GaugeSet {
-        private final Metric metric;
+        private final String id;
+        private final String help;
+        private final MeasurementUnit unit;
         private Set<TagSet> shown = new HashSet<>();
         private Set<TagSet> seen = new HashSet<>();
 
         GaugeSet(Metric metric) {
-            this.metric = metric;
+            this(metric.id, metric.help, metric.unit);
+        }
+
+        GaugeSet(String id, String help, MeasurementUnit unit) {
+            this.id = id;
+            this.help = help;
+            this.unit = unit;
         }
 
         void set(Instruments instruments, TagSet tags, double value) {
-            instruments.gauge(metric, tags).update(value);
+            instruments.gauge(id, help, unit).withTags(tags).update(value);
             seen.add(tags);
         }
 
         /** Removes the series not set since the previous call. */
         void done(Instruments instruments) {
             shown.removeAll(seen);
-            shown.forEach(tags -> instruments.gauge(metric, tags).remove());
+            shown.forEach(
+                    tags -> instruments.gauge(id, help, unit).withTags(tags).remove());
             shown = seen;
             seen = new HashSet<>();
         }

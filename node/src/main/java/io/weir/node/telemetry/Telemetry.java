@@ -5,16 +5,13 @@ import com.sun.management.UnixOperatingSystemMXBean;
 import io.weir.config.formation.NodeSettings;
 import io.weir.config.formation.OtlpSettings;
 import io.weir.node.admin.ConfigService;
-import io.weir.node.auth.ProviderCounters;
-import io.weir.node.certificates.CertificateService.OrderCounters;
 import io.weir.node.cluster.ClusterView;
 import io.weir.node.health.HealthService;
-import io.weir.node.limits.LimitQuery.LimitCounters;
-import io.weir.node.limits.decide.NodeCounts;
 import io.weir.node.state.ExchangeRecord;
 import io.weir.node.state.NodeResources;
 import io.weir.node.state.RecentRequests;
 import io.weir.node.state.TrafficRecorder;
+import io.weir.node.support.Metrics;
 import io.weir.node.support.OpenFiles;
 import io.weir.node.telemetry.Instruments.GaugeSet;
 import io.weir.node.telemetry.Instruments.MetricSource;
@@ -47,7 +44,7 @@ import org.slf4j.LoggerFactory;
  * A node's metrics and access log. Loops count in their own arrays, which each scrape sums, so nothing runs between
  * scrapes. Thread-safe, except as noted in {@link TrafficRecorder}.
  */
-public final class Telemetry implements TrafficRecorder.Factory, AutoCloseable {
+public final class Telemetry implements TrafficRecorder.Factory, Metrics, AutoCloseable {
     /** The cardinality limit for routes and endpoints. */
     private static final int MAX_NAMES = 2_000;
 
@@ -145,60 +142,6 @@ public final class Telemetry implements TrafficRecorder.Factory, AutoCloseable {
         sources.add(new NodeSource(cluster, config, health));
     }
 
-    /**
-     * Registers the certificate metrics. Call once.
-     *
-     * @param daysLeft by name
-     * @param failures failed file reloads
-     */
-    public void watch(Supplier<Map<String, Double>> daysLeft, LongSupplier failures) {
-        GaugeSet expiry = new GaugeSet(Metric.CERTIFICATE_EXPIRY);
-        sources.add(to -> {
-            daysLeft.get().forEach((name, days) -> expiry.set(to, TagSet.of("certificate", name), days));
-            expiry.done(to);
-        });
-        counter("weir.certificate.failures", "Files of certificates that changed and could not be used", failures);
-    }
-
-    /** @param inTime by certificate */
-    public void watchRenewals(Supplier<Map<String, Boolean>> inTime) {
-        GaugeSet gauges = new GaugeSet(Metric.CERTIFICATE_ON_SCHEDULE);
-        sources.add(to -> {
-            inTime.get().forEach((name, yes) -> gauges.set(to, TagSet.of("certificate", name), yes ? 1 : 0));
-            gauges.done(to);
-        });
-    }
-
-    /** Registers the lease and learned session metrics. Call once. */
-    public void watch(LimitCounters limits, LongSupplier sessionsOwned, LongSupplier sessionsCached) {
-        NodeCounts counts = limits.counts();
-        counter("weir.limit.asks", "Lease requests sent to owners", counts::asks);
-        counter("weir.limit.grants", "Leases received", counts::grants);
-        counter("weir.limit.tokens.granted", "Requests allowed by the leases received", counts::tokens);
-        counter("weir.limit.refusals", "Replies from owners that a limit is exhausted", counts::refusals);
-        counter("weir.limit.grants.ignored", "Leases that came too late or from an outdated owner", counts::ignored);
-        counter("weir.limit.denials", "Requests denied", counts::denied);
-        Map<String, Long> reported = new HashMap<>();
-        sources.add(to -> limits.shadowDenials().forEach((policy, total) -> {
-            to.counter(Metric.LIMIT_SHADOW_DENIALS, TagSet.of("policy", policy))
-                    .increment(total - reported.getOrDefault(policy, 0L));
-            reported.put(policy, total);
-        }));
-        counter("weir.limit.share.admissions", "Requests admitted from fallback shares", counts::byShare);
-        gauge(
-                "weir.limit.shares.awake",
-                "Partitions without an owner, in which fallback shares apply",
-                limits::sharesAwake);
-        gauge("weir.limit.partitions.owned", "Partitions of limits that this node owns", limits::partitionsOwned);
-        gauge("weir.sessions.owned", "Learned sessions that this node owns", sessionsOwned);
-        gauge("weir.sessions.cached", "Learned sessions cached on this node", sessionsCached);
-    }
-
-    /** Registers the gauge of stored replay marks. Call once. */
-    public void watchMarks(LongSupplier marks) {
-        gauge("weir.signature.marks", "Signed requests recorded on this node for replay protection", marks);
-    }
-
     /** Registers the gauges of what the data plane holds. Call once. */
     public void watchResources(Supplier<NodeResources> resources) {
         gauge("weir.network.buffers.bytes", "Network buffers in use", () -> resources
@@ -221,62 +164,43 @@ public final class Telemetry implements TrafficRecorder.Factory, AutoCloseable {
                 .maxRequests());
     }
 
-    public void watchUsage(LongSupplier dropped) {
-        counter("weir.usage.dropped", "Requests that are missing from usage reports", dropped);
-    }
-
-    public void watchDns(LongSupplier failures) {
-        counter("weir.dns.failures", "Look-ups of the names of endpoints that failed", failures);
-    }
-
     /** Registers the cache metrics. Call once. */
     public void watchCaches(Supplier<List<Caches.Stats>> figures) {
         sources.add(new CacheMetrics(figures));
     }
 
-    /** Registers the revocation and admin API metrics. Call once. */
-    public void watch(LongSupplier revocations, LongSupplier wrongCredentials) {
-        gauge("weir.revocations", "Revocations on this node", revocations);
+    /** Registers the metrics of the admin API. Call once. */
+    public void watchAdmin(LongSupplier wrongCredentials) {
         counter("weir.admin.wrong.credentials", "Requests to the admin API with a wrong credential", wrongCredentials);
     }
 
-    /** Registers the identity provider counters. Call once. */
-    public void watch(ProviderCounters providers) {
-        counter("weir.jwks.fetched", "Sets of keys that were fetched", providers::keysFetched);
-        counter("weir.jwks.failures", "Fetches of keys that failed", providers::fetchesFailed);
-        counter("weir.introspections", "Introspection requests that got a response", providers::introspected);
-        counter(
-                "weir.introspections.failed",
-                "Introspection requests without a response",
-                providers::introspectionsFailed);
+    @Override
+    public void counters(String name, String help, String label, Supplier<Map<String, Long>> totals) {
+        Map<String, Long> reported = new HashMap<>();
+        sources.add(to -> totals.get().forEach((value, total) -> {
+            to.counter(name, help, MeasurementUnit.none())
+                    .withTag(label, value)
+                    .increment(total - reported.getOrDefault(value, 0L));
+            reported.put(value, total);
+        }));
     }
 
-    /** Registers the ACME order counters. Call once. */
-    public void watch(OrderCounters orders) {
-        CounterDelta issued = new CounterDelta(orders::issued);
-        CounterDelta failed = new CounterDelta(orders::failed);
+    @Override
+    public void gauges(String name, String help, String label, Supplier<Map<String, Double>> values) {
+        GaugeSet series = new GaugeSet(name, help, MeasurementUnit.none());
         sources.add(to -> {
-            issued.feed(to.counter(Metric.ACME_ORDERS, TagSet.of("outcome", "issued")));
-            failed.feed(to.counter(Metric.ACME_ORDERS, TagSet.of("outcome", "failed")));
+            values.get().forEach((value, number) -> series.set(to, TagSet.of(label, value), number));
+            series.done(to);
         });
     }
 
-    /**
-     * Registers a gauge that is sampled at scrape time, on any thread.
-     *
-     * @param name e.g. {@code weir.limit.leases}, exported as {@code weir_limit_leases}
-     */
+    @Override
     public void gauge(String name, String help, LongSupplier value) {
         sources.add(
                 to -> to.gauge(name, help, MeasurementUnit.none()).withoutTags().update((double) value.getAsLong()));
     }
 
-    /**
-     * Registers a counter that is sampled at scrape time, on any thread.
-     *
-     * @param name e.g. {@code weir.limit.grants}, exported as {@code weir_limit_grants_total}
-     * @param total must never decrease
-     */
+    @Override
     public void counter(String name, String help, LongSupplier total) {
         CounterDelta rising = new CounterDelta(total);
         sources.add(

@@ -2,6 +2,7 @@ package io.weir.node.usage;
 
 import io.weir.node.cluster.NodeCalls;
 import io.weir.node.state.ExchangeRecord;
+import io.weir.node.support.Metrics;
 import io.weir.node.support.Worker;
 import io.weir.protocol.admin.UsageReport;
 import java.io.IOException;
@@ -164,6 +165,10 @@ public final class ClusterUsage implements AutoCloseable {
     /** Takes the requests of one event loop. */
     public Consumer<ExchangeRecord> forLoop() {
         return collector.forLoop();
+    }
+
+    public void registerMetrics(Metrics metrics) {
+        metrics.counter("weir.usage.dropped", "Requests that are missing from usage reports", this::dropped);
     }
 
     /** Requests that could not be counted. */

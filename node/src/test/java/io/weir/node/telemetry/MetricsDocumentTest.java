@@ -2,30 +2,50 @@ package io.weir.node.telemetry;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.node.auth.ProviderCounters;
-import io.weir.node.certificates.CertificateService.OrderCounters;
-import io.weir.node.limits.LimitQuery.LimitCounters;
-import io.weir.node.limits.decide.NodeCounts;
+import io.weir.config.formation.NodeSettings;
+import io.weir.config.formation.NodeSettingsReader;
+import io.weir.config.formation.NodeSettingsReader.SettingSources;
+import io.weir.node.auth.replay.ClusterReplays;
+import io.weir.node.auth.revocation.ClusterRevocations;
+import io.weir.node.auth.token.IdentityProviders;
+import io.weir.node.certificates.CertificateWiring;
+import io.weir.node.discovery.ClusterDns;
+import io.weir.node.limits.ClusterLimits;
+import io.weir.node.membership.Membership;
+import io.weir.node.outbound.OutboundCalls;
+import io.weir.node.secrets.Sealer;
+import io.weir.node.sessions.ClusterSessions;
 import io.weir.node.state.EndpointStatus.EndpointStatuses;
+import io.weir.node.state.Snapshots;
 import io.weir.node.state.TcpRecord.TcpCloseReason;
 import io.weir.node.state.TrafficRecorder;
 import io.weir.node.state.TrafficRecorder.ConnectionRefusal;
 import io.weir.node.state.TrafficRecorder.TcpMeter;
 import io.weir.node.state.TrafficRecorder.TlsHandshakeOutcome;
+import io.weir.node.support.Metrics;
+import io.weir.node.testkit.FakePorts;
+import io.weir.node.testkit.LocalCalls;
+import io.weir.node.testkit.TestUsage;
+import io.weir.node.usage.ClusterUsage;
 import io.weir.policy.api.Caches;
 import io.weir.policy.api.ConsumerPlan;
 import io.weir.policy.api.DenialReason;
 import io.weir.protocol.grpc.GrpcCode;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.apache.pekko.actor.typed.ActorSystem;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** docs/metrics.md lists what is scraped, no more and no less. */
 class MetricsDocumentTest {
@@ -33,9 +53,41 @@ class MetricsDocumentTest {
     private static final Pattern TYPE = Pattern.compile("^# TYPE (\\w+) ", Pattern.MULTILINE);
 
     @Test
-    void theDocumentListsWhatIsScraped() throws IOException {
+    void theDocumentListsWhatIsScraped(@TempDir Path folder) throws Exception {
         String document = Files.readString(Path.of("../docs/metrics.md"));
-        assertThat(all(TYPE, busyNode().metricsText())).isEqualTo(all(ROW, document));
+        Telemetry telemetry = busyNode();
+        NodeSettings settings = NodeSettingsReader.read(new SettingSources(
+                Optional.empty(), List.of("weir.node.data-dir=" + folder, "weir.cluster.port=0"), Map.of(), "lone"));
+        ActorSystem<Void> system = Membership.start(settings).system();
+        try (ClusterUsage usage =
+                TestUsage.open(folder.resolve("usage"), new LocalCalls("a"), InstantSource.system())) {
+            Metrics metrics = new WithOneSeries(telemetry);
+            Snapshots snapshots = new Snapshots();
+            usage.registerMetrics(metrics);
+            ClusterLimits.start(system).registerMetrics(metrics);
+            ClusterSessions.start(system, snapshots, folder).registerMetrics(metrics);
+            ClusterRevocations.start(system).registerMetrics(metrics);
+            ClusterReplays.start(system).registerMetrics(metrics);
+            ClusterDns.start(system, settings.dns(), snapshots).registerMetrics(metrics);
+            CertificateWiring.start(settings, Sealer.UNAVAILABLE, system)
+                    .open(system, () -> snapshots.current().document(), metrics);
+            new IdentityProviders(
+                            new OutboundCalls(),
+                            ref -> new byte[0],
+                            Sealer.UNAVAILABLE,
+                            Runnable::run,
+                            FakePorts.NO_ENDS)
+                    .registerMetrics(metrics);
+
+            assertThat(all(TYPE, telemetry.metricsText())).isEqualTo(all(ROW, document));
+            assertThat(telemetry.metricsText())
+                    .contains(
+                            "weir_limit_shadow_denials_total{policy=\"one\"} 2.0",
+                            "weir_certificate_expiry_days{certificate=\"one\"} 12.5");
+        } finally {
+            system.terminate();
+            system.getWhenTerminated().toCompletableFuture().join();
+        }
     }
 
     /** Everything that makes a series has happened once. */
@@ -43,15 +95,7 @@ class MetricsDocumentTest {
         Telemetry telemetry = Telemetry.start(SampleNode.OFF);
         SampleNode node = new SampleNode();
         telemetry.watch(node, node, node);
-        telemetry.watch(() -> Map.of("shop", 12.5), () -> 0);
-        telemetry.watchRenewals(() -> Map.of("shop", true));
-        telemetry.watch(new NoLimits(), () -> 0, () -> 0);
-        telemetry.watch(() -> 0, () -> 0);
-        telemetry.watch(new NoProviders(0, 0, 0, 0));
-        telemetry.watch(new NoOrders(0, 0));
-        telemetry.watchUsage(() -> 0);
-        telemetry.watchDns(() -> 0);
-        telemetry.watchMarks(() -> 0);
+        telemetry.watchAdmin(() -> 0);
         telemetry.watchCaches(() -> List.of(new Caches.Stats(
                 "assets",
                 1,
@@ -99,31 +143,26 @@ class MetricsDocumentTest {
         return telemetry;
     }
 
-    private record NoProviders(long keysFetched, long fetchesFailed, long introspected, long introspectionsFailed)
-            implements ProviderCounters {}
-
-    private record NoOrders(long issued, long failed) implements OrderCounters {}
-
-    /** Nothing has happened; the series are there all the same. */
-    private static final class NoLimits implements LimitCounters {
+    /** An idle feature has no series of its metrics with a label. */
+    private record WithOneSeries(Metrics to) implements Metrics {
         @Override
-        public Map<String, Long> shadowDenials() {
-            return Map.of("trial", 1L);
+        public void counter(String name, String help, LongSupplier total) {
+            to.counter(name, help, total);
         }
 
         @Override
-        public NodeCounts counts() {
-            return new NodeCounts();
+        public void gauge(String name, String help, LongSupplier value) {
+            to.gauge(name, help, value);
         }
 
         @Override
-        public long sharesAwake() {
-            return 0;
+        public void counters(String name, String help, String label, Supplier<Map<String, Long>> totals) {
+            to.counters(name, help, label, () -> Map.of("one", 2L));
         }
 
         @Override
-        public long partitionsOwned() {
-            return 0;
+        public void gauges(String name, String help, String label, Supplier<Map<String, Double>> values) {
+            to.gauges(name, help, label, () -> Map.of("one", 12.5));
         }
     }
 

@@ -2,6 +2,7 @@ package io.weir.node.auth.replay;
 
 import io.weir.node.auth.ReplayDetector;
 import io.weir.node.auth.replay.ReplayAgent.ReplayCommand;
+import io.weir.node.support.Metrics;
 import java.time.Duration;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -37,9 +38,9 @@ public final class ClusterReplays implements ReplayDetector {
         return new ClusterReplays(replayAgent, remembered);
     }
 
-    /** Number of marks stored on this node. */
-    public int rememberedHere() {
-        return remembered.get();
+    public void registerMetrics(Metrics metrics) {
+        metrics.gauge(
+                "weir.signature.marks", "Signed requests recorded on this node for replay protection", remembered::get);
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.weir.node.cluster.Members;
 import io.weir.node.cluster.Periodic;
 import io.weir.node.cluster.SharedEntries;
 import io.weir.node.state.StalenessGuard;
+import io.weir.node.support.Metrics;
 import io.weir.node.support.ReplicationResult;
 import java.time.Duration;
 import java.time.Instant;
@@ -37,6 +38,10 @@ public final class ClusterRevocations implements RevocationService {
     /** Call before the node joins. */
     public static ClusterRevocations start(ActorSystem<?> system) {
         return new ClusterRevocations(system);
+    }
+
+    public void registerMetrics(Metrics metrics) {
+        metrics.gauge("weir.revocations", "Revocations on this node", this::count);
     }
 
     /** The index used by requests. */

@@ -5,7 +5,6 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import io.weir.config.model.Credential;
 import io.weir.config.model.Credential.TokenKeys;
 import io.weir.config.model.SecretRef;
-import io.weir.node.auth.ProviderCounters;
 import io.weir.node.auth.Revocations.SessionRevoker;
 import io.weir.node.auth.decide.FetchSchedule;
 import io.weir.node.auth.decide.TokenRules;
@@ -16,6 +15,7 @@ import io.weir.node.secrets.Sealer;
 import io.weir.node.state.HttpCalls;
 import io.weir.node.state.Secrets;
 import io.weir.node.state.TlsContexts;
+import io.weir.node.support.Metrics;
 import io.weir.policy.api.BoundedWork;
 import io.weir.policy.api.StagingException;
 import io.weir.protocol.hash.Sha256;
@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  * This node's state for token issuers: their keys and verified tokens. It survives revisions that leave the issuer
  * unchanged. Thread-safe.
  */
-public final class IdentityProviders implements ProviderCounters {
+public final class IdentityProviders {
     /** Queued verifications: less than one second of work on one core. */
     private static final int MAX_WAITING = 4_000;
 
@@ -89,24 +89,11 @@ public final class IdentityProviders implements ProviderCounters {
         this.fetches = new KeyFetches(providerCalls);
     }
 
-    @Override
-    public long keysFetched() {
-        return counters.good();
-    }
-
-    @Override
-    public long fetchesFailed() {
-        return counters.failed();
-    }
-
-    @Override
-    public long introspected() {
-        return asked.good();
-    }
-
-    @Override
-    public long introspectionsFailed() {
-        return asked.failed();
+    public void registerMetrics(Metrics metrics) {
+        metrics.counter("weir.jwks.fetched", "Sets of keys that were fetched", counters::good);
+        metrics.counter("weir.jwks.failures", "Fetches of keys that failed", counters::failed);
+        metrics.counter("weir.introspections", "Introspection requests that got a response", asked::good);
+        metrics.counter("weir.introspections.failed", "Introspection requests without a response", asked::failed);
     }
 
     /**

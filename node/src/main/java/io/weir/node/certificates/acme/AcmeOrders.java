@@ -5,7 +5,6 @@ import io.weir.config.model.GatewayConfig;
 import io.weir.node.certificates.AcmeChallenges;
 import io.weir.node.certificates.CertificateManager.CertificateOrders;
 import io.weir.node.certificates.CertificateService;
-import io.weir.node.certificates.CertificateService.OrderCounters;
 import io.weir.node.certificates.ClusterCertificateStore;
 import io.weir.node.certificates.acme.OrderAttempt.Outcome;
 import io.weir.node.certificates.acme.OrderScheduler.OrderPorts;
@@ -28,7 +27,7 @@ import org.apache.pekko.cluster.typed.ClusterSingleton;
 import org.apache.pekko.cluster.typed.SingletonActor;
 
 /** Certificate ordering on this node. Orders run only while it hosts the singleton. */
-public final class AcmeOrders implements CertificateOrders, OrderCounters {
+public final class AcmeOrders implements CertificateOrders {
     private final OrderAttempt run;
     private final OrderHistory history;
     private final InstantSource clock;
@@ -100,12 +99,11 @@ public final class AcmeOrders implements CertificateOrders, OrderCounters {
         return history.requestRenewal(certificate);
     }
 
-    @Override
     public long issued() {
         return issued.get();
     }
 
-    @Override
+    /** Failed attempts. */
     public long failed() {
         return failed.get();
     }

@@ -1,17 +1,19 @@
-package io.weir.node.app;
+package io.weir.node.cache;
 
 import io.weir.config.formation.NodeSettings;
 import io.weir.config.model.HostPort;
-import io.weir.node.cache.ClusterPeers;
 import io.weir.node.cluster.Periodic;
 import io.weir.node.dataplane.DataPlane;
 import io.weir.node.dataplane.tls.PeerTls;
 import io.weir.node.membership.ClusterTls;
 import io.weir.node.state.EndpointPlan.BackendTls;
 import io.weir.node.state.EndpointStatus.EndpointStatuses;
+import io.weir.node.telemetry.Telemetry;
 import io.weir.policy.api.Caches;
 import io.weir.policy.api.Filter;
+import io.weir.policy.api.PolicyModule;
 import io.weir.policy.api.StagingException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Function;
@@ -20,21 +22,24 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Wires peer caching: this node's peer listener and its connections to other nodes. */
-final class PeerWiring {
-    private static final Logger LOG = LoggerFactory.getLogger(PeerWiring.class);
+/** Starts the response caches, their purges, and the sharing of responses between nodes. */
+public record CacheWiring(Caches caches, ClusterPurges purges, ClusterPeers peers) {
+    private static final Logger LOG = LoggerFactory.getLogger(CacheWiring.class);
     private static final Duration LOOK_AT_FILES = Duration.ofSeconds(5);
 
-    private PeerWiring() {}
+    /** Call before the node joins. Blocks. */
+    public static CacheWiring start(ActorSystem<?> system, Path dataDir, Telemetry telemetry) {
+        Caches caches = PolicyModule.all().stream()
+                .flatMap(module -> module.openCaches(dataDir).stream())
+                .findFirst()
+                .orElse(Caches.NONE);
+        telemetry.watchCaches(caches::stats);
+        return new CacheWiring(caches, ClusterPurges.start(system, caches), ClusterPeers.start(system, caches));
+    }
 
     /** Call once the node is a member. Peer caching is disabled if the listener cannot be opened. Blocks. */
-    static void open(
-            NodeSettings.Cluster settings,
-            ActorSystem<?> system,
-            DataPlane dataPlane,
-            Caches caches,
-            ClusterPeers peers,
-            EndpointStatuses statuses) {
+    public void openPeers(
+            NodeSettings.Cluster settings, ActorSystem<?> system, DataPlane dataPlane, EndpointStatuses statuses) {
         Filter server = caches.peerServer().orElse(null);
         if (server == null) {
             return;

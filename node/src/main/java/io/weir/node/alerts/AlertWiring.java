@@ -1,12 +1,9 @@
-package io.weir.node.app;
+package io.weir.node.alerts;
 
 import io.weir.config.formation.NodeSettings;
 import io.weir.config.model.Alert;
 import io.weir.config.model.GatewayConfig;
 import io.weir.node.admin.ConfigService;
-import io.weir.node.alerts.AlertSender;
-import io.weir.node.alerts.AlertSignals;
-import io.weir.node.alerts.ClusterAlerts;
 import io.weir.node.certificates.CertificateWiring;
 import io.weir.node.certificates.NodeCertificates;
 import io.weir.node.cluster.NodeCalls;
@@ -14,8 +11,8 @@ import io.weir.node.configuration.Stager;
 import io.weir.node.errors.ClusterErrors;
 import io.weir.node.health.HealthService;
 import io.weir.node.membership.Membership;
-import io.weir.node.outbound.OutboundCalls;
 import io.weir.node.secrets.LocalSecrets;
+import io.weir.node.state.HttpCalls;
 import io.weir.node.state.Snapshots;
 import io.weir.node.telemetry.Telemetry;
 import io.weir.node.usage.ClusterUsage;
@@ -32,8 +29,8 @@ import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Wires error tracking and alerts. */
-final class AlertWiring {
+/** Starts error tracking, and the alerts that read it. */
+public final class AlertWiring {
     private static final Logger LOG = LoggerFactory.getLogger(AlertWiring.class);
 
     private final Path folder;
@@ -47,14 +44,20 @@ final class AlertWiring {
     private volatile List<Alert> unusable = List.of();
 
     /** Call before the event loops start. */
-    AlertWiring(NodeSettings settings, Membership membership, Snapshots snapshots, NodeCalls calls, Telemetry telemetry)
+    public AlertWiring(
+            NodeSettings settings,
+            Membership membership,
+            Snapshots snapshots,
+            NodeCalls calls,
+            HttpCalls outbound,
+            Telemetry telemetry)
             throws IOException {
         this.membership = membership;
         this.calls = calls;
         this.telemetry = telemetry;
         folder = settings.dataDir().resolve("errors");
         sender = new AlertSender(
-                new OutboundCalls(), new LocalSecrets(CertificateWiring.documentFolder(settings), System.getenv()));
+                outbound, new LocalSecrets(CertificateWiring.documentFolder(settings), System.getenv()));
         errors = new ClusterErrors(
                 folder, calls, InstantSource.system(), () -> snapshots.current().revision());
         errors.start();
@@ -63,7 +66,7 @@ final class AlertWiring {
     }
 
     /** Rejects new revisions whose receivers lack a secret. A node still serves a revision that the cluster already has. */
-    Stager checkingReceivers(Stager stager) {
+    public Stager checkingReceivers(Stager stager) {
         Executor blocking = membership.system().dispatchers().lookup(DispatcherSelector.blocking());
         return (revision, hash, document, decided) -> document.alerts().isEmpty()
                 ? stager.stage(revision, hash, document, decided)
@@ -83,12 +86,13 @@ final class AlertWiring {
         }
     }
 
-    ClusterErrors errors() {
+    public ClusterErrors errors() {
         return errors;
     }
 
     /** Starts the evaluation of alerts. */
-    ClusterAlerts open(ConfigService config, ClusterUsage usage, HealthService health, NodeCertificates certificates) {
+    public ClusterAlerts open(
+            ConfigService config, ClusterUsage usage, HealthService health, NodeCertificates certificates) {
         InstantSource clock = InstantSource.system();
         AlertSignals signals =
                 new AlertSignals(usage, errors::limited, health::endpoints, certificates::daysLeft, clock);
