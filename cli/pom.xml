@@ -21,4 +21,14 @@
       </plugin>
     </plugins>
   </build>
+  <profiles>
+    <profile>
+      <id>unlinted</id>
+      <build>
+        <plugins>
+          <plugin><artifactId>maven-compiler-plugin</artifactId><configuration><compilerArgs combine.self="override"/></configuration></plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>
