@@ -37,6 +37,27 @@ public final class JvmChild implements AutoCloseable {
         }
     }
 
+    /** Starts a node of another release, from its class path. */
+    public static JvmChild startRelease(String classPath, Path log, List<String> arguments) {
+        ProcessBuilder builder = new ProcessBuilder(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "@src/main/dist/jvm/node.args",
+                "-XX:TieredStopAtLevel=1",
+                "-cp",
+                classPath,
+                "io.weir.node.app.Main");
+        builder.command().addAll(arguments);
+        try {
+            return new JvmChild(
+                    builder.redirectErrorStream(true)
+                            .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
+                            .start(),
+                    log);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
     public long pid() {
         return process.pid();
     }

@@ -19,6 +19,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -45,6 +47,7 @@ public final class ProcessCluster implements AutoCloseable {
     private final List<Integer> adminPorts;
     private final List<Integer> clusterPorts;
     private final List<JvmChild> nodes = new CopyOnWriteArrayList<>();
+    private final Map<Integer, String> releases = new ConcurrentHashMap<>();
     private final boolean tls;
     private final List<String> more;
 
@@ -70,6 +73,20 @@ public final class ProcessCluster implements AutoCloseable {
      */
     public static ProcessCluster start(Path folder, int size, String document, String... settings) {
         return start(new ProcessCluster(folder, size, false, settings), document);
+    }
+
+    /** The same, with nodes of another release until they are {@link #update updated}. */
+    public static ProcessCluster startRelease(Path folder, int size, String document, String classPath) {
+        ProcessCluster cluster = new ProcessCluster(folder, size, false);
+        IntStream.range(0, size).forEach(node -> cluster.releases.put(node, classPath));
+        return start(cluster, document);
+    }
+
+    /** Stops a node in order, starts it with the classes under test, and waits until it is ready. */
+    public void update(int node) {
+        nodes.get(node).terminate();
+        releases.remove(node);
+        startAgain(node);
     }
 
     /** The same, with mutual TLS between the nodes. */
@@ -167,7 +184,11 @@ public final class ProcessCluster implements AutoCloseable {
             arguments.add("--set");
             arguments.add(setting);
         }
-        return JvmChild.start("node", folder.resolve("node-" + node + ".log"), arguments);
+        Path log = folder.resolve("node-" + node + ".log");
+        String release = releases.get(node);
+        return release == null
+                ? JvmChild.start("node", log, arguments)
+                : JvmChild.startRelease(release, log, arguments);
     }
 
     private CertFolder.Leaf certificate(int node) {

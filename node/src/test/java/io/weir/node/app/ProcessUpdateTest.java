@@ -1,0 +1,103 @@
+package io.weir.node.app;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.weir.node.testkit.PreviousRelease;
+import io.weir.node.testkit.ProcessCluster;
+import io.weir.node.testkit.RetryingClients;
+import io.weir.node.testkit.TestBackend;
+import io.weir.node.testkit.WireClient;
+import io.weir.node.testkit.WireMessage;
+import io.weir.policy.api.testkit.Await;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Three nodes of the previous release are replaced one after the other, under load and on their data directories. */
+class ProcessUpdateTest {
+    private static final int NODES = 3;
+    private static final int SESSIONS = 12;
+    private static final String CONFIGURATION =
+            """
+            weir: 1
+            listeners: [{ name: public, address: "127.0.0.1:@PORT@" }]
+            upstreams: [{ name: app, endpoints: ["%s", "%s"], sticky: { key: "header:X-Session" } }]
+            policies: [{ name: once, rate-limit: { key: "header:X-Session", rate: 1/d, burst: 1 } }]
+            routes:
+              - { name: change, match: { path: /change }, respond: { status: 200, body: "@CHANGE@" } }
+              - { name: once, match: { path: /once }, policies: [once], respond: { status: 200 } }
+              - { name: app, match: { path: /app }, to: app }
+            """;
+
+    @Test
+    void aRollingUpdateLosesNoRequestSessionBucketOrChange(@TempDir Path folder) throws Exception {
+        String previous = PreviousRelease.classPath();
+        try (TestBackend a = TestBackend.saying("a");
+                TestBackend b = TestBackend.saying("b")) {
+            String configuration = CONFIGURATION.formatted(a.address(), b.address());
+            try (ProcessCluster cluster = ProcessCluster.startRelease(folder, NODES, configuration, previous);
+                    RetryingClients clients = new RetryingClients(
+                            2,
+                            IntStream.range(0, NODES)
+                                    .mapToObj(cluster::dataPort)
+                                    .toList(),
+                            "/change")) {
+                List<String> sessions = endpoints(cluster, 0);
+                assertThat(sessions).contains("a", "b");
+                Await.until(
+                        () -> "the only token",
+                        () -> get(cluster, 0, "/once", 0).status() == 200);
+                Await.until(
+                        () -> "a revocation",
+                        () -> cluster.post(
+                                                        0,
+                                                        "/v1/revocations",
+                                                        "{\"kind\":\"consumer\",\"value\":\"leaked\"}",
+                                                        cluster.token())
+                                                .statusCode()
+                                        / 100
+                                == 2);
+
+                for (int node = 0; node < NODES; node++) {
+                    cluster.update(node);
+                    change(cluster, (node + 1) % NODES, configuration, "after " + node);
+                    for (int asked = 0; asked < NODES; asked++) {
+                        int through = asked;
+                        Await.until(
+                                () -> "sessions " + sessions + " at node " + through,
+                                () -> endpoints(cluster, through).equals(sessions));
+                        assertThat(get(cluster, asked, "/once", 0).status()).isEqualTo(429);
+                    }
+                    assertThat(cluster.get(node, "/v1/revocations")).contains("leaked");
+                }
+                assertThat(clients.lost()).isEmpty();
+                assertThat(clients.answered()).isPositive();
+            }
+        }
+    }
+
+    private static void change(ProcessCluster cluster, int through, String configuration, String text) {
+        Await.until(
+                () -> "the change " + text,
+                () -> cluster.tryPut(through, configuration.replace("@CHANGE@", text))
+                                .statusCode()
+                        == 200);
+        Await.until(() -> "all have " + text, () -> IntStream.range(0, NODES)
+                .allMatch(node -> get(cluster, node, "/change", 0).body().equals(text)));
+    }
+
+    private static List<String> endpoints(ProcessCluster cluster, int node) {
+        return IntStream.range(0, SESSIONS)
+                .mapToObj(session -> get(cluster, node, "/app", session).body())
+                .toList();
+    }
+
+    private static WireMessage get(ProcessCluster cluster, int node, String path, int session) {
+        try (WireClient client = new WireClient(new InetSocketAddress("127.0.0.1", cluster.dataPort(node)))) {
+            return client.get(path, "X-Session: s" + session + "\r\n");
+        }
+    }
+}
