@@ -11,6 +11,7 @@ import io.weir.node.state.Certificates;
 import io.weir.node.state.TrafficRecorder.ConnectionRefusal;
 import io.weir.node.testkit.Documents;
 import io.weir.node.testkit.EveryTransport;
+import io.weir.node.testkit.FrameClient;
 import io.weir.node.testkit.Logged;
 import io.weir.node.testkit.TestBackend;
 import io.weir.node.testkit.TestGateway;
@@ -180,6 +181,34 @@ final class NodeOverloadTest {
             }
             assertThat(gateway.refusals()).isEmpty();
             clients.forEach(WireClient::close);
+        }
+    }
+
+    @Test
+    void fullBuffersRejectAnUploadThatFillsItsFirstWindow() {
+        NetworkMemory memory = new NetworkMemory(MIB, 1);
+        CountDownLatch responds = new CountDownLatch(1);
+        try (TestBackend backend = TestBackend.playing(connection -> {
+                    connection.request();
+                    responds.await();
+                });
+                TestGateway gateway = gateway(
+                        Transport.AUTO,
+                        memory,
+                        NodeCapacity.ofProcess(),
+                        Documents.to(backend)
+                                .listener("protocols: [h2c]")
+                                .upstream("limits: { connections: 1 }, timeouts: { connect: 1h }"));
+                FrameClient client = FrameClient.plain(gateway.address("public"))) {
+            client.get("/takes-the-only-connection");
+            int upload = client.request("POST", "/", false);
+            client.sync();
+            ByteBuf others = memory.directBuffer(2 * MIB);
+            Await.until(() -> "noticed", () -> memory.level() == NetworkMemory.Level.EXHAUSTED);
+            client.data(upload, false, "x".repeat(16_000)).data(upload, false, "x".repeat(16_000));
+            assertThat(client.answer(upload).body()).contains("The node is low on memory");
+            others.release();
+            responds.countDown();
         }
     }
 

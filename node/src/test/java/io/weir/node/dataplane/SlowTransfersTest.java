@@ -7,6 +7,7 @@ import io.weir.node.dataplane.loop.NetworkMemory;
 import io.weir.node.dataplane.loop.NodeCapacity;
 import io.weir.node.testkit.Documents;
 import io.weir.node.testkit.EveryTransport;
+import io.weir.node.testkit.FrameClient;
 import io.weir.node.testkit.NoLeaks;
 import io.weir.node.testkit.TestBackend;
 import io.weir.node.testkit.TestCa;
@@ -19,6 +20,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -228,6 +230,23 @@ final class SlowTransfersTest {
             for (int i = 0; i < requests; i++) {
                 assertThat(client.answer().body()).isEqualTo(fixed);
             }
+        }
+    }
+
+    /** The first GOAWAY waits behind the response, so no acknowledgement arrives in time. */
+    @Test
+    void aStalledHttp2DownloadOutlastsTheStartOfADrain() {
+        try (TestBackend backend = TestBackend.saying("x".repeat(10 * SIZE));
+                TestGateway gateway =
+                        gateway(Transport.AUTO, Documents.to(backend).listener("protocols: [h2c]"));
+                FrameClient client = FrameClient.plain(gateway.address("public"), 4, 1 << 30)) {
+            client.window(0, 1 << 30);
+            int stream = client.get("/");
+            held(2048);
+            gateway.plane().drain(Duration.ofHours(1));
+            long end = System.nanoTime() + 1_300_000_000L;
+            Await.until(() -> "the time for the acknowledgement has passed", () -> System.nanoTime() - end > 0);
+            assertThat(client.answer(stream).isWhole()).isTrue();
         }
     }
 

@@ -220,7 +220,7 @@ public final class Exchange implements CoreContext, FilterContext.Background {
             if (parser.limit() >= weight * HEAD_PART) {
                 setWeight(weight + 1);
                 if (!traffic.hasMemory()) {
-                    reject(DataPlaneProblems.LOW_MEMORY);
+                    reject(lowMemory());
                     return;
                 }
             }
@@ -358,8 +358,7 @@ public final class Exchange implements CoreContext, FilterContext.Background {
         } else if (traffic.hasMemory()) {
             runFilters();
         } else {
-            response.addHeader("Retry-After", "1");
-            respondWithProblem(DataPlaneProblems.LOW_MEMORY);
+            respondWithProblem(lowMemory());
         }
     }
 
@@ -719,6 +718,19 @@ public final class Exchange implements CoreContext, FilterContext.Background {
         } else if (phase == Phase.TUNNEL) {
             forwarding.tunnel().onClientWritable();
         }
+    }
+
+    /** Rejects the request, unless its response has begun. */
+    public void onNoMemory() {
+        if (phase == Phase.AWAIT || phase == Phase.CONNECT || phase == Phase.FORWARD) {
+            forwarding.abandon();
+            respondWithProblem(lowMemory());
+        }
+    }
+
+    private Problem lowMemory() {
+        response.addHeader("Retry-After", "1");
+        return DataPlaneProblems.LOW_MEMORY;
     }
 
     /** Ends unbounded exchanges when the node drains. */

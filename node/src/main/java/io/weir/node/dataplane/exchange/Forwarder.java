@@ -60,6 +60,8 @@ final class Forwarder implements ConnectionRequester, ResponseSink {
 
     private long endBefore;
     private long attemptEndsBefore;
+    /** How late the loop had been in total when the attempt began. */
+    private long postponedBeforeNanos;
     /** What remains of the connect timeout after the time for a failover. */
     private long restToConnectNanos;
     /** The connection is authenticated for this client. */
@@ -129,6 +131,7 @@ final class Forwarder implements ConnectionRequester, ResponseSink {
             span = exchange.record.trace.beginAttempt(endpoint, now);
         }
         attemptEndsBefore = rules.perTryNanos == 0 ? Long.MAX_VALUE : now + rules.perTryNanos;
+        postponedBeforeNanos = loop.timer().postponedNanos();
         long toConnect = rules.perTryNanos == 0 ? rules.connectNanos : Math.min(rules.connectNanos, rules.perTryNanos);
         restToConnectNanos = Math.max(0, toConnect - rules.failoverNanos);
         setDeadline(now + toConnect - restToConnectNanos);
@@ -168,6 +171,9 @@ final class Forwarder implements ConnectionRequester, ResponseSink {
         relocates = true;
         exchange.enter(Phase.FORWARD);
         exchange.record.upstreamStartNanos = System.nanoTime();
+        if (attemptEndsBefore != Long.MAX_VALUE) {
+            attemptEndsBefore += loop.timer().postponedNanos() - postponedBeforeNanos;
+        }
         if (span != null) {
             span.connectedNanos = exchange.record.upstreamStartNanos;
         }

@@ -16,6 +16,7 @@ import io.weir.node.dataplane.exchange.Exchange;
 import io.weir.node.dataplane.exchange.ListenerState;
 import io.weir.node.dataplane.exchange.ResponseHeadWriter;
 import io.weir.node.dataplane.loop.HeadBuffer;
+import io.weir.node.dataplane.loop.NetworkMemory;
 import io.weir.node.dataplane.loop.StreamWindow;
 import io.weir.node.dataplane.loop.TimerEntry;
 import io.weir.node.dataplane.tls.TlsConnection;
@@ -86,6 +87,13 @@ final class Http2ClientStream extends TimerEntry implements ClientStream {
         int taken = request.onData(exchange, data, ended);
         if (!ended) {
             widen(taken);
+        }
+        Exchange current = exchange;
+        if (current != null
+                && window != null
+                && !window.covers(request.waiting())
+                && connection.traffic().loop().memory().level() == NetworkMemory.Level.EXHAUSTED) {
+            current.onNoMemory();
         }
         return taken;
     }

@@ -122,7 +122,10 @@ final class Http2ConnectionLifecycle extends TimerEntry {
 
     @Override
     protected void onDeadline(long nowNanos) {
-        if (connection.isClosing() || !connection.reads()) {
+        if (draining == Draining.ANNOUNCED && !connection.isClosing() && !connection.reads()) {
+            sendFinalGoAway(); // a slow client has not read the first one yet
+            setDeadline(connection.settings().bodyNanos());
+        } else if (connection.isClosing() || !connection.reads()) {
             connection.abort();
         } else if (!connection.decoder().prefaceReceived()) {
             connection.end(Http2Exception.connectionError(PROTOCOL_ERROR, "no preface in time"));

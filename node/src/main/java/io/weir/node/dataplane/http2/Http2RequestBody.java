@@ -95,7 +95,7 @@ final class Http2RequestBody {
         return pending != null;
     }
 
-    private int waiting() {
+    int waiting() {
         return pending == null ? 0 : pending.readableBytes();
     }
 

@@ -61,8 +61,9 @@ final class OutboundQueue {
     }
 
     boolean hasRoom() {
-        full = waiting >= maxWaiting();
-        return !full;
+        boolean room = waiting < maxWaiting();
+        full |= !room; // whoever has paused relies on the signal
+        return room;
     }
 
     private int maxWaiting() {

@@ -92,7 +92,7 @@ public final class LoopContext {
     /** Opens a connection for traffic. Fails with {@link Sockets.NoSocketException} if the node has no socket left. */
     public ChannelFuture connect(EndpointPlan endpoint, int timeoutMillis, ChannelHandler handler) {
         ChannelFuture connecting = sockets.connect(this, endpoint, timeoutMillis, handler, true);
-        if (!connecting.isDone() || connecting.isSuccess()) {
+        if (connecting.channel().isOpen()) {
             channels.add(connecting.channel(), endpoint.status());
         }
         return connecting;

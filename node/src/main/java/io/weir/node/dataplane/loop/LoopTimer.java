@@ -106,6 +106,20 @@ public final class LoopTimer {
         postponedNanos += nanos;
     }
 
+    /** The total time by which the loop has been late. */
+    public long postponedNanos() {
+        return postponedNanos;
+    }
+
+    /** A clock that stands still while the loop is late, for a deadline that spans several steps. */
+    public long loopTime() {
+        return System.nanoTime() - postponedNanos;
+    }
+
+    public void setByLoopTime(TimerEntry timed, long deadline) {
+        set(timed, deadline + postponedNanos);
+    }
+
     /** Fires all expired deadlines. */
     public void advance(long nowNanos) {
         long target = nowNanos >> TICK_SHIFT;

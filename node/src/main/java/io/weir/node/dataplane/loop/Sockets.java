@@ -124,7 +124,9 @@ public final class Sockets {
         try {
             channel = create(address, limited);
         } catch (NoSocketException e) {
-            ChannelPromise failed = new DefaultChannelPromise(new EmbeddedChannel(), loop.events());
+            Channel none = new EmbeddedChannel();
+            none.close();
+            ChannelPromise failed = new DefaultChannelPromise(none, loop.events());
             loop.events().execute(() -> failed.setFailure(e));
             return failed;
         }

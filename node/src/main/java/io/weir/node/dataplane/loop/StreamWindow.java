@@ -26,6 +26,9 @@ public final class StreamWindow {
     /** Twice because updates are sent at half the window, and twice to stay ahead of TCP slow start. */
     private static final int HEADROOM = 4;
 
+    /** A stream that needs longer for half of its window, such as a watch, leaves the memory to others. */
+    private static final long TRICKLE_NANOS = 5_000_000_000L;
+
     private final NetworkMemory memory;
     private final Pace pace = new Pace();
 
@@ -67,16 +70,26 @@ public final class StreamWindow {
             taken = 0;
             return resize(MIN_BYTES);
         }
+        long now = System.nanoTime();
+        if (taken > 0 && now - sampleStartNanos > TRICKLE_NANOS) {
+            taken = 0;
+            return resize(MIN_BYTES);
+        }
         if (taken == 0) {
-            sampleStartNanos = System.nanoTime();
+            sampleStartNanos = now;
         }
         taken += bytes;
         if (!idle || taken < size / 2) {
             return resize(size);
         }
-        int wanted = wanted(size, taken, System.nanoTime() - sampleStartNanos, roundTripNanos);
+        int wanted = wanted(size, taken, now - sampleStartNanos, roundTripNanos);
         taken = 0;
-        return resize(size == MIN_BYTES ? Math.max(wanted, USUAL_BYTES) : wanted);
+        return resize(size == MIN_BYTES && wanted > size ? Math.max(wanted, USUAL_BYTES) : wanted);
+    }
+
+    /** Whether that many bytes are within the budget. A client's first window is larger than what is reserved for it. */
+    public boolean covers(int bytes) {
+        return bytes <= MIN_BYTES + reserved;
     }
 
     /** Comes as close to {@code wanted} as the memory allows, and returns the change. */

@@ -14,6 +14,7 @@ import io.weir.config.model.Upstream.Health;
 import io.weir.config.model.Upstream.UpstreamProtocol;
 import io.weir.node.dataplane.body.BodyReader;
 import io.weir.node.dataplane.loop.LoopContext;
+import io.weir.node.dataplane.loop.Sockets;
 import io.weir.node.dataplane.loop.TimerEntry;
 import io.weir.node.dataplane.tls.EndpointTls;
 import io.weir.node.dataplane.tls.TlsFailure;
@@ -24,6 +25,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -109,7 +111,11 @@ public final class HealthProbe extends ChannelInboundHandlerAdapter {
                 });
         channel = connecting.channel();
         connecting.addListener(connected -> {
-            if (!connected.isSuccess()) {
+            if (connected.cause() instanceof Sockets.NoSocketException) { // no evidence about the endpoint
+                loop.timer().remove(clock);
+                channel = null;
+                loop.events().schedule(this::start, 1, TimeUnit.SECONDS);
+            } else if (!connected.isSuccess()) {
                 boolean slow = connected.cause() instanceof ConnectTimeoutException;
                 finish(false, slow ? "no connection in time" : reason(connected.cause()));
             }

@@ -308,8 +308,6 @@ public final class Http1UpstreamConnection extends ChannelInboundHandlerAdapter 
         }
         if (outOfMemory) {
             whose.onFailure(UpstreamFailure.NO_MEMORY);
-        } else if (outOfMemory) {
-            whose.onFailure(UpstreamFailure.NO_MEMORY);
         } else if (response.endsWithConnection() && !cutOff && (ssl == null || endedInOrder)) {
             whose.onBody(Unpooled.EMPTY_BUFFER, 0, 0, true);
         } else {
@@ -391,7 +389,7 @@ public final class Http1UpstreamConnection extends ChannelInboundHandlerAdapter 
             this.loop = loop;
             this.connection = connection;
             this.wait = wait;
-            this.deadline = System.nanoTime() + millis * 1_000_000L;
+            this.deadline = loop.timer().loopTime() + millis * 1_000_000L;
         }
 
         /** Reports the outcome to the pool exactly once. */
@@ -416,7 +414,7 @@ public final class Http1UpstreamConnection extends ChannelInboundHandlerAdapter 
             } else if (ssl == null) {
                 pool.opened(connection, wait);
             } else {
-                loop.timer().set(connection.idle(), deadline);
+                loop.timer().setByLoopTime(connection.idle(), deadline);
                 ssl.handshakeFuture().addListener(done -> handshakeEnded(ssl, done));
             }
         }
@@ -425,7 +423,7 @@ public final class Http1UpstreamConnection extends ChannelInboundHandlerAdapter 
             if (handshake.isSuccess()) {
                 loop.timer().clear(connection.idle());
                 pool.secured(connection, EndpointTls.isResumed(ssl, begunMillis), wait);
-            } else if (System.nanoTime() >= deadline) {
+            } else if (loop.timer().loopTime() >= deadline) {
                 wait.fail(UpstreamFailure.CONNECT_TIMEOUT);
             } else {
                 pool.tlsFailed(handshake.cause());

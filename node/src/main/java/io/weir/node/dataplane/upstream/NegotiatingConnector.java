@@ -51,7 +51,7 @@ final class NegotiatingConnector extends ChannelInboundHandlerAdapter {
         this.scratch = scratch;
         this.terms = terms;
         this.context = context;
-        this.deadline = System.nanoTime() + terms.connectMillis() * 1_000_000L;
+        this.deadline = loop.timer().loopTime() + terms.connectMillis() * 1_000_000L;
     }
 
     /** Reports the outcome to the pool exactly once. */
@@ -79,7 +79,7 @@ final class NegotiatingConnector extends ChannelInboundHandlerAdapter {
             switchToHttp2(own);
         } else {
             channel = own.channel();
-            loop.timer().set(clock, deadline);
+            loop.timer().setByLoopTime(clock, deadline);
         }
     }
 
@@ -120,7 +120,7 @@ final class NegotiatingConnector extends ChannelInboundHandlerAdapter {
     private void switchToHttp2(ChannelHandlerContext own) {
         loop.timer().remove(clock);
         Http2UpstreamConnection connection = new Http2UpstreamConnection(pool, loop, scratch, context != null);
-        loop.timer().set(connection.clock(), deadline);
+        loop.timer().setByLoopTime(connection.clock(), deadline);
         own.channel().config().setWriteBufferWaterMark(Sockets.SHARED_WATER_MARK); // each stream limits its own share
 
         own.pipeline().replace(this, null, connection.frames());
@@ -135,7 +135,7 @@ final class NegotiatingConnector extends ChannelInboundHandlerAdapter {
     @Override
     public void channelInactive(ChannelHandlerContext own) {
         loop.timer().remove(clock);
-        if (System.nanoTime() - deadline >= 0) {
+        if (loop.timer().loopTime() - deadline >= 0) {
             pool.notOpened(UpstreamFailure.CONNECT_TIMEOUT);
         } else {
             pool.tlsFailed(refusal == null ? new ClosedChannelException() : refusal);
