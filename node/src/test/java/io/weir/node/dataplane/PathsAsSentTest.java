@@ -39,6 +39,7 @@ final class PathsAsSentTest {
                 endpoints: ["BACKEND"]
                 paths: { forward: as-sent, encoded-slash: kept, parameters: significant }
               - { name: app, endpoints: ["BACKEND"] }
+              - { name: slashes, endpoints: ["BACKEND"], paths: { forward: as-sent, trailing-slash: significant } }
             policies:
               - { name: closed, address: { allow: [192.0.2.1] } }
               - { name: by-path, authorize: { cel: "request.path.startsWith('/ruled/open/')" } }
@@ -59,6 +60,8 @@ final class PathsAsSentTest {
               - { name: moved, match: { path: "/moved/**" }, policies: [moved], to: store }
               - { name: mixed, match: { path: "/mixed/**" }, to: [{ upstream: store }, { upstream: app }] }
               - { name: cached, match: { path: "/cached/**" }, policies: [stored], to: store }
+              - { name: t, match: { path: "/t/**" }, to: slashes }
+              - { name: t-secret, match: { path: /t/secret }, policies: [closed], to: slashes }
               - { name: app, match: { path: "/app/**" }, to: app }
               - { name: rest, policies: [closed], to: store }
             """;
@@ -96,6 +99,8 @@ final class PathsAsSentTest {
             delimiter = '|',
             textBlock =
                     """
+            /t/open/.             | same
+            /t/secret/.           | 400
             /b/./x                | same
             /b/d/./x?a=%2f        | same
             /b/d/../y             | same

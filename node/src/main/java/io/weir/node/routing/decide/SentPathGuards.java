@@ -149,7 +149,8 @@ public final class SentPathGuards {
             }
             for (Rival rival : rivals.getOrDefault(base.substring(0, end), List.of())) {
                 boolean exact = end == base.length() && !rival.match.path().endsWith("/**");
-                if ((leaves || rival.hasWildcards() || moves && exact) && threatens(rival, route, own, leaves, head)) {
+                if ((leaves || rival.hasWildcards() || exact && (moves || path.fixed() != SentPath.ALL))
+                        && threatens(rival, route, own, leaves, head)) {
                     return false;
                 }
             }
