@@ -237,7 +237,8 @@ final class HealthMonitor extends AbstractBehavior<HealthCommand> {
 
     private void membersChanged() {
         Members view = Members.of(getContext().getSystem());
-        live = Members.ids(view.active());
+        // A node that is leaving or down may be the last one that serves, and then probes by itself.
+        live = view.active().isEmpty() ? Set.of(self) : Members.ids(view.active());
         Set<String> members = Members.ids(view.all());
         observed.keySet().retainAll(members);
         parts.retain(members);
