@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -16,6 +17,9 @@ import org.jspecify.annotations.Nullable;
 final class SessionCache {
     private final int capacity;
     private final ConcurrentHashMap<SessionKey, Entry> entries = new ConcurrentHashMap<>();
+
+    /** Goes round the map. Starting anew each time would empty its first buckets, and then search through them. */
+    private final AtomicReference<@Nullable Iterator<SessionKey>> victims = new AtomicReference<>();
 
     SessionCache(int capacity) {
         this.capacity = capacity;
@@ -106,11 +110,14 @@ final class SessionCache {
 
     /** The owner is authoritative, so evicting any entry costs only one query. */
     private void dropAny() {
-        Iterator<SessionKey> victim = entries.keySet().iterator();
+        Iterator<SessionKey> borrowed = victims.getAndSet(null);
+        Iterator<SessionKey> victim = borrowed != null && borrowed.hasNext()
+                ? borrowed
+                : entries.keySet().iterator();
         if (victim.hasNext()) {
-            victim.next();
-            victim.remove();
+            entries.remove(victim.next());
         }
+        victims.set(victim);
     }
 
     private static final class Entry {

@@ -46,7 +46,7 @@ final class SessionPartition {
     private final TimerScheduler<SessionPartitionCommand> timers;
     private final ActorRef<SessionMessage> self;
     private final Set<ActorRef<SessionDeskMessage>> recalling = new HashSet<>();
-    private final Map<Long, Runnable> pendingReplies = new HashMap<>();
+    private final Map<Long, PendingReply> pendingReplies = new HashMap<>();
     private long sequence;
     private Set<ActorRef<SessionDeskMessage>> agents = Set.of();
     private boolean asked;
@@ -147,7 +147,11 @@ final class SessionPartition {
         } else if (message instanceof SessionMessage.Recalled late) {
             adopt(late);
         } else if (message instanceof SessionMessage.Remembered remembered) {
-            return reply(remembered.number());
+            PendingReply pending = pendingReplies.computeIfPresent(
+                    remembered.number(), (number, before) -> new PendingReply(before.send(), before.missing() - 1));
+            if (pending != null && pending.missing() == 0) {
+                return reply(remembered.number());
+            }
         }
         return Behaviors.same();
     }
@@ -157,9 +161,10 @@ final class SessionPartition {
         long idleNanos = TimeUnit.MILLISECONDS.toNanos(assign.idleMillis());
         Result held = table.propose(key, assign.proposed(), assign.lost(), idleNanos, System.nanoTime());
         Runnable reply = () -> assign.replyTo().tell(new SessionMessage.Assigned(held.endpoint()));
-        boolean awaited = held.needsReplication() && replicate(sessionOf(key, held, assign.idleMillis()));
-        if (awaited) {
-            pendingReplies.put(sequence, reply);
+        int others = held.needsReplication() ? replicate(sessionOf(key, held, assign.idleMillis())) : 0;
+        if (others > 0) {
+            // One copy survives a crash. A session that moves may be cached on every node.
+            pendingReplies.put(sequence, new PendingReply(reply, assign.lost() == null ? 1 : others));
             timers.startSingleTimer(sequence, new SessionPartitionCommand.NotRemembered(sequence), REMEMBER_BOUND);
         } else {
             reply.run();
@@ -170,25 +175,25 @@ final class SessionPartition {
         return new SessionMessage.Session(key.upstream(), key.key(), held.endpoint(), idleMillis);
     }
 
-    /** Replicates the session under a new sequence number. Returns whether there is any other node. */
-    private boolean replicate(SessionMessage.Session session) {
+    /** Replicates the session under a new sequence number. Returns the number of other nodes. */
+    private int replicate(SessionMessage.Session session) {
         sequence++;
-        boolean somebody = false;
+        int others = 0;
         for (ActorRef<SessionDeskMessage> sessionAgent : agents) {
             // A reference within this node has no host.
             if (sessionAgent.path().address().hasGlobalScope()) {
                 sessionAgent.tell(new SessionDeskMessage.Remember(session, sequence, self));
-                somebody = true;
+                others++;
             }
         }
-        return somebody;
+        return others;
     }
 
     private Behavior<SessionPartitionCommand> reply(long number) {
-        Runnable reply = pendingReplies.remove(number);
+        PendingReply reply = pendingReplies.remove(number);
         if (reply != null) {
             timers.cancel(number);
-            reply.run();
+            reply.send().run();
         }
         return Behaviors.same();
     }
@@ -217,6 +222,9 @@ final class SessionPartition {
         owned.remove(partition, table);
         return Behaviors.same();
     }
+
+    /** @param missing the copies that are still to be confirmed */
+    private record PendingReply(Runnable send, int missing) {}
 
     /** The protocol of a session partition. */
     sealed interface SessionPartitionCommand {
