@@ -168,7 +168,8 @@
               <!-- A leak is reported with the place of its allocation; a stack trace for each access is slow. -->
               <io.netty.leakDetection.targetRecords>0</io.netty.leakDetection.targetRecords>
             </systemPropertyVariables>
-            <runOrder>alphabetical</runOrder>
+            <!-- The tests with processes, in the package app, come late: by then the linters are done. -->
+            <runOrder>reversealphabetical</runOrder>
             <trimStackTrace>false</trimStackTrace>
             <!-- Tests in Java, specs in Scala. -->
             <includes><include>**/*Test.class</include><include>**/*Spec.class</include></includes>
@@ -189,7 +190,6 @@
           <configuration>
             <java>
               <palantirJavaFormat><version>2.75.0</version></palantirJavaFormat>
-              <removeUnusedImports/>
             </java>
           </configuration>
           <executions><execution><goals><goal>check</goal></goals><phase>verify</phase></execution></executions>

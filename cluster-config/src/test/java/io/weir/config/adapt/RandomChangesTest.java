@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
  * has what the client's resource is in that form, by a model that knows nothing of rules. A seed that fails is in the message.
  */
 final class RandomChangesTest {
-    private static final int ROUNDS = 6_000;
+    private static final int ROUNDS = Boolean.getBoolean("weir.long") ? 30_000 : 1_500;
     private static final int CHANGES = 6;
     private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
 

@@ -3,6 +3,7 @@ package io.weir.node.app;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.node.testkit.Answer;
+import io.weir.node.testkit.ClusterSlot;
 import io.weir.node.testkit.Hashes;
 import io.weir.node.testkit.KeepAliveClient;
 import io.weir.node.testkit.ProcessCluster;
@@ -17,12 +18,14 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * One of three nodes, as real processes, is frozen while the others go on. Requests wait in its sockets: when it wakes, they are the first
  * thing that it sees.
  */
+@ExtendWith(ClusterSlot.class)
 class ProcessAbsenceTest {
     private static final int FROZEN = 2;
     private static final String LOST = "a-key-that-somebody-lost";

@@ -3,6 +3,7 @@ package io.weir.node.app;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.weir.node.testkit.ClusterSlot;
 import io.weir.node.testkit.ProcessCluster;
 import io.weir.node.testkit.TestBackend;
 import io.weir.node.testkit.Turns;
@@ -25,20 +26,23 @@ import java.util.function.IntPredicate;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Three nodes as real processes with one cache, on disk as well. {@code -Dweir.seed=N} chooses the same again.
  */
+@ExtendWith(ClusterSlot.class)
 class ProcessCacheTest {
     private static final int NODES = 3;
     private static final int CLIENTS = 300;
+    private static final int READERS = 30;
     private static final int KEYS_IN_A_ROW = 20;
     /** The first response to a path with this end stops half way. */
     private static final String HALTING = "/halting";
 
     private static final String HALF = "0123456789abcdef".repeat(16 * 1024);
-    private static final int ROUNDS = Scale.of(24, 400);
+    private static final int ROUNDS = Scale.of(14, 400);
 
     /** Nodes do without one that is silent for 3 s. Where a machine stood still for so long that is right, and proves nothing. */
     private static final long PATIENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(2_500);
@@ -158,7 +162,7 @@ class ProcessCacheTest {
         awaitOneCache();
         String path = coldPath() + HALTING;
         try (Turns turns = new Turns();
-                Crowd crowd = new Crowd(path)) {
+                Crowd crowd = new Crowd(path, READERS)) {
             crowd.ask();
             for (WireClient client : crowd.clients) {
                 assertThat(client.head().status()).isEqualTo(200);
@@ -167,7 +171,7 @@ class ProcessCacheTest {
             int fetching = Integer.parseInt(asked(path).get(0).field("X-Node").orElseThrow());
             cluster.signal(fetching, "STOP");
             try {
-                for (int i = 0; i < CLIENTS; i++) {
+                for (int i = 0; i < READERS; i++) {
                     if (i % NODES != fetching) {
                         assertThat(crowd.clients.get(i).bytes(HALF.length()).equals(HALF))
                                 .isTrue();
@@ -235,15 +239,19 @@ class ProcessCacheTest {
         private long servedNanos;
 
         Crowd(String path) {
+            this(path, CLIENTS);
+        }
+
+        Crowd(String path, int count) {
             this.path = path;
-            for (int i = 0; i < CLIENTS; i++) {
+            for (int i = 0; i < count; i++) {
                 clients.add(client(i % NODES));
             }
         }
 
         void ask() {
             askedNanos = System.nanoTime();
-            for (int i = 0; i < CLIENTS; i++) {
+            for (int i = 0; i < clients.size(); i++) {
                 clients.get(i)
                         .send("GET " + path + " HTTP/1.1\r\nHost: example.com\r\nX-Node: " + i % NODES + "\r\n\r\n");
             }

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.weir.cli.Cli;
 import io.weir.cli.Terminal;
 import io.weir.node.certificates.local.CertFolder;
+import io.weir.node.testkit.ClusterSlot;
 import io.weir.node.testkit.Pebble;
 import io.weir.node.testkit.ProcessCluster;
 import io.weir.node.testkit.TestBackend;
@@ -45,10 +46,12 @@ import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The steps of the README on three real nodes, in their order, and then the other commands. The CLI finds the nodes by itself. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@ExtendWith(ClusterSlot.class)
 class ProcessCliTest {
     private static final String DOCUMENT =
             """

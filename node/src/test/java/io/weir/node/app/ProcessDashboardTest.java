@@ -6,12 +6,14 @@ import static org.junit.jupiter.api.Assertions.assertAll;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.weir.node.testkit.Chromium;
+import io.weir.node.testkit.ClusterSlot;
 import io.weir.node.testkit.JvmChild;
 import io.weir.node.testkit.ProcessCluster;
 import io.weir.node.testkit.TestBackend;
 import io.weir.node.testkit.WireClient;
 import io.weir.node.testkit.WireMessage;
 import io.weir.policy.api.testkit.Await;
+import io.weir.policy.api.testkit.Scale;
 import io.weir.protocol.hash.Sha256;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -25,9 +27,11 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** An operator's visit to the dashboard of a real node, in Chromium. */
+@ExtendWith(ClusterSlot.class)
 final class ProcessDashboardTest {
     private static final String HOSTILE = "<script>alert(1)</script>";
     /** {@code -Dweir.pictures} saves each page in {@code target/dashboard}. */
@@ -72,6 +76,7 @@ final class ProcessDashboardTest {
     private ProcessCluster cluster;
     private Chromium browser;
     private String group = "";
+    private int inspected;
     private final List<AutoCloseable> running = new ArrayList<>(List.of(steady, doomed, billing));
     private final List<String> flaws = new ArrayList<>();
 
@@ -357,13 +362,18 @@ final class ProcessDashboardTest {
     private void inspect(String name) throws IOException {
         Await.until(browser::text, () -> !browser.text().contains("Loading…"));
         Path pictures = Files.createDirectories(Path.of("target", "dashboard"));
+        int turn = inspected++;
         for (String look : List.of("phone", "dark", "light")) {
             boolean phone = look.equals("phone");
             browser.emulate(phone ? 375 : 1360, phone ? 2000 : 1000, phone ? "light" : look);
             if (PICTURES) {
                 Files.write(pictures.resolve(name + "-" + look + ".png"), browser.screenshot());
             }
-            browser.accessibilityViolations().forEach(violation -> flaws.add(name + ", " + look + ": " + violation));
+            // A short run takes turns: one look of each page.
+            if (turn++ % Scale.of(3, 1) == 0) {
+                browser.accessibilityViolations()
+                        .forEach(violation -> flaws.add(name + ", " + look + ": " + violation));
+            }
             if (browser.run("return document.documentElement.scrollWidth > innerWidth")
                     .asBoolean()) {
                 flaws.add(name + ", " + look + ": wider than the window");

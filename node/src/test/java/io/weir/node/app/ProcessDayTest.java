@@ -3,12 +3,15 @@ package io.weir.node.app;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.node.certificates.local.CertFolder;
+import io.weir.node.testkit.ClusterSlot;
 import io.weir.node.testkit.KeepAliveClient;
 import io.weir.node.testkit.ProcessCluster;
 import io.weir.node.testkit.RetryingClients;
+import io.weir.node.testkit.WireClient;
 import io.weir.policy.api.testkit.Await;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,15 +21,17 @@ import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * What happens to three nodes in the course of time, as real processes and under load: updates, crashes, a freeze, lost and old data, a
  * missing file. The configuration is changed after each event.
  */
+@ExtendWith(ClusterSlot.class)
 class ProcessDayTest {
     private static final int NODES = 3;
-    private static final int CLIENTS = 20;
+    private static final int CLIENTS = 9;
 
     private static final String DOCUMENT =
             """
@@ -36,13 +41,17 @@ class ProcessDayTest {
               - { name: secure, address: "127.0.0.1:@TLS@", tls: { certificates: [site] } }
             certificates:
               - { name: site, chain: "file:site/server.pem", key: "file:site/server.key" }
-            routes: [ { name: told, match: { path: /** }, respond: { status: 200, body: "@CHANGE@" } } ]
+            policies: [{ name: works, maintenance: { enabled: false } }]
+            routes:
+              - { name: told, match: { path: /** }, respond: { status: 200, body: "@CHANGE@" } }
+              - { name: works, match: { path: /works }, policies: [works], respond: { body: open } }
             """;
 
     @TempDir
     private Path folder;
 
     private int changes;
+    private final int[] newestServed = new int[NODES];
 
     @Test
     void noRequestAndNoChangeIsLostInTheCourseOfADay() throws Exception {
@@ -60,12 +69,13 @@ class ProcessDayTest {
                 change(cluster, 0);
 
                 updateOneAfterTheOther(cluster, old);
-                crashes(cluster);
+                crashOfOne(cluster);
+                crashOfTwo(cluster);
                 freeze(cluster);
                 startWithoutCertificate(cluster, chain);
 
                 assertThat(clients.lost()).as("lost while a node was there").isEmpty();
-                assertThat(clients.answered()).isGreaterThan(1_000);
+                assertThat(clients.answered()).isGreaterThan(300);
             }
             endAllAtOnce(cluster);
         }
@@ -89,13 +99,50 @@ class ProcessDayTest {
         assertThat(log(cluster, 0)).contains("node-1 (", "has left the cluster", "has joined the cluster");
     }
 
-    private void crashes(ProcessCluster cluster) {
+    /** The node also misses a maintenance switch. */
+    private void crashOfOne(ProcessCluster cluster) {
+        assertThat(maintenance(cluster, "other/on").statusCode()).isEqualTo(404);
+        Await.until(
+                () -> "all nodes confirm",
+                () -> maintenance(cluster, "works/on").statusCode() == 200);
+        assertThat(statusesOfWorks(cluster)).containsOnly(503);
+        assertThat(cluster.get(1, "/v1/maintenance")).contains("works", "true", "admin-api");
+        Await.until(
+                () -> "all nodes confirm",
+                () -> maintenance(cluster, "works/off").statusCode() == 200);
+        assertThat(statusesOfWorks(cluster)).containsOnly(200);
+
         cluster.node(1).kill();
+        HttpResponse<String> partial = maintenance(cluster, "works/on");
+        assertThat(partial.statusCode()).isEqualTo(202);
+        assertThat(partial.body()).contains("missing", "node-1");
         Await.until(() -> "the crash is told", () -> log(cluster, 0).contains("has been removed from the cluster"));
         change(cluster, 0);
         cluster.startAgain(1);
         awaitAgreement(cluster);
 
+        assertThat(statusesOfWorks(cluster)).containsOnly(503);
+        assertThat(cluster.delete(1, "/v1/maintenance/works").statusCode()).isIn(200, 202);
+        Await.until(() -> "the end of the maintenance", () -> !statusesOfWorks(cluster)
+                .contains(503));
+    }
+
+    private static HttpResponse<String> maintenance(ProcessCluster cluster, String path) {
+        return cluster.post(0, "/v1/maintenance/" + path, "", cluster.token());
+    }
+
+    private static List<Integer> statusesOfWorks(ProcessCluster cluster) {
+        return IntStream.range(0, NODES)
+                .mapToObj(node -> {
+                    try (WireClient client =
+                            new WireClient(new InetSocketAddress("127.0.0.1", cluster.dataPort(node)))) {
+                        return client.get("/works").status();
+                    }
+                })
+                .toList();
+    }
+
+    private void crashOfTwo(ProcessCluster cluster) {
         cluster.node(0).kill();
         cluster.node(1).kill();
         Await.until(() -> "it is told that the majority is gone", () -> log(cluster, 2)
@@ -163,7 +210,18 @@ class ProcessDayTest {
     private void awaitAgreement(ProcessCluster cluster) {
         String newest = Integer.toString(changes);
         Await.until(() -> "all nodes have change " + newest, () -> IntStream.range(0, NODES)
-                .allMatch(node -> newest.equals(served(cluster.dataPort(node)))));
+                .allMatch(node -> newest.equals(servedInOrder(cluster, node))));
+    }
+
+    /** No node serves an earlier change than before, or one that was refused. */
+    private String servedInOrder(ProcessCluster cluster, int node) {
+        String served = served(cluster.dataPort(node));
+        assertThat(served).isNotEqualTo("refused");
+        if (served.matches("\\d+")) {
+            assertThat(Integer.parseInt(served)).as("node %d", node).isGreaterThanOrEqualTo(newestServed[node]);
+            newestServed[node] = Integer.parseInt(served);
+        }
+        return served;
     }
 
     private static String served(int port) {

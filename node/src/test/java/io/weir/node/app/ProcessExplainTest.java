@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.weir.config.parse.ConfigReader;
+import io.weir.node.testkit.ClusterSlot;
 import io.weir.node.testkit.ProcessCluster;
 import io.weir.node.testkit.TestBackend;
 import io.weir.node.testkit.WireClient;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -32,6 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Explanations, replays, resets and registrations, compared with what two real nodes do. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@ExtendWith(ClusterSlot.class)
 class ProcessExplainTest {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final String DOCUMENT =

@@ -2,6 +2,7 @@ package io.weir.node.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weir.node.testkit.ClusterSlot;
 import io.weir.node.testkit.ProcessCluster;
 import io.weir.node.testkit.WireClient;
 import io.weir.policy.api.testkit.Await;
@@ -12,9 +13,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Files that change under running nodes: lists, the configuration file and the access log. */
+@ExtendWith(ClusterSlot.class)
 class ProcessFilesTest {
     private static final String DOCUMENT =
             """

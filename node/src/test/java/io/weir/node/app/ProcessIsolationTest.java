@@ -2,6 +2,7 @@ package io.weir.node.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weir.node.testkit.ClusterSlot;
 import io.weir.node.testkit.Hashes;
 import io.weir.node.testkit.ProcessCluster;
 import io.weir.policy.api.testkit.Await;
@@ -15,9 +16,11 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The last of three nodes, as real processes. */
+@ExtendWith(ClusterSlot.class)
 class ProcessIsolationTest {
     private static final String KEY = "a-key-of-a-client";
     private static final String GUARDED =

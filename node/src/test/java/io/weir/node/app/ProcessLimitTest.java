@@ -3,6 +3,7 @@ package io.weir.node.app;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.node.testkit.Admissions;
+import io.weir.node.testkit.ClusterSlot;
 import io.weir.node.testkit.Hammer;
 import io.weir.node.testkit.ProcessCluster;
 import io.weir.policy.api.testkit.Await;
@@ -11,9 +12,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** One limit, three nodes as real processes, twenty clients, and a node that is killed half way. */
+@ExtendWith(ClusterSlot.Alone.class)
 class ProcessLimitTest {
     private static final int ATTEMPTS = 3;
     private static final int CLIENTS = 20;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.weir.node.certificates.local.CertFolder;
+import io.weir.node.testkit.ClusterSlot;
 import io.weir.node.testkit.JvmChild;
 import io.weir.node.testkit.Ports;
 import io.weir.node.testkit.TestBackend;
@@ -29,10 +30,12 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.yaml.snakeyaml.Yaml;
 
 /** The files in {@code docker/}, with a real Prometheus that scrapes three nodes. */
+@ExtendWith(ClusterSlot.class)
 final class ProcessPrometheusTest {
     private static final Path DOCKER = Path.of("..", "docker");
     private static final String CERTIFICATES = "/etc/weir/admin";

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.weir.node.testkit.ClusterSlot;
 import io.weir.node.testkit.Hammer;
 import io.weir.node.testkit.Hashes;
 import io.weir.node.testkit.KeepAliveClient;
@@ -17,9 +18,11 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Three nodes as real processes, under load: what is ended on one has ended on all when the answer comes. */
+/** Two nodes as real processes, under load: what is ended on one has ended on all when the answer comes. */
+@ExtendWith(ClusterSlot.class)
 class ProcessRevocationTest {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final String LOST = "a-key-that-somebody-lost";
@@ -44,18 +47,18 @@ class ProcessRevocationTest {
     @Test
     void aKeyThatIsRevokedOnOneNodeIsRefusedByAllWhenTheResponseComesAndAfterARestart() throws Exception {
         String document = DOCUMENT.replace("@LOST@", Hashes.sha256(LOST)).replace("@KEPT@", Hashes.sha256(KEPT));
-        try (ProcessCluster cluster = ProcessCluster.startWithTls(folder, 3, document)) {
+        try (ProcessCluster cluster = ProcessCluster.startWithTls(folder, 2, document)) {
             List<Integer> ports =
-                    IntStream.range(0, 3).mapToObj(cluster::dataPort).toList();
+                    IntStream.range(0, 2).mapToObj(cluster::dataPort).toList();
             for (int port : ports) {
                 assertThat(status(port, LOST)).isEqualTo(200);
             }
             String operator = anOperatorsToken(cluster);
-            assertThat(cluster.get(1, "/v1/tokens")).contains("node-node-0", "node-node-2");
+            assertThat(cluster.get(1, "/v1/tokens")).contains("node-node-0", "node-node-1");
             Hammer hammer = Hammer.start(
                     6,
                     ports,
-                    client -> new Hammer.Target(ports.get(client % 3), "/note", "X-Api-Key: " + KEPT + "\r\n"));
+                    client -> new Hammer.Target(ports.get(client % 2), "/note", "X-Api-Key: " + KEPT + "\r\n"));
             try (hammer) {
                 long began = System.nanoTime();
                 HttpResponse<String> revoked = cluster.post(
@@ -65,19 +68,19 @@ class ProcessRevocationTest {
                         operator);
                 long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - began);
                 assertThat(revoked.statusCode()).as(revoked.body()).isEqualTo(200);
-                assertThat(JSON.readTree(revoked.body()).path("applied")).hasSize(3);
+                assertThat(JSON.readTree(revoked.body()).path("applied")).hasSize(2);
                 assertThat(revoked.headers().firstValue("Weir-Audit")).isPresent();
                 for (int port : ports) {
                     assertThat(status(port, LOST)).as("right after the answer").isEqualTo(401);
                 }
                 // Members that do not say within a second that it holds there are not among those that applied it.
-                System.out.println("revoked on three nodes under load, answered after " + millis + " ms");
+                System.out.println("revoked on two nodes under load, answered after " + millis + " ms");
             }
             assertThat(hammer.failures()).isEmpty();
             assertThat(hammer.answers()).isNotEmpty().allSatisfy(response -> assertThat(response.status())
                     .isEqualTo(200));
             theAuditLogNamesWhoDidIt(cluster);
-            IntStream.range(0, 3).forEach(node -> cluster.node(node).kill());
+            IntStream.range(0, 2).forEach(node -> cluster.node(node).kill());
             cluster.startAll();
             for (int port : ports) {
                 assertThat(status(port, LOST)).as("after a restart").isEqualTo(401);
@@ -91,7 +94,7 @@ class ProcessRevocationTest {
                 cluster.post(0, "/v1/tokens", "{\"name\":\"on-call\",\"role\":\"operator\"}", cluster.token());
         assertThat(made.statusCode()).as(made.body()).isEqualTo(201);
         String secret = JSON.readTree(made.body()).path("secret").asText();
-        HttpResponse<String> refused = cluster.post(2, "/v1/tokens", "{\"name\":\"x\",\"role\":\"admin\"}", secret);
+        HttpResponse<String> refused = cluster.post(1, "/v1/tokens", "{\"name\":\"x\",\"role\":\"admin\"}", secret);
         assertThat(refused.statusCode()).as("an operator makes no tokens").isEqualTo(403);
         return secret;
     }

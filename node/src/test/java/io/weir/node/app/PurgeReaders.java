@@ -6,6 +6,7 @@ import io.weir.node.testkit.VersionedOrigin;
 import io.weir.node.testkit.WireClient;
 import io.weir.node.testkit.WireMessage;
 import io.weir.policy.api.testkit.Await;
+import io.weir.policy.api.testkit.Scale;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -24,7 +25,7 @@ import java.util.stream.IntStream;
 /** Clients of all nodes, all the time, who know what they must not get any more, and that a node that is well does not fail. */
 final class PurgeReaders implements AutoCloseable {
     private static final int READERS_OF_A_NODE = 2;
-    private static final long PAUSE_NANOS = 2_000_000;
+    private static final long PAUSE_NANOS = Scale.of(20_000_000, 2_000_000);
 
     /** An answer that never comes is a failure; one that waits for a machine that stands still is none. */
     private static final int TIMEOUT_MILLIS = 90_000;

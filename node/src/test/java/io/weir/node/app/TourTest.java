@@ -2,6 +2,7 @@ package io.weir.node.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weir.node.testkit.ClusterSlot;
 import io.weir.node.testkit.JvmChild;
 import io.weir.node.testkit.Ports;
 import io.weir.node.testkit.Tour;
@@ -15,9 +16,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs every command of docs/tour.md on a real demo, and compares the output. */
+@ExtendWith(ClusterSlot.class)
 class TourTest {
     private static final Pattern DEMO = Pattern.compile("^  DEMO=(.*)$", Pattern.MULTILINE);
     private static final Pattern TOKEN = Pattern.compile("^  TOKEN=(.*)$", Pattern.MULTILINE);

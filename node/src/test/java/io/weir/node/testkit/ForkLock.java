@@ -15,11 +15,20 @@ final class ForkLock {
         void run() throws IOException;
     }
 
+    /** Closing the file releases its lock. */
+    static FileChannel open(String name) {
+        try {
+            return FileChannel.open(
+                    Files.createDirectories(Path.of("target")).resolve(name + ".lock"),
+                    StandardOpenOption.CREATE,
+                    StandardOpenOption.WRITE);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
     static void holding(String name, Action action) {
-        try (FileChannel file = FileChannel.open(
-                Files.createDirectories(Path.of("target")).resolve(name + ".lock"),
-                StandardOpenOption.CREATE,
-                StandardOpenOption.WRITE)) {
+        try (FileChannel file = open(name)) {
             file.lock();
             action.run();
         } catch (IOException e) {

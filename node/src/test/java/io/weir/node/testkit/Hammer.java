@@ -1,5 +1,6 @@
 package io.weir.node.testkit;
 
+import io.weir.policy.api.testkit.Scale;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -13,7 +14,7 @@ import java.util.function.IntFunction;
 
 /** Clients on keep-alive connections, each asking again and again until the hammer is stopped. */
 public final class Hammer implements AutoCloseable {
-    private static final long PAUSE_NANOS = 2_000_000;
+    private static final long PAUSE_NANOS = Scale.of(10_000_000, 2_000_000);
 
     /** A client's request: which port first, which path, which fields. */
     public record Target(int port, String path, String fields) {}
