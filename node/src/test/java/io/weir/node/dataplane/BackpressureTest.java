@@ -12,6 +12,7 @@ import io.weir.node.testkit.TestCertificate;
 import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.WireClient;
 import io.weir.policy.api.testkit.Await;
+import io.weir.policy.api.testkit.Scale;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** What one side does not take, the other is not asked for. */
 @ExtendWith(NoLeaks.class)
 final class BackpressureTest {
-    private static final int SIZE = 100_000_000;
+    private static final int SIZE = Scale.of(40_000_000, 100_000_000);
     /** Kernel buffers of four sockets and the gateway's watermarks; the gateway's memory would take all. */
     private static final long MAX_ON_THE_WAY = 30_000_000;
 

@@ -13,6 +13,7 @@ import io.weir.node.testkit.WireClient;
 import io.weir.policy.api.Caches;
 import io.weir.policy.api.Caches.Purge;
 import io.weir.policy.api.testkit.Await;
+import io.weir.policy.api.testkit.Scale;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -162,7 +163,7 @@ final class PurgeOnTheWireTest {
                 List<WireClient> clients = List.of(a, b, c);
                 AtomicBoolean done = new AtomicBoolean();
                 Thread load = load(gateways, done);
-                for (int round = 0; round < 100; round++) {
+                for (int round = 0; round < Scale.of(24, 400); round++) {
                     clients.forEach(client -> client.get(PATH));
                     String now = "v" + version.incrementAndGet();
                     Purged purged = purges.get(round % 3)

@@ -15,6 +15,7 @@ import io.weir.config.model.AccessRule.Method;
 import io.weir.config.model.AccessRule.Not;
 import io.weir.config.model.AccessRule.Plan;
 import io.weir.config.model.AccessRule.Scope;
+import io.weir.policy.api.testkit.Scale;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
@@ -128,7 +129,7 @@ final class AccessDecisionTest {
     void nobodyIsLetInWhereSomebodyIsNot() {
         long seed = System.nanoTime();
         Random random = new Random(seed);
-        for (int i = 0; i < 20_000; i++) {
+        for (int i = 0; i < Scale.of(1_500, 50_000); i++) {
             AccessRule rule = rule(random, 4);
             AccessCondition decision = AccessCondition.of(rule);
             Ternary nobody = decision.evaluate(TestSubject.NOBODY);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.config.expression.Expression;
 import io.weir.config.model.AccessRule;
+import io.weir.policy.api.testkit.Scale;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -52,7 +53,7 @@ final class HostileClaimsTest {
         long seed = System.nanoTime();
         Random random = new Random(seed);
         Set<Ternary> responses = EnumSet.noneOf(Ternary.class);
-        for (int i = 0; i < 5_000; i++) {
+        for (int i = 0; i < Scale.of(1_000, 20_000); i++) {
             Map<String, Object> claims = map(random, 3);
             TestSubject subject = new TestSubject(true, Set.of(), Set.of(), claims, "acme", "", "GET", null);
             for (AccessCondition[] rule : RULES) {

@@ -8,6 +8,7 @@ import io.weir.node.cluster.SharedEntriesLoad;
 import io.weir.node.support.ReplicationResult;
 import io.weir.node.testkit.InProcessCluster;
 import io.weir.policy.api.testkit.Await;
+import io.weir.policy.api.testkit.Scale;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -22,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class ClusterRevocationsTest {
     /** With 100,000 it takes ten seconds on two cores. */
-    private static final int MANY = 20_000;
+    private static final int MANY = Scale.of(3_000, 20_000);
 
     @TempDir
     private Path directory;

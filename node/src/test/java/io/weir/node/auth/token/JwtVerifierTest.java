@@ -35,6 +35,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class JwtVerifierTest {
     private static final TestKey EC = TestKey.of("ES256", "ec");
     private static final TestKey RSA = TestKey.of("RS256", "rsa");
+    private static final TestKey OTHER_RSA = TestKey.of("RS256", "other");
     private static final TestKey ED = TestKey.of("EdDSA", "ed");
     private static final String RFC_PAYLOAD =
             "eyJpc3MiOiJqb2UiLA0KICJleHAiOjEzMDA4MTkzODAsDQogImh0dHA6Ly9leGFtcGxlLmNvbS9pc19yb290Ijp0cnVlfQ";
@@ -189,8 +190,7 @@ class JwtVerifierTest {
         assertThat(verify(verifier(keys, joe(), algorithm), token)).isInstanceOf(Outcome.Good.class);
         String other = algorithm.equals("ES256") ? "RS256" : "ES256";
         assertThat(verify(verifier(keys, joe(), other), token)).isInstanceOf(Outcome.Bad.class);
-        TestKey stranger =
-                algorithm.matches("[RP]S.*") ? TestKey.of("RS256", "k").as(algorithm, "k") : TestKey.of(algorithm, "k");
+        TestKey stranger = algorithm.matches("[RP]S.*") ? OTHER_RSA.as(algorithm, "k") : TestKey.of(algorithm, "k");
         assertThat(verify(verifier(keys, joe()), stranger.sign(claims()))).isInstanceOf(Outcome.Bad.class);
     }
 

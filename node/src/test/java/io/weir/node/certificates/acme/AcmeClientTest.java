@@ -11,6 +11,7 @@ import io.weir.node.certificates.acme.ScriptedServer.Reply;
 import io.weir.node.secrets.LocalSecrets;
 import io.weir.node.testkit.MemoryVault;
 import io.weir.node.testkit.NoChallenges;
+import io.weir.policy.api.testkit.Scale;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -153,7 +154,7 @@ final class AcmeClientTest {
     void aReplyThatIsCutOrChangedAnywhereEndsInAReason() {
         long seed = System.nanoTime();
         Random random = new Random(seed);
-        for (int i = 0; i < 60; i++) {
+        for (int i = 0; i < Scale.of(20, 300); i++) {
             BiFunction<String, Reply, Reply> twist =
                     (path, usual) -> random.nextInt(3) == 0 ? usual.saying(changed(usual.body(), random)) : usual;
             server.twist(twist);

@@ -3,6 +3,7 @@ package io.weir.node.protection.decide;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.node.protection.decide.AddressSet.IpNetwork;
+import io.weir.policy.api.testkit.Scale;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.Optional;
@@ -66,7 +67,7 @@ final class IpNetworkTest {
         long seed = System.nanoTime();
         Random random = new Random(seed);
         String alphabet = "0123456789abcdef::::...";
-        for (int i = 0; i < 200_000; i++) {
+        for (int i = 0; i < Scale.of(40_000, 1_000_000); i++) {
             StringBuilder text = new StringBuilder(":");
             int length = 1 + random.nextInt(20);
             for (int j = 0; j < length; j++) {

@@ -31,7 +31,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** However a path is spelled and whatever the backend makes of it: who gets a resource is in the groups of its rule. */
 final class PathSpellingsRandomTest {
     private static final long SEED = Long.getLong("weir.seed", 1);
-    private static final int ROUNDS = Scale.of(500, 10_000);
+    private static final int ROUNDS = Scale.of(200, 10_000);
 
     private final SnapshotCompiler compiler =
             new SnapshotCompiler(FakePorts.compiler(new EndpointStatuses(), FakePorts.NO_LIMITS, HostResolver.NONE));

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.config.model.Policy;
 import io.weir.node.limits.decide.LimitSpec;
+import io.weir.policy.api.testkit.Scale;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -49,7 +50,7 @@ final class CostSimulationTest {
     @Test
     void noScheduleAdmitsMoreRequestsThanWithoutCosts() {
         Tally tally = new Tally();
-        for (long seed = 0; seed < 300; seed++) {
+        for (long seed = 0; seed < Scale.of(60, 3_000); seed++) {
             World world = new World(Setting.draw(seed), Slip.NONE, tally, false);
             world.reportCost(2 + seed % COST);
             world.run();

@@ -8,6 +8,7 @@ import io.weir.config.model.Policy.WhenOwnerLost;
 import io.weir.node.limits.decide.LimitSpec;
 import io.weir.node.limits.decide.sim.Setting.Planned;
 import io.weir.node.limits.decide.sim.Setting.WireSetting;
+import io.weir.policy.api.testkit.Scale;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -36,7 +37,7 @@ class LeaseUseTest {
     })
     void aSaturatedLimitIsUsedToNineteenTwentieths(double rate, long burst, int nodes) {
         long seconds = 10;
-        for (long seed = 0; seed < 10; seed++) {
+        for (long seed = 0; seed < Scale.of(3, 30); seed++) {
             int admitted = admissions(setting(seed, rate, burst, nodes, seconds, List.of()))
                     .size();
             assertThat(admitted)
@@ -50,7 +51,7 @@ class LeaseUseTest {
     void sharesGoOnWhenAnOwnerDiesAndTheNextOneGoesOnInFull(int nodes) {
         double rate = 400;
         long end = 18;
-        for (long seed = 0; seed < 15; seed++) {
+        for (long seed = 0; seed < Scale.of(4, 45); seed++) {
             Planned crash = new Planned(Fault.OWNER_CRASH, 3 * SECOND, RESTART);
             List<Long> admissions = admissions(setting(seed, rate, 100, nodes, end, List.of(crash)));
             assertThat(longestShortage(admissions, 2 * SECOND, end * SECOND, 0.6 * rate * SLOT / SECOND))

@@ -83,7 +83,7 @@ final class SlowLimitSimulationTest {
                 "JOIN OWNER_CRASH HANDOVER OWNER_CRASH"
             })
     void clientsGetExactlyTheirBurstBeforeDuringAndAfterTheFaults(String faults) {
-        for (long seed = 0; seed < 30; seed++) {
+        for (long seed = 0; seed < Scale.of(12, 120); seed++) {
             int burst = seed % 2 == 0 ? 5 : 1;
             Run run = new Run(seed, 3 + (int) (seed % 3), daily(burst), WireSetting.QUIET, List.of());
             int before = (burst + 1) / 2;
