@@ -92,7 +92,8 @@ class ProcessPackageTest {
         try {
 
             Await.until(
-                    () -> "READY=1", () -> !node.isAlive() || receive(systemd).equals("READY=1\nSTATUS=ready"));
+                    () -> "READY=1 after " + output(log),
+                    () -> !node.isAlive() || receive(systemd).equals("READY=1\nSTATUS=ready"));
             assertThat(node.isAlive()).as(Files.readString(log)).isTrue();
             try (WireClient client =
                     new WireClient(new InetSocketAddress(InetAddress.getLoopbackAddress(), ports.get(0)))) {
@@ -103,6 +104,14 @@ class ProcessPackageTest {
         } finally {
             node.destroyForcibly();
             systemd.close();
+        }
+    }
+
+    private static String output(Path log) {
+        try {
+            return Files.readString(log);
+        } catch (IOException e) {
+            return e.toString();
         }
     }
 
@@ -122,6 +131,8 @@ class ProcessPackageTest {
         Path home = folder.resolve("distribution");
         Files.createDirectories(home.resolve("lib"));
         run("cp", "-R", "../weir", "src/main/dist/jvm", home.toString());
+        // Classes in folders cannot be archived. With this flag the launcher's attempt fails at once.
+        replace(home.resolve("jvm/node.args"), "-Xshare:auto", "-Xshare:off");
         Manifest manifest = new Manifest();
         manifest.getMainAttributes().putValue("Manifest-Version", "1.0");
         manifest.getMainAttributes()

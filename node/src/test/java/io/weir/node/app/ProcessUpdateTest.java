@@ -2,6 +2,7 @@ package io.weir.node.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weir.node.testkit.ClusterSlot;
 import io.weir.node.testkit.PreviousRelease;
 import io.weir.node.testkit.ProcessCluster;
 import io.weir.node.testkit.RetryingClients;
@@ -14,9 +15,11 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three nodes of the previous release are replaced one after the other, under load and on their data directories. */
+@ExtendWith(ClusterSlot.class)
 class ProcessUpdateTest {
     private static final int NODES = 3;
     private static final int SESSIONS = 12;
