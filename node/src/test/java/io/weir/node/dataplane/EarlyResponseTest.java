@@ -13,6 +13,7 @@ import io.weir.node.testkit.TestCertificates;
 import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.WireClient;
 import io.weir.node.testkit.WireMessage;
+import io.weir.policy.api.testkit.Await;
 import io.weir.policy.api.testkit.Scale;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -52,6 +53,7 @@ final class EarlyResponseTest {
                 }
             }
             assertThat(gateway.observations()).allMatch(seen -> seen.failures() == 0);
+            Await.until(() -> "closed, with their unsent buffers", () -> gateway.upstreamConnections() == 0);
         }
     }
 
