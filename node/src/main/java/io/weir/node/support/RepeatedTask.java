@@ -1,6 +1,5 @@
 package io.weir.node.support;
 
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -13,7 +12,7 @@ public final class RepeatedTask implements Runnable {
 
     private final String name;
     private final Runnable task;
-    private volatile long quietUntilNanos = System.nanoTime();
+    private final LogThrottle warnings = new LogThrottle();
 
     public RepeatedTask(String name, Runnable task) {
         this.name = name;
@@ -25,8 +24,7 @@ public final class RepeatedTask implements Runnable {
         try {
             task.run();
         } catch (RuntimeException | Error e) {
-            if (System.nanoTime() - quietUntilNanos >= 0) {
-                quietUntilNanos = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
+            if (warnings.tryAcquire()) {
                 LOG.warn("the task {} failed and will run again: {}", name, e.toString());
                 LOG.debug("the failure of the task {}", name, e);
             }

@@ -12,6 +12,7 @@ import io.weir.node.dataplane.upstream.UpstreamPools;
 import io.weir.node.state.Certificates;
 import io.weir.node.state.RoutePlan;
 import io.weir.node.state.UpstreamPlan;
+import io.weir.node.support.LogThrottle;
 import io.weir.policy.api.Identity.CredentialLifetime;
 import io.weir.protocol.http.Method;
 import io.weir.protocol.http.Octets;
@@ -36,7 +37,6 @@ import org.slf4j.LoggerFactory;
 public final class LoopExchanges {
     private static final Logger LOG = LoggerFactory.getLogger(LoopExchanges.class);
     private static final int MAX_SPARE = 1024;
-    private static final long LOG_NANOS = 60_000_000_000L;
 
     private final LoopContext loop;
     private final UpstreamPools pools;
@@ -56,7 +56,7 @@ public final class LoopExchanges {
     private boolean draining;
     private long drainStartNanos;
     private long graceNanos;
-    private long quietUntilNanos = System.nanoTime();
+    private final LogThrottle warnings = new LogThrottle();
 
     /**
      * @param certificates supplies pending ACME challenges
@@ -165,8 +165,7 @@ public final class LoopExchanges {
         if (requests.getPlain() <= maxRequests) {
             return loop.memory().level() != NetworkMemory.Level.EXHAUSTED;
         }
-        if (System.nanoTime() - quietUntilNanos >= 0) {
-            quietUntilNanos = System.nanoTime() + LOG_NANOS;
+        if (warnings.tryAcquire()) {
             LOG.warn(
                     "the node is low on memory: its heap holds {} requests in progress for each event loop. New requests get 503 until others end; raise -Xmx or add nodes",
                     maxRequests);

@@ -3,6 +3,7 @@ package io.weir.node.dataplane.loop;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.util.internal.PlatformDependent;
+import io.weir.node.support.LogThrottle;
 import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,13 +24,12 @@ public class NetworkMemory extends PooledByteBufAllocator {
     private static final int MAX_ARENAS = 8;
     private static final int MAX_CACHED_BUFFERS = 64;
     private static final long SAMPLE_NANOS = 4_000_000;
-    private static final long LOG_NANOS = 60_000_000_000L;
 
     private final long limit;
     private final AtomicLong windows = new AtomicLong();
     private final AtomicLong sampledAt = new AtomicLong(System.nanoTime() - SAMPLE_NANOS);
     private volatile Level level = Level.PLENTY;
-    private volatile long loggedAt = System.nanoTime() - LOG_NANOS;
+    private final LogThrottle warnings = new LogThrottle();
 
     /** How much of the budget is in use. */
     public enum Level {
@@ -85,16 +85,15 @@ public class NetworkMemory extends PooledByteBufAllocator {
         long now = System.nanoTime();
         long before = sampledAt.get();
         if (now - before >= SAMPLE_NANOS && sampledAt.compareAndSet(before, now)) {
-            sample(now);
+            sample();
         }
         return level;
     }
 
-    private void sample(long now) {
+    private void sample() {
         long used = used();
         level = Level.of(used, limit);
-        if (level == Level.EXHAUSTED && now - loggedAt >= LOG_NANOS) {
-            loggedAt = now;
+        if (level == Level.EXHAUSTED && warnings.tryAcquire()) {
             LOG.warn(
                     "the node is low on memory: network buffers use {} of {} MiB. New requests get 503 until transfers"
                             + " end; raise -Dio.netty.maxDirectMemory or add nodes",

@@ -15,6 +15,7 @@ import io.netty.channel.DefaultChannelPromise;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.weir.node.state.EndpointPlan;
+import io.weir.node.support.LogThrottle;
 import java.io.IOException;
 import java.net.SocketAddress;
 import java.net.UnixDomainSocketAddress;
@@ -27,7 +28,6 @@ import org.slf4j.LoggerFactory;
 /** Sets up and counts the connections of all loops, to clients and to endpoints. Thread-safe. */
 public final class Sockets {
     private static final Logger LOG = LoggerFactory.getLogger(Sockets.class);
-    private static final long LOG_NANOS = 60_000_000_000L;
 
     /** Unsent output at which reading from the other side pauses, and resumes. The kernel buffers the rest. */
     public static final WriteBufferWaterMark WATER_MARK = new WriteBufferWaterMark(2 * 1024, 4 * 1024);
@@ -41,7 +41,7 @@ public final class Sockets {
     private final List<Runnable> idleClosers = new CopyOnWriteArrayList<>();
     private final AtomicInteger open = new AtomicInteger();
     private final ChannelFutureListener closed = done -> open.decrementAndGet();
-    private volatile long loggedAt = System.nanoTime() - LOG_NANOS;
+    private final LogThrottle warnings = new LogThrottle();
 
     /** The node could not open a socket, which is no fault of the endpoint. */
     public static final class NoSocketException extends IOException {
@@ -95,9 +95,7 @@ public final class Sockets {
 
     /** Logs that connections are rejected, at most once a minute. */
     public void warn(String reason) {
-        long now = System.nanoTime();
-        if (now - loggedAt >= LOG_NANOS) {
-            loggedAt = now;
+        if (warnings.tryAcquire()) {
             LOG.warn(
                     "the node is low on sockets and rejects new connections: {}. Raise the limit on open files"
                             + " (ulimit -n) or the heap (-Xmx), or add nodes",
