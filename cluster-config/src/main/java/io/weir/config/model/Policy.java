@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** A named rule that routes and APIs refer to. Each kind is registered as a {@link io.weir.config.parse.PolicyKind}. */
 public interface Policy {
@@ -73,6 +74,11 @@ public interface Policy {
                 throw new IllegalArgumentException(name + " has no limit for the plan " + plan);
             }
             return new RateLimit(name + '/' + plan, keys, own, whenOwnerLost, Map.of(), cost, shadow);
+        }
+
+        /** This limit, followed by the limit of each plan. */
+        public Stream<RateLimit> withPlanLimits() {
+            return Stream.concat(Stream.of(this), plans.keySet().stream().map(this::ofPlan));
         }
 
         /** The limit of a consumer with this plan: that of the plan, or else this one. */

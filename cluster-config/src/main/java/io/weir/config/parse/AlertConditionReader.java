@@ -122,9 +122,7 @@ final class AlertConditionReader {
                 lists.policies.items.stream()
                         .filter(Policy.RateLimit.class::isInstance)
                         .map(Policy.RateLimit.class::cast)
-                        .flatMap(limit -> Stream.concat(
-                                Stream.of(limit),
-                                limit.plans().keySet().stream().map(limit::ofPlan)))
+                        .flatMap(Policy.RateLimit::withPlanLimits)
                         .map(Policy::name);
             case CERTIFICATE -> lists.certificates.items.stream().map(Certificate::name);
         };

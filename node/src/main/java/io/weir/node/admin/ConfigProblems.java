@@ -1,5 +1,6 @@
 package io.weir.node.admin;
 
+import io.weir.config.model.Upstream;
 import io.weir.config.parse.ParseResult.InvalidTextException;
 import io.weir.config.parse.Parts.Pending;
 import io.weir.config.size.HeapGuard.HeapFullException;
@@ -7,6 +8,7 @@ import io.weir.node.admin.ConfigService.Outcome;
 import io.weir.protocol.admin.ProblemReport;
 import io.weir.protocol.http.Problem;
 import java.time.Instant;
+import java.util.List;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
 
@@ -94,6 +96,17 @@ public final class ConfigProblems {
 
     public static AdminException noSuchPart(String name, Stream<String> known) {
         return AdminException.unknown("part", "part", name, known, "a name of GET /v1/config/parts");
+    }
+
+    /** Throws 404 unless the live configuration has this upstream. */
+    public static void requireUpstream(ConfigService config, String name) {
+        List<String> known = config.live().document().upstreams().stream()
+                .map(Upstream::name)
+                .toList();
+        if (!known.contains(name)) {
+            throw AdminException.unknown(
+                    "upstream", "upstream", name, known.stream(), "an upstream of GET /v1/upstreams");
+        }
     }
 
     public static ProblemReport unusable(String reason) {

@@ -85,8 +85,8 @@ public final class CutOffNodes implements Extension {
         if (removed.previousStatus().equals(MemberStatus.down())
                 && !Members.of(system).isSelf(member)) {
             CutOff cutOff = new CutOff(Members.name(member), addressOf(member));
-            known.put(member.uniqueAddress().toString(), cutOff); // changes may come before the entry does
-            entries.putLocal(member.uniqueAddress().toString(), cutOff.text());
+            known.put(Members.id(member), cutOff); // changes may come before the entry does
+            entries.putLocal(Members.id(member), cutOff.text());
         }
     }
 

@@ -2,7 +2,6 @@ package io.weir.node.discovery;
 
 import io.weir.config.model.Endpoint;
 import io.weir.config.model.HostPort;
-import io.weir.config.model.Upstream;
 import io.weir.config.parse.Units;
 import io.weir.config.parse.ValueParsers;
 import io.weir.node.admin.AdminException;
@@ -99,15 +98,7 @@ public final class RegistrationResource implements AdminExtension {
     private CompletionStage<HttpResponse> put(AdminRequest call, ConfigService config) {
         call.allowQuery("ttl", "weight", "zone");
         String upstream = call.segment("upstream");
-        if (config.live().document().upstreams().stream()
-                .noneMatch(one -> one.name().equals(upstream))) {
-            throw AdminException.unknown(
-                    "upstream",
-                    "upstream",
-                    upstream,
-                    config.live().document().upstreams().stream().map(Upstream::name),
-                    "an upstream of GET /v1/upstreams");
-        }
+        ConfigProblems.requireUpstream(config, upstream);
         String expected = "a duration from 1s to 7d, such as ?ttl=30s";
         Duration ttl = Units.duration(call.requiredQuery("ttl", expected))
                 .filter(time -> time.toSeconds() >= 1 && time.compareTo(Duration.ofDays(7)) <= 0)

@@ -119,17 +119,8 @@ public final class UpstreamResource implements AdminExtension {
         String upstream = call.segment("upstream");
         String endpoint = call.segment("endpoint");
         return health.drain(upstream, endpoint, drain).thenApply(spread -> {
-            if (spread.isEmpty()
-                    && config.live().document().upstreams().stream()
-                            .noneMatch(there -> there.name().equals(upstream))) {
-                throw AdminException.unknown(
-                        "upstream",
-                        "upstream",
-                        upstream,
-                        config.live().document().upstreams().stream().map(Upstream::name),
-                        "an upstream of GET /v1/upstreams");
-            }
             if (spread.isEmpty()) {
+                ConfigProblems.requireUpstream(config, upstream);
                 throw AdminException.notFound(
                         "endpoint",
                         "The upstream \"" + upstream + "\" has no endpoint \"" + endpoint + "\".",

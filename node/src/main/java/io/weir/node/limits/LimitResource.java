@@ -21,7 +21,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
@@ -49,8 +48,7 @@ public final class LimitResource implements AdminExtension {
         List<Policy.RateLimit> known = document.policies().stream()
                 .filter(Policy.RateLimit.class::isInstance)
                 .map(Policy.RateLimit.class::cast)
-                .flatMap(limit -> Stream.concat(
-                        Stream.of(limit), limit.plans().keySet().stream().map(limit::ofPlan)))
+                .flatMap(Policy.RateLimit::withPlanLimits)
                 .toList();
         Policy.RateLimit named = known.stream()
                 .filter(limit -> limit.name().equals(name))

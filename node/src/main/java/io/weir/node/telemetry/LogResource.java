@@ -82,10 +82,10 @@ public final class LogResource implements AdminExtension {
                 "/v1/logs",
                 AdminRole.VIEWER,
                 "recent requests of all nodes, or a stream of new ones",
-                call -> get(call, names, system.executionContext()));
+                call -> get(call, system.executionContext()));
     }
 
-    private CompletionStage<HttpResponse> get(AdminRequest call, NameCheck names, Executor executor) {
+    private CompletionStage<HttpResponse> get(AdminRequest call, Executor executor) {
         call.allowQuery("follow", "route", "consumer", "upstream", "method", "path", "status", "slower", "limit");
         boolean follow = call.flag("follow");
         int limit = call.number("limit", 0, RecentRequests.CAPACITY, follow ? 0 : DEFAULT_LIMIT);

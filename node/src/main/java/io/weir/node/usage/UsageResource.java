@@ -79,16 +79,11 @@ public final class UsageResource implements AdminExtension {
                         "/v1/usage",
                         AdminRole.VIEWER,
                         "requests, errors, bytes and latency of all nodes in a period",
-                        call -> report(call, names))
-                .add(
-                        "GET",
-                        "/v1/usage/live",
-                        AdminRole.VIEWER,
-                        "the same for the next seconds",
-                        call -> live(call, names));
+                        this::report)
+                .add("GET", "/v1/usage/live", AdminRole.VIEWER, "the same for the next seconds", this::live);
     }
 
-    private CompletionStage<HttpResponse> report(AdminRequest call, NameCheck names) {
+    private CompletionStage<HttpResponse> report(AdminRequest call) {
         Selection selection = selection(call, STORED, "from", "to", "step", "compare", "format", "zone");
         Instant now = clock.instant();
         Optional<Step> step = call.query("step").map(text -> word("step", text, List.of(Step.values())));
@@ -112,13 +107,13 @@ public final class UsageResource implements AdminExtension {
                 .map(text -> word("format", text, List.of(Format.values())))
                 .orElse(call.header("Accept").orElse("").startsWith("text/csv") ? Format.CSV : Format.JSON);
         return usage.report(query)
-                .thenCompose(report -> checked(call, names, report))
+                .thenCompose(report -> checked(call, report))
                 .thenApply(report -> format == Format.JSON
                         ? AdminResponses.json(200, report)
                         : NameCheck.withHeader(csvResponse(query, report), report.unknown()));
     }
 
-    private static CompletionStage<UsageReport> checked(AdminRequest call, NameCheck names, UsageReport report) {
+    private CompletionStage<UsageReport> checked(AdminRequest call, UsageReport report) {
         return names.ofFilters(call, !report.rows().isEmpty(), Instant.parse(report.from()))
                 .thenApply(report::withUnknown);
     }
@@ -159,10 +154,10 @@ public final class UsageResource implements AdminExtension {
         }
     }
 
-    private CompletionStage<HttpResponse> live(AdminRequest call, NameCheck names) {
+    private CompletionStage<HttpResponse> live(AdminRequest call) {
         Selection selection = selection(call, LIVE, "seconds");
         return usage.live(selection, Duration.ofSeconds(call.number("seconds", 1, 10, 1)))
-                .thenCompose(report -> checked(call, names, report))
+                .thenCompose(report -> checked(call, report))
                 .thenApply(report -> AdminResponses.json(200, report));
     }
 
