@@ -14,7 +14,7 @@ import io.weir.node.testkit.WireMessage;
 import io.weir.policy.api.testkit.Await;
 import java.nio.charset.StandardCharsets;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,16 +24,16 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Requests signed by the rules of RFC 9421, by a client that does not share a line with the gateway. */
 @ExtendWith(NoLeaks.class)
 final class SignedRequestsOnTheWireTest {
-    private static final Signers SIGNERS = new Signers();
+    private final Signers signers = new Signers();
     private static final String BODY = "{\"hello\": \"world\"}";
 
-    @AfterAll
-    static void end() {
-        SIGNERS.close();
+    @AfterEach
+    void end() {
+        signers.close();
     }
 
-    private static TestGateway gateway(TestBackend backend, String credential) {
-        return SIGNERS.gateway(backend, credential, ", guessing: off");
+    private TestGateway gateway(TestBackend backend, String credential) {
+        return signers.gateway(backend, credential, ", guessing: off");
     }
 
     @ParameterizedTest
@@ -81,7 +81,7 @@ final class SignedRequestsOnTheWireTest {
         String good = get().by(SECRET, SECRET_ID);
         String input = good.replaceAll("(?s).*(Signature-Input: [^\r]*\r\n).*", "$1");
         String made = good.replaceAll("(?s).*(Signature: [^\r]*\r\n).*", "$1");
-        String other = get().created(now() - 1).by(SECRET, SECRET_ID);
+        String other = get().created(now() - 10).by(SECRET, SECRET_ID);
         String publicText = new String(ED.material(), StandardCharsets.US_ASCII);
         return Stream.of(
                 row("as it should be", 200, good),
@@ -312,12 +312,13 @@ final class SignedRequestsOnTheWireTest {
         try (TestBackend backend = TestBackend.saying("ok");
                 TestGateway gateway = gateway(backend, "{ signature: { replay: refuse } }");
                 WireClient client = gateway.client()) {
-            SignedText text = get().created(now() - 1);
+            long created = now() - 1;
+            SignedText text = get().created(created);
             assertThat(client.send(text.by(ecdsa, id)).answer().status()).isEqualTo(200);
             assertThat(client.send(text.by(ecdsa, id)).answer().status())
                     .as("another signature of the same")
                     .isEqualTo(401);
-            assertThat(client.send(get().created(now() - 2).by(ecdsa, id))
+            assertThat(client.send(get().created(created - 1).by(ecdsa, id))
                             .answer()
                             .status())
                     .isEqualTo(200);
@@ -388,7 +389,7 @@ final class SignedRequestsOnTheWireTest {
     @Test
     void signaturesAreForwardedIfThePolicySaysSo() {
         try (TestBackend backend = TestBackend.saying("ok");
-                TestGateway gateway = SIGNERS.gateway(backend, "{ signature: {} }", ", forward-credentials: true");
+                TestGateway gateway = signers.gateway(backend, "{ signature: {} }", ", forward-credentials: true");
                 WireClient client = gateway.client()) {
             assertThat(client.send(get().by(ED, ED_ID)).answer().status()).isEqualTo(200);
             assertThat(backend.request().field("Signature")).isPresent();
