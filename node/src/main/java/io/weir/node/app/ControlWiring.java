@@ -18,6 +18,7 @@ import io.weir.node.certificates.CertificateService;
 import io.weir.node.certificates.CertificateWiring;
 import io.weir.node.cluster.ClusterCalls;
 import io.weir.node.cluster.Periodic;
+import io.weir.node.cluster.SentMessages;
 import io.weir.node.configuration.ConfigControl;
 import io.weir.node.dataplane.DataPlane;
 import io.weir.node.discovery.ClusterDns;
@@ -98,6 +99,7 @@ final class ControlWiring {
         telemetry.onClose(usage::close);
         alerts = new AlertWiring(settings, membership, snapshots, calls, new OutboundCalls(), telemetry);
 
+        SentMessages.of(system).registerMetrics(telemetry);
         limits.registerMetrics(telemetry);
         sessions.registerMetrics(telemetry);
         revocations.registerMetrics(telemetry);

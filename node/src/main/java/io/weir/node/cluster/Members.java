@@ -34,6 +34,9 @@ public final class Members {
     /** A member's name travels as one of its roles. */
     public static final String NAME_ROLE = "name:";
 
+    /** The member sends on change and expects the same. Nodes of release 0.2.0 lack it, and need messages at a fixed rate. */
+    public static final String QUIET_ROLE = "quiet";
+
     private static final ExtensionId<Watch> WATCH = new ExtensionId<>() {
         @Override
         public Watch createExtension(ActorSystem<?> system) {

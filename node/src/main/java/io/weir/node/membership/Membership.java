@@ -64,7 +64,8 @@ public final class Membership {
             "reads-parts",
             "period-burst",
             "copies-buckets",
-            "decrypts-cookies");
+            "decrypts-cookies",
+            Members.QUIET_ROLE);
 
     private final ActorSystem<Void> system;
     private final ClusterMembers members;

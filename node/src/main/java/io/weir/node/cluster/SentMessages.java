@@ -1,0 +1,78 @@
+package io.weir.node.cluster;
+
+import io.weir.node.support.Metrics;
+import java.nio.ByteBuffer;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.LongAdder;
+import org.apache.pekko.actor.ActorRef;
+import org.apache.pekko.actor.ActorSelectionMessage;
+import org.apache.pekko.actor.ExtendedActorSystem;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Extension;
+import org.apache.pekko.actor.typed.ExtensionId;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
+import org.apache.pekko.remote.artery.RemoteInstrument;
+
+/** Counts the messages that this node has sent to other nodes, including those of Pekko. Thread-safe. */
+public final class SentMessages implements Extension {
+
+    private static final ExtensionId<SentMessages> ID = new ExtensionId<>() {
+        @Override
+        public SentMessages createExtension(ActorSystem<?> system) {
+            return new SentMessages();
+        }
+    };
+
+    private final Map<Class<?>, LongAdder> counts = new ConcurrentHashMap<>();
+
+    private SentMessages() {}
+
+    public static SentMessages of(ActorSystem<?> system) {
+        return system.registerExtension(ID);
+    }
+
+    /** By the name of the message's class, without its package. */
+    public Map<String, Long> byType() {
+        Map<String, Long> byType = new TreeMap<>();
+        counts.forEach((type, count) ->
+                byType.merge(type.getName().replaceAll("^.*\\.|\\$$", "").replace('$', '.'), count.sum(), Long::sum));
+        return byType;
+    }
+
+    public void registerMetrics(Metrics metrics) {
+        metrics.counters("weir.cluster.messages.sent", "Messages sent to other nodes", "type", this::byType);
+    }
+
+    /** Named in {@code pekko.conf}. It adds nothing to the messages. */
+    public static final class Instrument extends RemoteInstrument {
+        private final SentMessages sent;
+
+        public Instrument(ExtendedActorSystem system) {
+            sent = of(Adapter.toTyped(system));
+        }
+
+        @Override
+        public byte identifier() {
+            return 23; // any that Pekko has not reserved
+        }
+
+        @Override
+        public void remoteMessageSent(ActorRef recipient, Object message, ActorRef sender, int size, long time) {
+            Object content = message instanceof ActorSelectionMessage selection ? selection.msg() : message;
+            sent.counts
+                    .computeIfAbsent(content.getClass(), type -> new LongAdder())
+                    .increment();
+        }
+
+        @Override
+        public void remoteWriteMetadata(ActorRef recipient, Object message, ActorRef sender, ByteBuffer buffer) {}
+
+        @Override
+        public void remoteReadMetadata(ActorRef recipient, Object message, ActorRef sender, ByteBuffer buffer) {}
+
+        @Override
+        public void remoteMessageReceived(ActorRef recipient, Object message, ActorRef sender, int size, long time) {}
+    }
+}
