@@ -2,6 +2,9 @@ package io.weir.node.cluster;
 
 import io.weir.node.support.RepeatedTask;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -10,8 +13,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import java.util.stream.StreamSupport;
 import org.apache.pekko.actor.Address;
+import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.Extension;
@@ -25,10 +28,14 @@ import org.apache.pekko.cluster.MemberStatus;
 import org.apache.pekko.cluster.typed.Cluster;
 import org.apache.pekko.cluster.typed.Subscribe;
 import org.jspecify.annotations.Nullable;
+import scala.jdk.javaapi.CollectionConverters;
 
 /**
  * The members as this node sees them at one moment. Every definition of who counts is a query of this class. Lists are in the
  * order of the addresses. Immutable.
+ *
+ * <p>Only core nodes are members of Pekko's cluster. Edge nodes are reached by {@link SystemActors}, but have no sharding,
+ * singletons, receptionist or remote death watch of their own: use {@link Placement} and {@link Services}.
  */
 public final class Members {
     /** A member's name travels as one of its roles. */
@@ -36,6 +43,9 @@ public final class Members {
 
     /** The member sends on change and expects the same. Nodes of release 0.2.0 lack it, and need messages at a fixed rate. */
     public static final String QUIET_ROLE = "quiet";
+
+    /** Nodes of release 0.2.0 have no such role and are core nodes. */
+    public static final String EDGE_ROLE = "edge";
 
     private static final ExtensionId<Watch> WATCH = new ExtensionId<>() {
         @Override
@@ -45,16 +55,25 @@ public final class Members {
     };
 
     private final Member self;
-    private final CurrentClusterState state;
+    private final List<Member> members;
+    private final Set<Member> unreachable;
+    private final @Nullable Address leader;
 
-    private Members(Cluster cluster) {
-        self = cluster.selfMember();
-        state = cluster.state();
+    Members(Member self, Collection<Member> members, Set<Member> unreachable, @Nullable Address leader) {
+        this.self = self;
+        this.members = members.stream().sorted(Member.ordering()).toList();
+        this.unreachable = unreachable;
+        this.leader = leader;
     }
 
     /** The current view. Any thread, never blocks. */
     public static Members of(ActorSystem<?> system) {
-        return new Members(Cluster.get(system));
+        return system.registerExtension(WATCH).current();
+    }
+
+    /** Sets what Pekko does not know: the edge nodes on a core node, and all members on an edge node. */
+    static void extend(ActorSystem<?> system, Members known) {
+        system.registerExtension(WATCH).extend(known);
     }
 
     /** Runs the listener now, and whenever {@link #of} may return something new. It must be thread-safe and must not block. */
@@ -63,7 +82,7 @@ public final class Members {
         listener.run();
     }
 
-    /** For those that need every single event, which {@link #onChange} may merge. */
+    /** For those that need every single event of the core nodes, which {@link #onChange} may merge. */
     static <E extends ClusterDomainEvent> void onEvent(
             ActorSystem<?> system, String actorName, Class<E> type, Consumer<E> listener) {
         Behavior<E> watch = Behaviors.setup(context -> {
@@ -80,22 +99,41 @@ public final class Members {
         return self;
     }
 
+    /** Core nodes vote, own shards and singletons, and keep the data. */
+    public static boolean isCore(Member member) {
+        return !member.hasRole(EDGE_ROLE);
+    }
+
+    public boolean isCore() {
+        return isCore(self);
+    }
+
     public boolean isSelf(Member member) {
         return member.uniqueAddress().equals(self.uniqueAddress());
     }
 
     public boolean isReachable(Member member) {
-        return !state.unreachable().contains(member);
+        return !unreachable.contains(member);
     }
 
     /** In any status, reachable or not; without this node until it has begun to join. */
     public List<Member> all() {
-        return where(member -> true);
+        return members;
+    }
+
+    /** The core nodes among {@link #all}. Majorities are counted over them. */
+    public List<Member> cores() {
+        return where(Members::isCore);
+    }
+
+    /** The edge nodes among {@link #all}. */
+    public List<Member> edges() {
+        return where(member -> !isCore(member));
     }
 
     /** The size of {@link #all}. */
     public int count() {
-        return state.members().size();
+        return members.size();
     }
 
     public List<Member> others() {
@@ -111,7 +149,7 @@ public final class Members {
         return where(member -> is(member, MemberStatus.up()));
     }
 
-    /** Up or leaving. They count in the quorums of distributed data, and reply to {@link NodeCalls}. */
+    /** Up or leaving. They reply to {@link NodeCalls}, and the core nodes count in the quorums of distributed data. */
     public List<Member> serving() {
         return where(Members::serves);
     }
@@ -132,9 +170,9 @@ public final class Members {
                 isReachable(member) && (is(member, MemberStatus.up()) || is(member, MemberStatus.weaklyUp())));
     }
 
-    /** Reachable and not down. A vote waits for them. */
+    /** Core nodes that are reachable and not down. A vote waits for them. */
     public List<Member> voters() {
-        return where(member -> isReachable(member) && !is(member, MemberStatus.down()));
+        return where(member -> isCore(member) && isReachable(member) && !is(member, MemberStatus.down()));
     }
 
     /** Whether this node is up and not leaving. */
@@ -151,24 +189,29 @@ public final class Members {
         return is(self, MemberStatus.leaving()) || is(self, MemberStatus.exiting()) || is(self, MemberStatus.down());
     }
 
-    /** Whether this node does the work that one node does for all. Each side of a partition has a leader. */
+    /** Whether this node does the work that one node does for all. Each side of a partition has a leader among its core nodes. */
     public boolean leads() {
         return isLeader(self);
     }
 
     boolean isLeader(Member member) {
-        return member.address().equals(state.getLeader());
+        return member.address().equals(leader);
     }
 
-    /** Whether more than half of {@link #all} are reachable. Neither half of an even split has a majority. */
+    /** Whether more than half of {@link #cores} are reachable. Neither half of an even split has a majority. */
     public boolean seesMajority() {
-        return reachable().size() * 2 > count();
+        return reachableCores() * 2 > cores().size();
     }
 
     /** Whether this node is on the side of a partition that loses. Of two halves, the one with the lowest address wins. */
     public boolean isIsolated() {
-        int twice = reachable().size() * 2;
-        return twice < count() || twice == count() && twice > 0 && !isReachable(all().get(0));
+        List<Member> cores = cores();
+        int twice = reachableCores() * 2;
+        return twice < cores.size() || twice == cores.size() && twice > 0 && !isReachable(cores.get(0));
+    }
+
+    private int reachableCores() {
+        return where(member -> isCore(member) && isReachable(member)).size();
     }
 
     /** The member's {@code weir.node.name}. */
@@ -198,9 +241,7 @@ public final class Members {
     }
 
     private List<Member> where(Predicate<Member> counts) {
-        return StreamSupport.stream(state.getMembers().spliterator(), false)
-                .filter(counts)
-                .toList();
+        return members.stream().filter(counts).toList();
     }
 
     private static boolean serves(Member member) {
@@ -211,24 +252,77 @@ public final class Members {
         return member.status().equals(status);
     }
 
-    /** Calls the listeners. An event can arrive before its effect can be read, so a timer checks again. */
+    /** Holds the current view and calls the listeners. */
     private static final class Watch implements Extension {
-        private static final Duration CHECK_AGAIN = Duration.ofMillis(200);
+        private static final Duration FIRST_CHECK = Duration.ofMillis(10);
+        private static final Duration LAST_CHECK = Duration.ofSeconds(10);
 
         private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
+        private final ActorSystem<?> system;
         private final Cluster cluster;
-        private @Nullable CurrentClusterState announced;
+        private volatile @Nullable Members extension;
+        private volatile @Nullable Built built;
+        private @Nullable Members announced;
+        private Cancellable nextCheck = Cancellable.alreadyCancelled();
+
+        private record Built(CurrentClusterState state, @Nullable Members extension, Members view) {}
 
         Watch(ActorSystem<?> system) {
+            this.system = system;
             cluster = Cluster.get(system);
-            onEvent(system, "weir-members", ClusterDomainEvent.class, event -> check());
-            Periodic.start(system, "members", CHECK_AGAIN, this::check);
+            onEvent(system, "weir-members", ClusterDomainEvent.class, event -> checkAfterEvent(FIRST_CHECK));
         }
 
         /** Compares by identity: between two equal states there may have been another, which a listener has read. */
         @SuppressWarnings("ReferenceEquality")
+        Members current() {
+            Built last = built;
+            CurrentClusterState state = cluster.state();
+            Members more = extension;
+            if (last == null
+                    || last.extension != more
+                    || last.state.members() != state.members()
+                    || last.state.unreachable() != state.unreachable()
+                    || last.state.leader() != state.leader()) {
+                last = new Built(state, more, build(state, more));
+                built = last;
+            }
+            return last.view;
+        }
+
+        private Members build(CurrentClusterState state, @Nullable Members more) {
+            if (more != null && !more.isCore()) {
+                return more;
+            }
+            List<Member> all = new ArrayList<>(CollectionConverters.asJava(state.members()));
+            Set<Member> unreachable = new HashSet<>(state.getUnreachable());
+            Member own = cluster.selfMember();
+            Member self = all.stream().filter(own::equals).findFirst().orElse(own);
+            if (more != null && !all.isEmpty()) {
+                all.addAll(more.members);
+                unreachable.addAll(more.unreachable);
+            }
+            return new Members(self, all, unreachable, state.getLeader());
+        }
+
+        void extend(Members known) {
+            extension = known;
+            check();
+        }
+
+        /** An event can arrive before its effect can be read, so it is checked again at growing intervals. */
+        private synchronized void checkAfterEvent(Duration again) {
+            check();
+            nextCheck.cancel();
+            if (again.compareTo(LAST_CHECK) < 0 && !cluster.isTerminated()) {
+                nextCheck = system.scheduler()
+                        .scheduleOnce(again, () -> checkAfterEvent(again.multipliedBy(3)), system.executionContext());
+            }
+        }
+
+        @SuppressWarnings("ReferenceEquality")
         private synchronized void check() {
-            CurrentClusterState now = cluster.state();
+            Members now = current();
             if (now != announced) {
                 announced = now;
                 listeners.forEach(Runnable::run);

@@ -10,6 +10,7 @@ import io.weir.node.admin.ConfigService;
 import io.weir.node.cluster.Members;
 import io.weir.node.cluster.NodeCalls;
 import io.weir.node.cluster.Periodic;
+import io.weir.node.cluster.Placement;
 import io.weir.node.cluster.RecentMembers;
 import io.weir.node.cluster.SystemActors;
 import io.weir.node.configuration.ConfigWriter.WriterView;
@@ -48,7 +49,6 @@ import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.SupervisorStrategy;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
-import org.apache.pekko.cluster.typed.ClusterSingleton;
 import org.apache.pekko.cluster.typed.SingletonActor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -109,8 +109,8 @@ public final class ConfigControl implements ConfigService {
                 liveState.addAncestor(kept.getValue().number(), kept.getValue().hash());
             }
         }
-        ActorRef<ConfigWriterMessage> writer = ClusterSingleton.get(system)
-                .init(SingletonActor.of(writer(liveState, RecentMembers.get(system)), "weir-config-writer"));
+        ActorRef<ConfigWriterMessage> writer = Placement.singleton(
+                system, SingletonActor.of(writer(liveState, RecentMembers.get(system)), "weir-config-writer"));
         InitialDocument proposer = new InitialDocument(liveState, initial);
         AgentCommand.Dependencies around = new AgentCommand.Dependencies(
                 Members.id(Members.of(system).self()), nodeName, writer, liveState, proposer::propose);

@@ -3,6 +3,7 @@ package io.weir.node.sessions;
 import io.weir.config.model.Upstream.Sticky;
 import io.weir.node.cluster.PartitionExtractor;
 import io.weir.node.cluster.Periodic;
+import io.weir.node.cluster.Placement;
 import io.weir.node.control.session.PartitionEnvelope;
 import io.weir.node.sessions.SessionAgent.OwnedSessions;
 import io.weir.node.sessions.SessionPartition.SessionPartitionCommand;
@@ -30,7 +31,6 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.actor.typed.receptionist.Receptionist;
-import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
 import org.apache.pekko.cluster.sharding.typed.javadsl.Entity;
 import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
 import org.jspecify.annotations.Nullable;
@@ -54,10 +54,9 @@ public final class ClusterSessions implements SessionService, SessionQuery {
         this.file = file;
         this.system = system;
         this.idleMillis = idleMillis;
-        this.region = ClusterSharding.get(system)
-                .init(Entity.of(
-                                TYPE,
-                                context -> SessionPartition.create(Integer.parseInt(context.getEntityId()), owned))
+        this.region = Placement.sharded(
+                system,
+                Entity.of(TYPE, context -> SessionPartition.create(Integer.parseInt(context.getEntityId()), owned))
                         .withStopMessage(SessionPartition.STOP)
                         .withMessageExtractor(new PartitionExtractor<>(
                                 PartitionEnvelope::partition,

@@ -10,6 +10,7 @@ import io.weir.node.certificates.acme.OrderAttempt.Outcome;
 import io.weir.node.certificates.acme.OrderScheduler.OrderPorts;
 import io.weir.node.certificates.decide.OrderState;
 import io.weir.node.certificates.decide.OrderState.OrderPhase;
+import io.weir.node.cluster.Placement;
 import io.weir.node.cluster.ReplicatedValue.WriteQuorum;
 import io.weir.node.secrets.Vault;
 import io.weir.node.state.Certificates;
@@ -23,7 +24,6 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.cluster.typed.ClusterSingleton;
 import org.apache.pekko.cluster.typed.SingletonActor;
 
 /** Certificate ordering on this node. Orders run only while it hosts the singleton. */
@@ -66,7 +66,7 @@ public final class AcmeOrders implements CertificateOrders {
     public static AcmeOrders start(ActorSystem<?> system, Ports ports, Supplier<GatewayConfig> live) {
         AcmeOrders orders = new AcmeOrders(ports);
         OrderPorts work = new OrderPorts(live, ports.certificates, orders.run, ports.clock, orders::count);
-        ClusterSingleton.get(system).init(SingletonActor.of(OrderScheduler.create(work), "weir-acme"));
+        Placement.singleton(system, SingletonActor.of(OrderScheduler.create(work), "weir-acme"));
         return orders;
     }
 

@@ -1,0 +1,48 @@
+package io.weir.node.cluster;
+
+import java.util.function.Supplier;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.Props;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
+import org.apache.pekko.cluster.sharding.typed.javadsl.Entity;
+import org.apache.pekko.cluster.typed.ClusterSingleton;
+import org.apache.pekko.cluster.typed.SingletonActor;
+
+/**
+ * Starts sharded entities and singletons on the core nodes. An edge node sends its messages for them to its {@link Home}, which
+ * passes them on; replies are direct. Messages are dropped while an edge node has no home.
+ */
+public final class Placement {
+    private Placement() {}
+
+    /** @return the shard region, or its proxy on an edge node */
+    public static <M, E> ActorRef<E> sharded(ActorSystem<?> system, Entity<M, E> entity) {
+        return onCores(system, entity.typeKey().name(), () -> ClusterSharding.get(system)
+                .init(entity));
+    }
+
+    /** @return the proxy */
+    public static <M> ActorRef<M> singleton(ActorSystem<?> system, SingletonActor<M> singleton) {
+        return onCores(
+                system, singleton.name(), () -> ClusterSingleton.get(system).init(singleton));
+    }
+
+    private static <M> ActorRef<M> onCores(ActorSystem<?> system, String name, Supplier<ActorRef<M>> start) {
+        String relay = name + "-relay";
+        if (Members.of(system).isCore()) {
+            ActorRef<M> target = start.get();
+            system.systemActorOf(SystemActors.forwarding(target, (M message) -> message), relay, Props.empty());
+            return target;
+        }
+        Home home = Home.get(system);
+        Behavior<M> proxy = Behaviors.receiveMessage(message -> {
+            home.address()
+                    .ifPresent(core -> SystemActors.on(system, core, relay).tell(message));
+            return Behaviors.same();
+        });
+        return system.systemActorOf(proxy, name + "-proxy", Props.empty());
+    }
+}

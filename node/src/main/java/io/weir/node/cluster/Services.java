@@ -1,0 +1,80 @@
+package io.weir.node.cluster;
+
+import java.util.HashSet;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.Props;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.actor.typed.receptionist.Receptionist;
+import org.apache.pekko.actor.typed.receptionist.ServiceKey;
+import org.apache.pekko.cluster.Member;
+
+/**
+ * Finds one actor on each member. Core nodes find each other through the receptionist, as nodes of release 0.2.0 do. It does not
+ * reach edge nodes, so the actor also has a name. An actor that is found by name may not have started yet.
+ */
+public final class Services {
+    private static final AtomicLong SUBSCRIBERS = new AtomicLong();
+
+    private Services() {}
+
+    /** Once for each key and node. */
+    public static <T> void register(ActorSystem<?> system, ServiceKey<T> key, ActorRef<T> service) {
+        system.receptionist().tell(Receptionist.register(key, service));
+        system.systemActorOf(SystemActors.forwarding(service, (T message) -> message), name(key), Props.empty());
+    }
+
+    /** Calls the listener with the actors of all members, this one included, whenever they change. One call at a time. */
+    public static <T> void subscribe(ActorSystem<?> system, ServiceKey<T> key, Consumer<Set<ActorRef<T>>> listener) {
+        Directory<T> directory = new Directory<>(system, key, listener);
+        Behavior<Receptionist.Listing> listings = Behaviors.receiveMessage(listing -> {
+            directory.listed(listing.getServiceInstances(key));
+            return Behaviors.same();
+        });
+        String name = key.id() + "-listings-" + SUBSCRIBERS.incrementAndGet();
+        system.receptionist().tell(Receptionist.subscribe(key, system.systemActorOf(listings, name, Props.empty())));
+        Members.onChange(system, directory::publish);
+    }
+
+    private static String name(ServiceKey<?> key) {
+        return key.id() + "-service";
+    }
+
+    private static final class Directory<T> {
+        private final ActorSystem<?> system;
+        private final ServiceKey<T> key;
+        private final Consumer<Set<ActorRef<T>>> listener;
+        private Set<ActorRef<T>> listed = Set.of();
+        private Set<ActorRef<T>> published = Set.of();
+
+        Directory(ActorSystem<?> system, ServiceKey<T> key, Consumer<Set<ActorRef<T>>> listener) {
+            this.system = system;
+            this.key = key;
+            this.listener = listener;
+        }
+
+        synchronized void listed(Set<ActorRef<T>> services) {
+            listed = services;
+            publish();
+        }
+
+        synchronized void publish() {
+            Members members = Members.of(system);
+            Set<ActorRef<T>> all = new HashSet<>(listed);
+            for (Member member : members.serving()) {
+                boolean isListed = members.isSelf(member) || members.isCore() && Members.isCore(member);
+                if (!isListed && members.isReachable(member)) {
+                    all.add(SystemActors.on(system, member.address(), name(key)));
+                }
+            }
+            if (!all.equals(published)) {
+                published = Set.copyOf(all);
+                listener.accept(published);
+            }
+        }
+    }
+}
