@@ -2,6 +2,8 @@
  * {@code ./weir bench [plain|full|all|baseline|tls|auth|h2|websocket|cache] [--quick] [--rounds N] [--seconds N]}: Weir beside nginx and
  * HAProxy.
  *
+ * <p>{@code ./weir bench cluster} is different: see {@link ClusterBench}.
+ *
  * <p>All run at the same time, in front of the same backend; rounds alternate between them, so that whatever else the
  * machine does meets all alike. What counts is CPU (user and system time of all of a proxy's processes, from /proc):
  * requests per second on a machine that also runs the load generator and the backend say less. Only loopback is used. The
@@ -18,6 +20,7 @@ final class Bench {
             case "websocket" -> new WebSocketBench(options).run();
             case "cache" -> new CacheBench(options).run();
             case "auth" -> new AuthBench(options).run();
+            case "cluster" -> new ClusterBench(options).run();
             default -> new PlainBench(options).run();
         }
     }

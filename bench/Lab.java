@@ -148,7 +148,7 @@ final class Lab implements AutoCloseable {
         ports.put("WEIR", ports.get(port));
         Path own = Files.move(conf(configuration), work.resolve(name + ".yaml"));
         String[] command = {
-            options.root().resolve("weir").toString(),
+            options.launcher(),
             "node",
             "--set",
             "weir.node.name=" + name,

@@ -1,27 +1,52 @@
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 
-/** What was asked for. */
-record Options(String kind, int rounds, int seconds, boolean quick, String date, Path root, Path home) {
+/**
+ * What was asked for.
+ *
+ * @param rows of {@link ClusterBench}; empty for all
+ */
+record Options(String kind, List<String> rows, int rounds, int seconds, boolean quick, String date, Path root, Path home) {
     private static final String USAGE =
             """
             usage: weir bench [plain|full|all|baseline|tls|auth|h2|websocket|cache] [--quick] [--rounds N] [--seconds N]
+                   weir bench cluster [ROW...] [--quick]
               plain, full, all   plain HTTP, without and with gateway policies
               baseline           the same without Weir
               tls                HTTPS: keep-alive connections, handshakes, memory of idle connections
               auth               cost of authentication policies
               h2                 HTTP/2 over TLS to HTTP/1.1, and gRPC calls
               websocket          10,000 idle WebSockets: memory and CPU
-              cache              cache hits, compared with nginx and Varnish""";
+              cache              cache hits, compared with nginx and Varnish
+              cluster            3, 9 and 25 nodes against their targets; the exit status is 1 if one is missed
+                start, start9, start25   time until nodes that start at once are ready
+                share, freeze, kill      share of an exceeded limit: after a start, around a failure
+                keys                     CPU with a limit on 20,000 clients
+                idle, idle25             CPU and messages a minute after the last request
+                update, grow             a rolling restart; adding nodes up to 25 (--quick: 6)
+              --dist DIR         measure this distribution, and build nothing""";
+
+    /** The script that starts nodes. */
+    String launcher() {
+        return home.resolve("weir").toString();
+    }
 
     static Options read(String[] args) {
         String kind = "all";
+        List<String> rows = new ArrayList<>();
         int rounds = 0;
         int seconds = 0;
         boolean quick = false;
         String date = "undated";
         for (int i = 0; i < args.length; i++) {
+            if (kind.equals("cluster") && ClusterBench.ROWS.contains(args[i])) {
+                rows.add(args[i]);
+                continue;
+            }
             switch (args[i]) {
-                case "plain", "full", "all", "baseline", "tls", "auth", "h2", "websocket", "cache" -> kind = args[i];
+                case "plain", "full", "all", "baseline", "tls", "auth", "h2", "websocket", "cache", "cluster" -> kind = args[i];
+                case "--dist" -> i++; // the launcher has set weir.home
                 case "--quick" -> quick = true;
                 case "--rounds" -> rounds = Integer.parseInt(args[++i]);
                 case "--seconds" -> seconds = Integer.parseInt(args[++i]);
@@ -36,6 +61,7 @@ record Options(String kind, int rounds, int seconds, boolean quick, String date,
         Path home = Path.of(System.getProperty("weir.home", ".")).toAbsolutePath();
         return new Options(
                 kind,
+                rows,
                 rounds > 0 ? rounds : quick ? 2 : 3,
                 seconds > 0 ? seconds : quick ? 2 : 5,
                 quick,

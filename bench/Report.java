@@ -84,7 +84,12 @@ final class Report {
         }
     }
 
-    private static int width(String column) {
-        return Math.max(18, column.length() + 2);
+    private int width(String column) {
+        int widest = rows.stream()
+                .filter(row -> row.containsKey(column))
+                .mapToInt(row -> value(row.get(column)).length())
+                .max()
+                .orElse(0);
+        return Math.max(widest, column.length()) + 2;
     }
 }

@@ -27,11 +27,30 @@ record Subject(String name, Process process, String url, List<String> headers) {
     double cpuMicros() throws IOException {
         long ticks = 0;
         for (ProcessHandle one : family()) {
-            String stat = Files.readString(Path.of("/proc/" + one.pid() + "/stat"));
-            String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ");
-            ticks += Long.parseLong(fields[11]) + Long.parseLong(fields[12]);
+            ticks += ticks(Files.readString(Path.of("/proc/" + one.pid() + "/stat")));
         }
         return ticks * TICK_MICROS;
+    }
+
+    /** The same for the running threads whose name contains the text. */
+    double cpuMicros(String threadName) throws IOException {
+        long ticks = 0;
+        try (Stream<Path> threads = Files.list(Path.of("/proc/" + process.pid() + "/task"))) {
+            for (Path thread : threads.toList()) {
+                try {
+                    String stat = Files.readString(thread.resolve("stat"));
+                    ticks += stat.contains(threadName) ? ticks(stat) : 0;
+                } catch (IOException ended) {
+                    // The thread has ended meanwhile.
+                }
+            }
+        }
+        return ticks * TICK_MICROS;
+    }
+
+    private static long ticks(String stat) {
+        String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ");
+        return Long.parseLong(fields[11]) + Long.parseLong(fields[12]);
     }
 
     /** Resident memory in KiB. */

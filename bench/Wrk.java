@@ -22,17 +22,20 @@ final class Wrk {
         String text = Lab.output(command.toArray(String[]::new));
         double micros = subject.cpuMicros() - before;
         double requests = Lab.number(text, "(\\d+) requests in");
-        long errors = (long) Lab.number(text, "Non-2xx or 3xx responses: (\\d+)")
-                + (long) Lab.number(text, "connect (\\d+), read")
-                + (long) Lab.number(text, "read (\\d+), write")
-                + (long) Lab.number(text, "timeout (\\d+)");
         return new Round(
                 Lab.number(text, "Requests/sec:\\s+([0-9.]+)"),
                 micros / Math.max(1, requests),
                 latency(text, "50%"),
                 latency(text, "99%"),
                 subject.memoryKib() / 1024,
-                errors);
+                errors(text));
+    }
+
+    static long errors(String text) {
+        return (long) Lab.number(text, "Non-2xx or 3xx responses: (\\d+)")
+                + (long) Lab.number(text, "connect (\\d+), read")
+                + (long) Lab.number(text, "read (\\d+), write")
+                + (long) Lab.number(text, "timeout (\\d+)");
     }
 
     private static double latency(String text, String percentile) {
