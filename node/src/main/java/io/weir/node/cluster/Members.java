@@ -175,6 +175,11 @@ public final class Members {
         return where(member -> isCore(member) && isReachable(member) && !is(member, MemberStatus.down()));
     }
 
+    /** Whether no member is of release 0.2.0. */
+    public boolean allAreQuiet() {
+        return all().stream().allMatch(member -> member.hasRole(QUIET_ROLE));
+    }
+
     /** Whether this node is up and not leaving. */
     public boolean isUp() {
         return is(self, MemberStatus.up());

@@ -1,15 +1,51 @@
 package io.weir.node.cluster;
 
+import io.weir.node.support.OnDemandTask;
 import io.weir.node.support.PeriodicWork;
 import io.weir.node.support.RepeatedTask;
 import java.time.Duration;
+import java.util.function.BooleanSupplier;
+import org.apache.pekko.actor.Cancellable;
+import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import scala.concurrent.ExecutionContext;
 
 /** Periodic work outside of actors, listed in {@link PeriodicWork}. Missed runs are not made up for, and a failed run does not end the series. */
 public final class Periodic {
     private Periodic() {}
+
+    /** A timer that runs only while it has work, for a short task that does not block. */
+    public static OnDemandTask onDemand(ActorSystem<?> system, String name, Duration interval, BooleanSupplier task) {
+        return new OnDemandTask(name, interval, scheduler(system, system.executionContext()), task);
+    }
+
+    public static OnDemandTask onDemandBlocking(
+            ActorSystem<?> system, String name, Duration interval, BooleanSupplier task) {
+        return new OnDemandTask(
+                name, interval, scheduler(system, system.dispatchers().lookup(DispatcherSelector.blocking())), task);
+    }
+
+    /** Sends the message once for each wake-up. */
+    public static <M> OnDemandTask onDemand(ActorContext<M> actor, String name, Duration interval, M tick) {
+        ActorRef<M> self = actor.getSelf();
+        return onDemand(actor.getSystem(), name, interval, () -> {
+            self.tell(tick);
+            return false;
+        });
+    }
+
+    private static OnDemandTask.Scheduler scheduler(ActorSystem<?> system, ExecutionContext executor) {
+        return (task, delay) -> {
+            try {
+                Cancellable scheduled = system.scheduler().scheduleOnce(delay, task, executor);
+                return scheduled::cancel;
+            } catch (IllegalStateException terminated) {
+                return () -> {};
+            }
+        };
+    }
 
     /** For a short task that does not block. The first run is after one interval. */
     public static void start(ActorSystem<?> system, String name, Duration interval, Runnable task) {

@@ -12,15 +12,18 @@ public final class RepeatedTask implements Runnable {
 
     private final String name;
     private final Runnable task;
+    private final PeriodicWork work;
     private final LogThrottle warnings = new LogThrottle();
 
     public RepeatedTask(String name, Runnable task) {
         this.name = name;
         this.task = task;
+        this.work = PeriodicWork.of(name);
     }
 
     @Override
     public void run() {
+        work.countRun();
         try {
             task.run();
         } catch (RuntimeException | Error e) {
