@@ -12,13 +12,20 @@ import io.weir.node.support.PeriodicWork;
 import io.weir.protocol.http.value.HttpDate;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** One event loop and its resources. All but {@link #events()} is confined to that loop. */
 public final class LoopContext {
-    /** A longer interval between two ticks means that the loop was late. */
-    private static final long LATE_NANOS = 100_000_000;
+    /** A tick that is overdue by more means that the loop was late. */
+    private static final long LATE_NANOS = 100_000_000 - LoopTimer.tickNanos();
+
+    /** An idle loop still turns this often, so that {@link #stalledNanos} notices if it hangs. */
+    private static final Duration MAX_SLEEP = Duration.ofSeconds(2);
+
+    private static final PeriodicWork TICKS = PeriodicWork.of("event-loop-timeouts");
 
     private final int index;
     private final EventLoop events;
@@ -26,14 +33,18 @@ public final class LoopContext {
     private final Snapshots snapshots;
     private final BalancingPicker picker;
     private final TrafficRecorder recorder;
-    private final LoopTimer timer = new LoopTimer(System.nanoTime());
+    private final LoopTimer timer = new LoopTimer(System.nanoTime(), this::wake);
     private final LoopCounters counters = new LoopCounters();
     private final EndpointChannels channels = new EndpointChannels();
     private final HeadBuffer headBytes = new HeadBuffer();
     private final DateLine dateLine = new DateLine();
     private final Consumer<EndpointStatus> ejected;
     private long random;
-    private volatile long turnedAt = System.nanoTime();
+    private volatile long dueAt = System.nanoTime();
+    private final Runnable tick = this::tick;
+
+    /** The next tick, if it is further away than usual. */
+    private @Nullable Future<?> sleep;
 
     /** @param ejected called on the loop when an endpoint reaches its consecutive-failure threshold */
     public LoopContext(
@@ -56,21 +67,36 @@ public final class LoopContext {
 
     /** Starts the timer. Call once, from any thread. */
     public void start() {
-        long tick = LoopTimer.tickNanos();
-        PeriodicWork.register("event-loop-timeouts", Duration.ofNanos(tick));
-        events.scheduleWithFixedDelay(this::tick, tick, tick, TimeUnit.NANOSECONDS);
+        PeriodicWork.register("event-loop-timeouts", MAX_SLEEP);
+        events.execute(tick);
     }
 
     private void tick() {
+        TICKS.countRun();
+        sleep = null;
         long now = System.nanoTime();
-        timer.postpone(Math.max(0, now - turnedAt - LATE_NANOS));
-        turnedAt = now;
+        timer.postpone(Math.max(0, now - dueAt - LATE_NANOS));
         timer.advance(now);
+        schedule(now, timer.nextAdvance(MAX_SLEEP.toNanos()));
     }
 
-    /** The time since the loop last ran its timers. Any thread. */
+    private void wake() {
+        long now = System.nanoTime();
+        if (sleep != null && dueAt - now > LoopTimer.tickNanos()) {
+            sleep.cancel(false);
+            schedule(now, LoopTimer.tickNanos());
+        }
+    }
+
+    private void schedule(long now, long delayNanos) {
+        dueAt = now + delayNanos;
+        Future<?> next = events.schedule(tick, delayNanos, TimeUnit.NANOSECONDS);
+        sleep = delayNanos > LoopTimer.tickNanos() ? next : null;
+    }
+
+    /** The time for which the loop's timers are overdue. Any thread. */
     public long stalledNanos() {
-        return System.nanoTime() - turnedAt;
+        return Math.max(0, System.nanoTime() - dueAt);
     }
 
     public int index() {

@@ -21,7 +21,12 @@ public final class LoopTimer {
     private long current;
     private long postponedNanos;
 
-    public LoopTimer(long nowNanos) {
+    private final Runnable onUse;
+    private boolean used;
+
+    /** @param onUse called by the first {@link #set} after {@link #nextAdvance} */
+    public LoopTimer(long nowNanos, Runnable onUse) {
+        this.onUse = onUse;
         current = nowNanos >> TICK_SHIFT;
         for (int i = 0; i < SLOTS; i++) {
             heads[i] = new Head();
@@ -47,6 +52,10 @@ public final class LoopTimer {
 
     /** @param deadline on the clock that {@link #advance} is given */
     public void set(TimerEntry timed, long deadline) {
+        if (!used) {
+            used = true;
+            onUse.run();
+        }
         timed.deadline = deadline;
         timed.postponedNanos = postponedNanos;
         long tick = turn(deadline);
@@ -127,6 +136,27 @@ public final class LoopTimer {
             current++;
             expire(heads[(int) (current & (SLOTS - 1))], nowNanos);
         }
+    }
+
+    /**
+     * The time until {@link #advance} is needed again: one tick while deadlines are being set, otherwise half the way to the next
+     * entry. So a loop that hangs meanwhile is found to be late before that entry expires.
+     */
+    public long nextAdvance(long maxNanos) {
+        if (used) {
+            used = false;
+            return tickNanos();
+        }
+        long maxTicks = Math.min(2 * (maxNanos >> TICK_SHIFT), SLOTS - 1);
+        int ticks = 1;
+        while (ticks < maxTicks && isEmpty(heads[(int) ((current + ticks) & (SLOTS - 1))])) {
+            ticks++;
+        }
+        return Math.max(1, ticks / 2) * tickNanos();
+    }
+
+    private static boolean isEmpty(TimerEntry head) {
+        return head.next == head;
     }
 
     private void expire(TimerEntry head, long nowNanos) {

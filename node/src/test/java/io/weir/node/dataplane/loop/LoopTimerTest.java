@@ -14,7 +14,8 @@ final class LoopTimerTest {
 
     private final List<Alarm> alarms = new ArrayList<>();
     private long now = 123_456_789_012_345L;
-    private final LoopTimer timer = new LoopTimer(now);
+    private int uses;
+    private final LoopTimer timer = new LoopTimer(now, () -> uses++);
 
     /** What the reference knows of one deadline. */
     private final class Alarm extends TimerEntry {
@@ -72,6 +73,34 @@ final class LoopTimerTest {
             assertThat(alarms).as("seed " + seed).allMatch(alarm -> alarm.rung > 0);
             alarms.forEach(timer::remove);
         }
+    }
+
+    @Test
+    void needsFewTicksWhileNoDeadlineIsSet() {
+        long max = 120 * TICK;
+        assertThat(timer.nextAdvance(max)).isEqualTo(max);
+        List<Long> fired = new ArrayList<>();
+        TimerEntry entry = new TimerEntry() {
+            @Override
+            protected void onDeadline(long nowNanos) {
+                fired.add(nowNanos);
+            }
+        };
+        long deadline = now + 3_000 * TICK;
+        timer.set(entry, deadline);
+        timer.set(entry, deadline);
+        assertThat(uses).isOne();
+        assertThat(timer.nextAdvance(max)).isEqualTo(TICK);
+
+        int advances = 0;
+        for (; fired.isEmpty(); advances++) {
+            now += timer.nextAdvance(max);
+            timer.advance(now);
+        }
+        assertThat(fired.get(0)).isBetween(deadline, deadline + 2 * TICK);
+        assertThat(advances).isLessThan(60);
+        timer.set(entry, now);
+        assertThat(uses).isEqualTo(2);
     }
 
     private void step(Random random) {
