@@ -57,10 +57,10 @@ final class AutomaticRollback {
         this.clock = clock;
     }
 
-    /** Blocks during a rollback. */
-    void poll() {
+    /** Blocks during a rollback. Returns false if there is nothing to do until the next revision. */
+    boolean poll() {
         if (clock.millis() < notBeforeMillis) {
-            return;
+            return true;
         }
         try {
             Optional<Pending> pending =
@@ -82,9 +82,12 @@ final class AutomaticRollback {
             }
             if (config.live().revision() == 0) {
                 notBeforeMillis = clock.millis() + RETRY_MILLIS; // each poll reads the disk now
+                return true;
             }
+            return pending.isPresent();
         } catch (RuntimeException e) {
             failed(String.valueOf(e.getMessage()));
+            return true;
         }
     }
 

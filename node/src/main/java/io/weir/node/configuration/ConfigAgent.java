@@ -1,8 +1,10 @@
 package io.weir.node.configuration;
 
+import io.weir.node.cluster.Members;
+import io.weir.node.cluster.Periodic;
 import io.weir.node.configuration.AgentCommand.Dependencies;
 import io.weir.node.configuration.ConfigAgentTasks.StagedRevision;
-import io.weir.node.support.PeriodicWork;
+import io.weir.node.support.OnDemandTask;
 import io.weir.policy.api.StagingException;
 import io.weir.protocol.cluster.ConfigAgentMessage;
 import io.weir.protocol.cluster.ConfigAgentMessage.OfWriter;
@@ -33,7 +35,10 @@ import org.slf4j.LoggerFactory;
  * command.
  */
 final class ConfigAgent extends AbstractBehavior<AgentCommand> {
-    static final Duration TICK = Duration.ofMillis(300);
+    private static final Duration TICK = Duration.ofMillis(300);
+
+    /** Between the reports of a node that is up to date. The writer requests a report when it needs one. */
+    private static final Duration REPEAT = Duration.ofSeconds(30);
 
     private static final int MAX_REASON = 8_000;
     private static final Logger LOG = LoggerFactory.getLogger(ConfigAgent.class);
@@ -51,6 +56,13 @@ final class ConfigAgent extends AbstractBehavior<AgentCommand> {
     private long candidateRound;
     private long committedRound;
     private boolean working;
+
+    private final OnDemandTask timer;
+
+    /** The writer's reply to the last report left nothing to do. */
+    private boolean settled;
+
+    private long reportedNanos;
     private Optional<OfWriter> next = Optional.empty();
 
     private ConfigAgent(
@@ -63,6 +75,9 @@ final class ConfigAgent extends AbstractBehavior<AgentCommand> {
         this.dependencies = around;
         this.work = work;
         this.store = store;
+        this.timer = Periodic.onDemand(context, "configuration-report", TICK, AgentCommand.Tick.TICK);
+        timer.wakeAfter(Duration.ZERO);
+        Members.onChange(context.getSystem(), timer::wake);
         this.self = context.messageAdapter(ConfigAgentMessage.class, AgentCommand.Wire::new);
         this.live = onDisk.map(RevisionStore.Stored::mark).orElse(ConfigMark.NONE);
         this.documents = new ConfigChunkServer(
@@ -71,11 +86,7 @@ final class ConfigAgent extends AbstractBehavior<AgentCommand> {
 
     static Behavior<AgentCommand> create(
             Dependencies around, ConfigAgentTasks work, RevisionStore store, Optional<RevisionStore.Stored> onDisk) {
-        return Behaviors.setup(context -> Behaviors.withTimers(timers -> {
-            timers.startTimerWithFixedDelay(
-                    AgentCommand.Tick.TICK, Duration.ZERO, PeriodicWork.register("configuration-report", TICK));
-            return new ConfigAgent(context, around, work, store, onDisk);
-        }));
+        return Behaviors.setup(context -> new ConfigAgent(context, around, work, store, onDisk));
     }
 
     @Override
@@ -85,13 +96,29 @@ final class ConfigAgent extends AbstractBehavior<AgentCommand> {
                 .onMessage(AgentCommand.Offer.class, offer -> then(() -> documents.offer(offer)))
                 .onMessage(AgentCommand.Withdraw.class, withdrawn -> then(() -> documents.withdraw(withdrawn)))
                 .onMessage(AgentCommand.Done.class, done -> then(() -> ended(done)))
-                .onMessageEquals(AgentCommand.Tick.TICK, () -> then(this::report))
+                .onMessageEquals(AgentCommand.Tick.TICK, () -> then(this::tick))
                 .build();
     }
 
     private Behavior<AgentCommand> then(Runnable effect) {
         effect.run();
         return this;
+    }
+
+    private void tick() {
+        if (!settled || hasOldWriter() || System.nanoTime() - reportedNanos >= REPEAT.toNanos()) {
+            report();
+        }
+        if (settled && !hasOldWriter()) {
+            timer.wakeAfter(REPEAT.minusNanos(System.nanoTime() - reportedNanos));
+        } else {
+            timer.wake();
+        }
+    }
+
+    /** A writer of release 0.2.0 requests no reports. */
+    private boolean hasOldWriter() {
+        return !Members.of(getContext().getSystem()).allAreQuiet();
     }
 
     private void onMessage(ConfigAgentMessage message) {
@@ -158,6 +185,7 @@ final class ConfigAgent extends AbstractBehavior<AgentCommand> {
                     (nothing, error) -> new AgentCommand.Discarded(error == null ? "" : reason(error)));
         } else if (active == live.number()) {
             dependencies.liveState().caughtUp();
+            settled = dependencies.liveState().ready();
             if (active == 0) {
                 dependencies.proposeInitial().run();
             }
@@ -237,8 +265,12 @@ final class ConfigAgent extends AbstractBehavior<AgentCommand> {
         return taken;
     }
 
+    /** Repeated until the writer confirms that this node is up to date. */
     private void report() {
+        settled = false;
+        timer.wake();
         if (!working) {
+            reportedNanos = System.nanoTime();
             RevisionStore.State state = store.state();
             dependencies
                     .writer()

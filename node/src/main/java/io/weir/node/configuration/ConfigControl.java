@@ -14,7 +14,7 @@ import io.weir.node.cluster.Placement;
 import io.weir.node.cluster.RecentMembers;
 import io.weir.node.cluster.SystemActors;
 import io.weir.node.configuration.ConfigWriter.WriterView;
-import io.weir.node.support.PeriodicWork;
+import io.weir.node.support.OnDemandTask;
 import io.weir.node.support.WatchedFiles;
 import io.weir.node.usage.ClusterUsage;
 import io.weir.protocol.cluster.ConfigAgentMessage;
@@ -55,6 +55,9 @@ import org.slf4j.LoggerFactory;
 
 /** This node's part in replicating the configuration: its agent and its proxy to the writer. */
 public final class ConfigControl implements ConfigService {
+
+    /** The name under which other nodes reach the agent. */
+    static final String SOURCE = "weir-config-source";
     /** Time allowed to decide a change. The proposer gets a reply at most {@link #REPLY_GRACE} later. */
     private static final Duration DECISION_TIMEOUT = Duration.ofSeconds(4);
 
@@ -117,8 +120,8 @@ public final class ConfigControl implements ConfigService {
         ConfigAgentTasks work = new ConfigAgentTasks(system, store, stager, liveState);
         ActorRef<AgentCommand> agent =
                 system.systemActorOf(ConfigAgent.create(around, work, store, onDisk), "weir-config", Props.empty());
-        ActorRef<ConfigAgentMessage> source = system.systemActorOf(
-                SystemActors.forwarding(agent, AgentCommand.Wire::new), "weir-config-source", Props.empty());
+        ActorRef<ConfigAgentMessage> source =
+                system.systemActorOf(SystemActors.forwarding(agent, AgentCommand.Wire::new), SOURCE, Props.empty());
         ConfigControl control = new ConfigControl(system, new Components(liveState, writer, agent, source, work));
         proposer.configControl.complete(control);
         return control;
@@ -126,19 +129,12 @@ public final class ConfigControl implements ConfigService {
 
     /** Starts the automatic rollback of pending changes, and the copying of revisions that this node has missed. */
     public void watch(NodeCalls calls, ClusterUsage usage) {
-        var executor = system.dispatchers().lookup(DispatcherSelector.blocking());
-        Periodic.startBlocking(
-                system,
-                "automatic-rollback",
-                AutomaticRollback.INTERVAL,
-                new AutomaticRollback(this, usage, calls, InstantSource.system())::poll);
-        Periodic.start(
-                system,
-                "history-copy",
-                Duration.ZERO,
-                HistoryCopier.INTERVAL,
-                new HistoryCopier(work.store(), calls, blocking)::poll,
-                executor);
+        AutomaticRollback rollback = new AutomaticRollback(this, usage, calls, InstantSource.system());
+        liveState.onActivate(Periodic.onDemandBlocking(
+                system, "automatic-rollback", AutomaticRollback.INTERVAL, rollback::poll)::wake);
+        HistoryCopier copier = new HistoryCopier(work.store(), calls, blocking);
+        OnDemandTask copying = Periodic.onDemandBlocking(system, "history-copy", HistoryCopier.INTERVAL, copier::poll);
+        liveState.onActivate(() -> copying.wakeAfter(Duration.ZERO));
     }
 
     /** Follows {@code weir.node.document}, if it is set. */
@@ -157,12 +153,8 @@ public final class ConfigControl implements ConfigService {
     private static Behavior<ConfigWriterMessage> writer(LiveConfigState liveState, RecentMembers recent) {
         AtomicLong restarts = new AtomicLong();
         return Behaviors.setup(context -> {
-            Behavior<WriterCommand> inner = Behaviors.setup(own -> Behaviors.withTimers(timers -> {
-                timers.startTimerWithFixedDelay(
-                        WriterCommand.Own.TICK, PeriodicWork.register("configuration-writer", ConfigWriter.TICK));
-                return new ConfigWriter(
-                        own, new WriterView(own.getSystem(), restarts.getAndIncrement()), recent, liveState::hashOf);
-            }));
+            Behavior<WriterCommand> inner = Behaviors.setup(own -> new ConfigWriter(
+                    own, new WriterView(own.getSystem(), restarts.getAndIncrement()), recent, liveState::hashOf));
             ActorRef<WriterCommand> child =
                     context.spawn(Behaviors.supervise(inner).onFailure(SupervisorStrategy.restart()), "writer");
             Members.onChange(context.getSystem(), () -> child.tell(WriterCommand.Own.MEMBERS_CHANGED));

@@ -1,10 +1,13 @@
 package io.weir.node.configuration;
 
 import io.weir.node.cluster.Members;
+import io.weir.node.cluster.Periodic;
 import io.weir.node.cluster.RecentMembers;
+import io.weir.node.cluster.SystemActors;
 import io.weir.node.configuration.ConfigRound.Action;
 import io.weir.node.configuration.ConfigRound.Step;
 import io.weir.node.configuration.ProposalQueue.Waiting;
+import io.weir.node.support.OnDemandTask;
 import io.weir.protocol.cluster.ConfigAgentMessage;
 import io.weir.protocol.cluster.ConfigMark;
 import io.weir.protocol.cluster.ConfigWriterMessage;
@@ -14,6 +17,7 @@ import io.weir.protocol.cluster.ConfigWriterMessage.Report;
 import io.weir.protocol.cluster.ConfigWriterMessage.Verdict;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -32,7 +36,9 @@ import org.apache.pekko.cluster.Member;
  * proposals one at a time through a {@link ConfigRound}. Between rounds it informs members whether they are up to date.
  */
 final class ConfigWriter extends AbstractBehavior<WriterCommand> {
-    static final Duration TICK = Duration.ofMillis(200);
+    private static final Duration TICK = Duration.ofMillis(200);
+
+    private static final long REQUEST_AGAIN_NANOS = Duration.ofSeconds(1).toNanos();
 
     private static final long COLLECT_NANOS = Duration.ofSeconds(5).toNanos();
     private static final long STAGE_NANOS = Duration.ofSeconds(30).toNanos();
@@ -43,6 +49,8 @@ final class ConfigWriter extends AbstractBehavior<WriterCommand> {
     private final RevisionLedger ledger;
     private final ProposalQueue proposals = new ProposalQueue();
     private final long begun = System.nanoTime();
+    private final OnDemandTask timer;
+    private long requestedNanos = begun - REQUEST_AGAIN_NANOS;
     private long rounds;
     private Optional<ConfigRound> running = Optional.empty();
     /** Deadline for all members to stage the candidate. */
@@ -58,6 +66,8 @@ final class ConfigWriter extends AbstractBehavior<WriterCommand> {
         this.ledger = new RevisionLedger(hashes);
         this.view = view;
         this.recent = recent;
+        this.timer = Periodic.onDemand(context, "configuration-writer", TICK, WriterCommand.Own.TICK);
+        timer.wake();
         this.self = context.messageAdapter(ConfigWriterMessage.class, WriterCommand.Wire::new);
     }
 
@@ -72,7 +82,32 @@ final class ConfigWriter extends AbstractBehavior<WriterCommand> {
 
     private Behavior<WriterCommand> then(Runnable effect) {
         effect.run();
+        if (!ledger.recovered()
+                || running.isPresent()
+                || !proposals.isEmpty()
+                || !outdated().isEmpty()) {
+            timer.wake();
+        }
         return this;
+    }
+
+    /** The reachable members that have not reported the live revision. */
+    private List<Member> outdated() {
+        return Members.of(getContext().getSystem()).up().stream()
+                .filter(member -> view.reachable(Members.id(member)))
+                .filter(member -> !ledger.isUpToDate(Members.id(member)))
+                .toList();
+    }
+
+    /** A member that considers itself up to date reports only rarely. */
+    private void requestReports() {
+        if (view.leads() && running.isEmpty() && System.nanoTime() - requestedNanos >= REQUEST_AGAIN_NANOS) {
+            requestedNanos = System.nanoTime();
+            for (Member member : outdated()) {
+                SystemActors.on(getContext().getSystem(), member.address(), ConfigControl.SOURCE)
+                        .tell(new ConfigAgentMessage.Lead(view.epoch()));
+            }
+        }
     }
 
     private void onMessage(ConfigWriterMessage message) {
@@ -257,6 +292,7 @@ final class ConfigWriter extends AbstractBehavior<WriterCommand> {
     private void checkProgress() {
         view.refresh();
         ledger.keepOnly(view.members().keySet());
+        requestReports();
         if (!ledger.recovered()) {
             recoverIfAllReported();
         }

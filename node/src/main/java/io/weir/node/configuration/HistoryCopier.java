@@ -41,11 +41,11 @@ final class HistoryCopier {
         }
     }
 
-    /** Blocks. */
-    void poll() {
+    /** Blocks. Returns whether it has to be repeated. */
+    boolean poll() {
         long live = store.state().live();
         if (live == completed) {
-            return;
+            return false;
         }
         completed = live;
         try {
@@ -58,6 +58,7 @@ final class HistoryCopier {
         } catch (IOException | RuntimeException e) {
             LOG.warn("Earlier revisions could not be stored: {}", e.toString());
         }
+        return completed != live;
     }
 
     private @Nullable ConfigMark copyParent(ConfigMark mark) throws IOException {

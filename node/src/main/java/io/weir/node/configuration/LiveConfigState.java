@@ -2,15 +2,18 @@ package io.weir.node.configuration;
 
 import io.weir.config.parse.Configuration;
 import io.weir.node.admin.ConfigService;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 
 /** This node's live configuration. Readable from any thread, written only by the agent. */
 final class LiveConfigState {
     private volatile ConfigService.Live live = new ConfigService.Live(0, "", Configuration.EMPTY);
     private final Map<Long, String> hashes = new ConcurrentHashMap<>();
     private final Map<String, Configuration> proposed = new ConcurrentHashMap<>();
+    private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     private volatile boolean caughtUp;
     private volatile boolean awaitsInitial;
     private volatile String failure = "";
@@ -28,6 +31,13 @@ final class LiveConfigState {
         live = next;
         failure = "";
         addAncestor(next.revision(), next.hash());
+        listeners.forEach(Runnable::run);
+    }
+
+    /** Runs the listener now and after each activation. */
+    void onActivate(Runnable listener) {
+        listeners.add(listener);
+        listener.run();
     }
 
     /** Caches a local proposal, so that staging it here needs no transfer and no second parse. */

@@ -79,6 +79,10 @@ final class ProposalQueue {
                 .findFirst();
     }
 
+    boolean isEmpty() {
+        return queue.isEmpty();
+    }
+
     private Propose takeFirst() {
         Waiting first = first().orElseThrow();
         queue.remove(first);

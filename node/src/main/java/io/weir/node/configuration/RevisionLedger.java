@@ -51,6 +51,11 @@ final class RevisionLedger {
         return reports.keySet().containsAll(members);
     }
 
+    boolean isUpToDate(String member) {
+        Report report = reports.get(member);
+        return report != null && report.live().same(live) && Recovery.highest(report) >= highest;
+    }
+
     Collection<Report> reports() {
         return reports.values();
     }
