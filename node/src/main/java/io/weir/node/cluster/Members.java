@@ -41,6 +41,8 @@ public final class Members {
     /** A member's name travels as one of its roles. */
     public static final String NAME_ROLE = "name:";
 
+    public static final String ZONE_ROLE = "zone:";
+
     /** The member sends on change and expects the same. Nodes of release 0.2.0 lack it, and need messages at a fixed rate. */
     public static final String QUIET_ROLE = "quiet";
 
@@ -221,15 +223,24 @@ public final class Members {
 
     /** The member's {@code weir.node.name}. */
     public static Optional<String> configuredName(Member member) {
-        return member.getRoles().stream()
-                .filter(role -> role.startsWith(NAME_ROLE))
-                .map(role -> role.substring(NAME_ROLE.length()))
-                .findFirst();
+        return roleValue(member, NAME_ROLE);
     }
 
     /** The configured name, or else {@code host:port}. */
     public static String name(Member member) {
         return configuredName(member).orElseGet(() -> hostPort(member.address()));
+    }
+
+    /** The member's {@code weir.node.zone}; empty if it has none. */
+    public static String zone(Member member) {
+        return roleValue(member, ZONE_ROLE).orElse("");
+    }
+
+    private static Optional<String> roleValue(Member member, String prefix) {
+        return member.getRoles().stream()
+                .filter(role -> role.startsWith(prefix))
+                .map(role -> role.substring(prefix.length()))
+                .findFirst();
     }
 
     public static String hostPort(Address address) {

@@ -194,6 +194,12 @@ public final class DataPlane implements EndpointObservations, Probes {
     }
 
     @Override
+    public void onInFlightChange(Runnable listener) {
+        traffic.forEach(
+                one -> one.loop().events().execute(() -> one.loop().counters().onChange(listener)));
+    }
+
+    @Override
     public void onConsecutiveFailures(Consumer<EndpointStatus> listener) {
         ejectionListeners.add(listener);
     }

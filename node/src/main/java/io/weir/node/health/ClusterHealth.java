@@ -10,7 +10,6 @@ import io.weir.node.state.EndpointObservations;
 import io.weir.node.state.EndpointStatus;
 import io.weir.node.state.Probes;
 import io.weir.node.state.Snapshots;
-import io.weir.node.support.PeriodicWork;
 import io.weir.node.support.ReplicationResult;
 import io.weir.protocol.cluster.HealthMessage;
 import java.util.List;
@@ -35,6 +34,10 @@ import org.apache.pekko.cluster.ddata.LWWMapKey;
 
 /** Cluster-wide endpoint health: starts this node's monitor and exposes its results. */
 public final class ClusterHealth implements HealthService {
+    /** Where other nodes reach the monitor. */
+    static final String WIRE = "weir-health/wire";
+
+    /** Nodes of release 0.2.0 find the monitors by this key. */
     static final ServiceKey<HealthMessage> MONITORS = ServiceKey.create(HealthMessage.class, "weir-health");
 
     /** Nodes of release 0.2.0 send a large report in parts only to these monitors, and truncate it for others. */
@@ -77,21 +80,15 @@ public final class ClusterHealth implements HealthService {
     }
 
     private static Behavior<HealthCommand> monitor(HealthPorts ports, HealthResults healthResults) {
-        return Behaviors.setup(context -> Behaviors.withTimers(timers -> {
-            // An actor of its own: the receptionist cannot watch one actor both as a service and as a subscriber.
+        return Behaviors.setup(context -> {
             ActorRef<HealthMessage> wire =
                     context.spawn(SystemActors.forwarding(context.getSelf(), HealthCommand.Wire::new), "wire");
-            Receptionist receptionist = Receptionist.get(context.getSystem());
-            ActorRef<Receptionist.Listing> peers =
-                    context.messageAdapter(Receptionist.Listing.class, HealthCommand.Peers::new);
-            receptionist.ref().tell(Receptionist.register(PART_MONITORS, wire));
-            receptionist.ref().tell(Receptionist.register(MONITORS, wire));
-            receptionist.ref().tell(Receptionist.subscribe(MONITORS, peers));
-            ActorRef<HealthCommand> self = context.getSelf();
-            Members.onChange(context.getSystem(), () -> self.tell(new HealthCommand.MembersChanged()));
-            timers.startTimerAtFixedRate(HealthCommand.Tick.TICK, PeriodicWork.register("health", HealthMonitor.TICK));
-            return new HealthMonitor(context, ports, healthResults, wire);
-        }));
+            if (Members.of(context.getSystem()).isCore()) {
+                context.getSystem().receptionist().tell(Receptionist.register(PART_MONITORS, wire));
+                context.getSystem().receptionist().tell(Receptionist.register(MONITORS, wire));
+            }
+            return new HealthMonitor(context, ports, healthResults);
+        });
     }
 
     @Override

@@ -8,15 +8,11 @@ import io.weir.protocol.cluster.HealthMessage;
 import java.net.SocketAddress;
 import java.util.List;
 import java.util.Set;
-import org.apache.pekko.actor.typed.receptionist.Receptionist;
 
 /** The protocol of the health monitor. */
 sealed interface HealthCommand {
     /** From another node. */
     record Wire(HealthMessage message) implements HealthCommand {}
-
-    /** The monitors of all nodes. */
-    record Peers(Receptionist.Listing listing) implements HealthCommand {}
 
     /** Membership or reachability changed. */
     record MembersChanged() implements HealthCommand {}
@@ -38,8 +34,12 @@ sealed interface HealthCommand {
         CHANGED
     }
 
-    /** Fires several times a second to start due probes, end ejections and gossip load. */
     enum Tick implements HealthCommand {
-        TICK
+        /** A probe is due, or an ejection ends. */
+        PROBES,
+        /** The requests in flight or the statuses have changed. */
+        LOAD,
+        DIGEST,
+        OLD_NODES
     }
 }

@@ -2,7 +2,10 @@ package io.weir.node.health;
 
 import io.weir.config.model.Upstream.Health;
 import io.weir.node.cluster.Members;
+import io.weir.node.cluster.Periodic;
+import io.weir.node.cluster.SystemActors;
 import io.weir.node.health.ClusterHealth.HealthPorts;
+import io.weir.node.health.HealthCommand.Tick;
 import io.weir.node.health.decide.DrainMode;
 import io.weir.node.health.decide.HealthStatus;
 import io.weir.node.health.decide.HealthView;
@@ -12,9 +15,8 @@ import io.weir.node.state.EndpointStatus;
 import io.weir.node.state.Probes;
 import io.weir.node.state.Snapshot;
 import io.weir.node.state.UpstreamPlan;
+import io.weir.node.support.OnDemandTask;
 import io.weir.protocol.cluster.HealthMessage;
-import io.weir.protocol.cluster.HealthMessage.NodeHealth;
-import io.weir.protocol.cluster.HealthMessage.NodeHealthPart;
 import io.weir.protocol.cluster.HealthMessage.NodeLoad;
 import io.weir.protocol.cluster.HealthMessage.Report;
 import java.net.SocketAddress;
@@ -27,70 +29,78 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Receive;
+import org.apache.pekko.cluster.Member;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One node's health monitor. Probes its assigned endpoints, broadcasts its observations (on change, and every second in
- * case of loss), and applies the status that {@link HealthView} derives from all nodes' reports.
+ * One node's health monitor. Probes its assigned endpoints, shares its observations by {@link HealthGossip},
+ * and applies the status that {@link HealthView} derives from all nodes' reports.
  */
 final class HealthMonitor extends AbstractBehavior<HealthCommand> {
     private static final Logger LOG = LoggerFactory.getLogger(HealthMonitor.class);
 
-    static final Duration TICK = Duration.ofMillis(100);
+    /** Due probes are started together, at most this often. */
+    private static final Duration PROBE_INTERVAL = Duration.ofMillis(100);
 
-    /** In-flight counts are sent every second tick (200 ms). */
-    private static final int LOAD_EVERY_TICKS = 2;
+    private static final Duration LOAD_INTERVAL = Duration.ofMillis(200);
 
-    private static final int REPEAT_EVERY_TICKS = 10;
+    /** Lengthens the interval in large clusters, so that a node sends at most 50 loads a second. */
+    private static final Duration LOAD_INTERVAL_PER_PEER = Duration.ofMillis(20);
+
+    private static final Duration DIGEST_INTERVAL = Duration.ofSeconds(10);
+    private static final Duration OLD_NODES_INTERVAL = Duration.ofSeconds(1);
 
     private final HealthPorts ports;
     private final HealthResults healthResults;
     private final String self;
     private final Map<String, WatchedEndpoint> watched = new TreeMap<>();
-    private final Map<String, NodeHealth> observed = new HashMap<>();
-    private final Map<String, NodeLoad> loads = new HashMap<>();
-    private final HealthReportChunks parts = new HealthReportChunks();
-    private Set<ActorRef<HealthMessage>> peers = Set.of();
-    private final ActorRef<HealthMessage> own;
+    private final HealthGossip gossip;
+    private final OnDemandTask probeTimer;
+    private final OnDemandTask loadTimer;
+    private final OnDemandTask digestTimer;
+    private final OnDemandTask oldNodesTimer;
+    private Map<String, ActorRef<HealthMessage>> peers = Map.of();
     private final EndpointLog log;
-    private Set<String> live;
+    private Set<String> live = Set.of();
+    private Map<String, String> zones = Map.of();
     private Set<String> drained = Set.of();
     private Snapshot snapshot = Snapshot.EMPTY;
-    private Map<String, Report> lastSent = Map.of();
 
     private boolean observationsChanged;
     private boolean concluding;
-    private long version;
-    private long ticks;
+    private long probedNanos = System.nanoTime();
+    private long nextLoadNanos = System.nanoTime();
 
-    HealthMonitor(
-            ActorContext<HealthCommand> context,
-            HealthPorts ports,
-            HealthResults healthResults,
-            ActorRef<HealthMessage> own) {
+    HealthMonitor(ActorContext<HealthCommand> context, HealthPorts ports, HealthResults healthResults) {
         super(context);
         this.ports = ports;
         this.healthResults = healthResults;
-        this.own = own;
+
         this.log = new EndpointLog(healthResults::nameOf, LOG::info, LOG::warn);
-        Members members = Members.of(context.getSystem());
-        this.self = Members.id(members.self());
-        this.live = Members.ids(members.active());
-        // Seed from the wall clock, so that versions keep increasing across restarts.
-        this.version = System.currentTimeMillis() << 20;
+        this.self = Members.id(Members.of(context.getSystem()).self());
+        this.gossip = new HealthGossip(self, ports.nodeName(), this::send);
+        probeTimer = Periodic.onDemand(context, "health-probes", PROBE_INTERVAL, Tick.PROBES);
+        loadTimer = Periodic.onDemand(context, "health-load", LOAD_INTERVAL, Tick.LOAD);
+        digestTimer = Periodic.onDemand(context, "health-digest", DIGEST_INTERVAL, Tick.DIGEST);
+        oldNodesTimer = Periodic.onDemand(context, "health-old-nodes", OLD_NODES_INTERVAL, Tick.OLD_NODES);
+        ports.observations().onInFlightChange(loadTimer::wake);
+        ActorRef<HealthCommand> me = context.getSelf();
+        Members.onChange(context.getSystem(), () -> me.tell(new HealthCommand.MembersChanged()));
+        membersChanged();
     }
 
     @Override
     public Receive<HealthCommand> createReceive() {
         return newReceiveBuilder()
                 .onMessage(HealthCommand.Wire.class, wire -> then(() -> onMessage(wire.message())))
-                .onMessage(HealthCommand.Peers.class, found -> then(() -> onPeers(found)))
                 .onMessage(HealthCommand.MembersChanged.class, changed -> then(this::membersChanged))
                 .onMessage(HealthCommand.SnapshotActivated.class, active -> then(() -> watch(active.snapshot())))
                 .onMessage(HealthCommand.Observed.class, seen -> then(() -> observed(seen.observations())))
@@ -103,7 +113,10 @@ final class HealthMonitor extends AbstractBehavior<HealthCommand> {
                             changed();
                         }))
                 .onMessage(HealthCommand.Changed.class, changed -> then(this::conclude))
-                .onMessage(HealthCommand.Tick.class, tick -> then(this::tick))
+                .onMessageEquals(Tick.PROBES, () -> then(this::startDueProbes))
+                .onMessageEquals(Tick.LOAD, () -> then(this::collectLoad))
+                .onMessageEquals(Tick.DIGEST, () -> then(this::repair))
+                .onMessageEquals(Tick.OLD_NODES, () -> then(this::repeatForOldNodes))
                 .build();
     }
 
@@ -112,47 +125,72 @@ final class HealthMonitor extends AbstractBehavior<HealthCommand> {
         return this;
     }
 
-    private void tick() {
-        long now = System.nanoTime();
-        ticks++;
-        for (WatchedEndpoint endpoint : watched.values()) {
-            if (endpoint.ejectionIsOver(now)) {
-                changing(endpoint, endpoint::endEjection);
-            }
-        }
-        startDueProbes(now);
-        ActorRef<HealthCommand> me = getContext().getSelf();
-        ports.observations().collect(seen -> me.tell(new HealthCommand.Observed(seen)));
-        if (ticks % LOAD_EVERY_TICKS == 0) {
-            broadcastLoad();
-        }
-        if (ticks % REPEAT_EVERY_TICKS == 0) {
-            broadcastHealth();
+    private void send(String member, HealthMessage message) {
+        ActorRef<HealthMessage> peer = peers.get(member);
+        if (peer != null) {
+            peer.tell(message);
         }
     }
 
-    private void startDueProbes(long nowNanos) {
-        ActorRef<HealthCommand> me = getContext().getSelf();
-        for (WatchedEndpoint endpoint : watched.values()) {
-            Health.Active active = endpoint.active().orElse(null);
-            if (active == null) {
-                continue;
-            }
-            if (!endpoint.isEjected() && !endpoint.isProbedBy(self, live, active.probers())) {
-                if (endpoint.isKnown()) {
-                    changing(endpoint, endpoint::stopProbing);
-                } else {
-                    endpoint.stopProbing();
-                }
-            } else if (endpoint.beginProbe(nowNanos)) {
-                SocketAddress address = endpoint.plan().address();
-                ports.probes()
-                        .probe(
-                                endpoint.plan(),
-                                active,
-                                result -> me.tell(new HealthCommand.ProbeEnded(endpoint.key(), address, result)));
-            }
+    private void repair() {
+        gossip.repair();
+        if (!peers.isEmpty()) {
+            digestTimer.wake();
         }
+    }
+
+    private void repeatForOldNodes() {
+        if (gossip.repeatForOldNodes()) {
+            oldNodesTimer.wake();
+        }
+    }
+
+    private void collectLoad() {
+        long now = System.nanoTime();
+        if (now - nextLoadNanos < 0) {
+            loadTimer.wake();
+            return;
+        }
+        nextLoadNanos = now + LOAD_INTERVAL_PER_PEER.toNanos() * peers.size();
+        ActorRef<HealthCommand> me = getContext().getSelf();
+        ports.observations().collect(seen -> me.tell(new HealthCommand.Observed(seen)));
+    }
+
+    private void startDueProbes() {
+        probedNanos = System.nanoTime();
+        for (WatchedEndpoint endpoint : watched.values()) {
+            if (endpoint.ejectionIsOver(probedNanos)) {
+                changing(endpoint, endpoint::endEjection);
+            }
+            endpoint.active().ifPresent(active -> probeIfDue(endpoint, active));
+            schedule(endpoint);
+        }
+    }
+
+    private boolean probes(WatchedEndpoint endpoint) {
+        return endpoint.active()
+                .filter(active -> endpoint.isEjected() || endpoint.isProbedBy(self, live, zones, active.probers()))
+                .isPresent();
+    }
+
+    private void probeIfDue(WatchedEndpoint endpoint, Health.Active active) {
+        if (!probes(endpoint)) {
+            changing(endpoint, endpoint::stopProbing);
+        } else if (endpoint.beginProbe(probedNanos)) {
+            SocketAddress address = endpoint.plan().address();
+            ActorRef<HealthCommand> me = getContext().getSelf();
+            ports.probes()
+                    .probe(
+                            endpoint.plan(),
+                            active,
+                            result -> me.tell(new HealthCommand.ProbeEnded(endpoint.key(), address, result)));
+        }
+    }
+
+    private void schedule(WatchedEndpoint endpoint) {
+        endpoint.nextDue(probes(endpoint))
+                .ifPresent(due -> probeTimer.wakeAfter(Duration.ofNanos(
+                        Math.max(due - probedNanos, PROBE_INTERVAL.toNanos()) - (System.nanoTime() - probedNanos))));
     }
 
     private void probed(HealthCommand.ProbeEnded ended) {
@@ -160,6 +198,10 @@ final class HealthMonitor extends AbstractBehavior<HealthCommand> {
         if (endpoint != null && endpoint.plan().address().equals(ended.address())) {
             Probes.Result result = ended.result();
             changing(endpoint, () -> endpoint.probed(result.healthy(), result.reason()));
+            if (!probes(endpoint)) {
+                changing(endpoint, endpoint::stopProbing);
+            }
+            schedule(endpoint);
         }
     }
 
@@ -193,6 +235,7 @@ final class HealthMonitor extends AbstractBehavior<HealthCommand> {
         WatchedEndpoint endpoint = watched.get(HealthView.key(status.upstream(), status.endpoint()));
         if (endpoint != null) {
             changing(endpoint, () -> endpoint.eject(System.nanoTime()));
+            schedule(endpoint);
         }
     }
 
@@ -204,45 +247,41 @@ final class HealthMonitor extends AbstractBehavior<HealthCommand> {
                 endpoint.setInFlight(observation.inFlight());
             }
         });
+        broadcastLoad();
     }
 
     private void onMessage(HealthMessage message) {
-        if (message instanceof NodeHealth health) {
-            onMessage(health);
-        } else if (message instanceof NodeHealthPart part && isNew(part.node(), part.version())) {
-            parts.add(part).ifPresent(this::onMessage);
-        } else if (message instanceof NodeLoad load && !load.node().equals(self)) {
-            loads.put(load.node(), load);
+        if (gossip.onMessage(message)) {
+            changed();
+        } else if (message instanceof NodeLoad) {
             applyLoads();
         }
     }
 
-    private void onMessage(NodeHealth health) {
-        if (isNew(health.node(), health.version())) {
-            observed.put(health.node(), health);
-            changed();
-        }
-    }
-
-    private boolean isNew(String node, long newer) {
-        NodeHealth known = observed.get(node);
-        return !node.equals(self) && (known == null || known.version() < newer);
-    }
-
-    private void onPeers(HealthCommand.Peers found) {
-        peers = new HashSet<>(found.listing().getServiceInstances(ClusterHealth.MONITORS));
-        peers.remove(own);
-        broadcastHealth();
-    }
-
     private void membersChanged() {
-        Members view = Members.of(getContext().getSystem());
+        ActorSystem<?> system = getContext().getSystem();
+        Members view = Members.of(system);
         // A node that is leaving or down may be the last one that serves, and then probes by itself.
         live = view.active().isEmpty() ? Set.of(self) : Members.ids(view.active());
-        Set<String> members = Members.ids(view.all());
-        observed.keySet().retainAll(members);
-        parts.retain(members);
-        loads.keySet().retainAll(live);
+        // All nodes must choose the same probers, and those of release 0.2.0 ignore zones.
+        zones = view.allAreQuiet()
+                ? view.active().stream().collect(Collectors.toMap(Members::id, Members::zone))
+                : Map.of();
+        Map<String, HealthGossip.Peer> reachable = new HashMap<>();
+        Map<String, ActorRef<HealthMessage>> wires = new HashMap<>();
+        for (Member member : view.serving()) {
+            if (view.isReachable(member) && !view.isSelf(member)) {
+                reachable.put(
+                        Members.id(member),
+                        new HealthGossip.Peer(Members.isCore(member), member.hasRole(Members.QUIET_ROLE)));
+                wires.put(Members.id(member), SystemActors.on(system, member.address(), ClusterHealth.WIRE));
+            }
+        }
+        peers = wires;
+        gossip.onMembers(Members.ids(view.all()), reachable);
+        probeTimer.wake();
+        digestTimer.wake();
+        oldNodesTimer.wake();
         applyLoads();
         changed();
     }
@@ -266,7 +305,8 @@ final class HealthMonitor extends AbstractBehavior<HealthCommand> {
             }
         }
         removeAllBut(current, added);
-        startDueProbes(now);
+        startDueProbes();
+        applyLoads();
         observationsChanged = true;
         changed();
     }
@@ -303,12 +343,7 @@ final class HealthMonitor extends AbstractBehavior<HealthCommand> {
                 now.put(key, report);
             }
         });
-        if (!now.equals(lastSent)) {
-            lastSent = now;
-            version++;
-            observed.put(self, new NodeHealth(self, version, now));
-            broadcastHealth();
-        }
+        gossip.publish(now);
     }
 
     private void broadcastLoad() {
@@ -318,18 +353,16 @@ final class HealthMonitor extends AbstractBehavior<HealthCommand> {
                 inFlight.put(key, endpoint.inFlight());
             }
         });
-        NodeLoad load = new NodeLoad(self, ports.nodeName(), healthResults.viewHash(), inFlight);
-        loads.put(self, load);
-        HealthMessage message = HealthReportChunks.truncate(load);
-        peers.forEach(peer -> peer.tell(message));
+        gossip.publishLoad(healthResults.viewHash(), inFlight);
         applyLoads();
     }
 
     private void applyLoads() {
-        healthResults.loads(loads.values());
+        List<NodeLoad> loads = gossip.loads();
+        healthResults.loads(loads);
         watched.forEach((key, endpoint) -> {
             int elsewhere = 0;
-            for (NodeLoad load : loads.values()) {
+            for (NodeLoad load : loads) {
                 elsewhere += load.node().equals(self) ? 0 : load.inFlight().getOrDefault(key, 0);
             }
             endpoint.plan().status().setRemoteInFlight(elsewhere);
@@ -337,7 +370,7 @@ final class HealthMonitor extends AbstractBehavior<HealthCommand> {
     }
 
     private void updateStatus() {
-        HealthView view = new HealthView(observed, live, drainedIds());
+        HealthView view = new HealthView(gossip.reports(), live, zones, drainedIds());
         Map<String, HealthStatus> verdicts = new TreeMap<>();
         for (UpstreamPlan upstream : snapshot.upstreams().values()) {
             List<String> endpoints =
@@ -363,7 +396,8 @@ final class HealthMonitor extends AbstractBehavior<HealthCommand> {
         });
         closeConnections(verdicts);
         watched.forEach((key, endpoint) -> endpoint.setStatus(verdicts.getOrDefault(key, endpoint.status())));
-        healthResults.verdicts(snapshot, verdicts, live);
+        healthResults.verdicts(snapshot, verdicts, view);
+        loadTimer.wake();
         log.update(verdicts, System.nanoTime());
     }
 
@@ -426,12 +460,5 @@ final class HealthMonitor extends AbstractBehavior<HealthCommand> {
         status.setHasPassed(verdict.hasPassed());
         status.setDraining(verdict.draining());
         status.setMovesSessions(moves);
-    }
-
-    private void broadcastHealth() {
-        NodeHealth health = new NodeHealth(self, version, lastSent);
-        List<NodeHealthPart> all = HealthReportChunks.of(health);
-        List<? extends HealthMessage> messages = all.size() == 1 ? List.of(health) : all;
-        peers.forEach(peer -> messages.forEach(peer::tell));
     }
 }

@@ -13,8 +13,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Splits a node's health report into message-sized parts and reassembles them. A lost part delays only one version,
- * since all parts are resent every second. Owned by one monitor.
+ * Splits a node's health report into message-sized parts and reassembles them. After a lost part, the next
+ * digest causes all parts to be sent again. Owned by one monitor.
  */
 final class HealthReportChunks {
     private final Map<String, Pending> pending = new HashMap<>();
@@ -41,7 +41,7 @@ final class HealthReportChunks {
                 MessageParts.first(sorted, entry -> MessageParts.bytes(entry.getKey()));
         return first.size() == sorted.size()
                 ? load
-                : new NodeLoad(load.node(), load.name(), load.viewHash(), endpoints(first));
+                : new NodeLoad(load.node(), load.name(), load.viewHash(), endpoints(first), load.version());
     }
 
     private static int textBytes(Map.Entry<String, Report> entry) {

@@ -28,14 +28,15 @@ final class HealthResults {
     /** Extracts the address from {@code UniqueAddress(pekko://weir@10.0.0.1:7400,123)}. */
     private static final Pattern ADDRESS = Pattern.compile("^.*@([^,]*),.*$");
 
-    private volatile Judged judged = new Judged(Snapshot.EMPTY, Map.of(), Set.of(), HealthView.hash(Map.of()));
+    private volatile Judged judged = new Judged(
+            Snapshot.EMPTY, Map.of(), new HealthView(Map.of(), Set.of(), Set.of()), HealthView.hash(Map.of()));
     private volatile Map<String, NodeLoad> loadByNode = Map.of();
     private volatile Map<String, Instant> downSince = Map.of();
 
-    private record Judged(Snapshot snapshot, Map<String, HealthStatus> verdicts, Set<String> live, String hash) {}
+    private record Judged(Snapshot snapshot, Map<String, HealthStatus> verdicts, HealthView view, String hash) {}
 
-    void verdicts(Snapshot snapshot, Map<String, HealthStatus> verdicts, Set<String> live) {
-        judged = new Judged(snapshot, Map.copyOf(verdicts), Set.copyOf(live), HealthView.hash(verdicts));
+    void verdicts(Snapshot snapshot, Map<String, HealthStatus> verdicts, HealthView view) {
+        judged = new Judged(snapshot, Map.copyOf(verdicts), view, HealthView.hash(verdicts));
         Instant now = Instant.now().truncatedTo(ChronoUnit.SECONDS);
         downSince = verdicts.entrySet().stream()
                 .filter(entry -> !entry.getValue().usable())
@@ -120,7 +121,9 @@ final class HealthResults {
         HealthStatus verdict = now.verdicts().getOrDefault(key, plan.isNew() ? HealthStatus.NEW : HealthStatus.HEALTHY);
         int probers =
                 upstream.model().health().active().map(Health.Active::probers).orElse(0);
-        List<String> names = HealthView.chooseProbers(key, now.live(), probers).stream()
+        List<String> names = HealthView.chooseProbers(
+                        key, now.view().live(), now.view().zones(), probers)
+                .stream()
                 .map(this::nameOf)
                 .toList();
         int inFlight = 0;

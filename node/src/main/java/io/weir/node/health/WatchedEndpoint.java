@@ -8,7 +8,9 @@ import io.weir.node.state.EndpointPlan;
 import io.weir.protocol.cluster.HealthMessage.Probed;
 import io.weir.protocol.cluster.HealthMessage.Report;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 
 /** An endpoint's state from this node's own probes and traffic. Confined to the health monitor. */
@@ -78,11 +80,11 @@ final class WatchedEndpoint {
      *     slow for ten thousand endpoints
      */
     @SuppressWarnings("ReferenceEquality")
-    boolean isProbedBy(String self, Set<String> live, int probers) {
+    boolean isProbedBy(String self, Set<String> live, Map<String, String> zones, int probers) {
         if (live != chosenOf || probers != chosenProbers) {
             chosenOf = live;
             chosenProbers = probers;
-            chosen = HealthView.chooseProbers(key, live, probers).contains(self);
+            chosen = HealthView.chooseProbers(key, live, zones, probers).contains(self);
         }
         return chosen;
     }
@@ -117,9 +119,12 @@ final class WatchedEndpoint {
         return ejected;
     }
 
-    /** Whether probes have determined a state yet. */
-    boolean isKnown() {
-        return history.state() != ProbeHistory.State.UNKNOWN;
+    /** When the next probe or the end of the ejection is due. Empty while a probe runs and there is no ejection. */
+    OptionalLong nextDue(boolean probes) {
+        if (probes && !probing && (!ejected || nextProbeNanos - ejectedUntilNanos < 0)) {
+            return OptionalLong.of(nextProbeNanos);
+        }
+        return ejected ? OptionalLong.of(ejectedUntilNanos) : OptionalLong.empty();
     }
 
     /** Clears the history when another member takes over, so that it is not stale if probing returns here. */

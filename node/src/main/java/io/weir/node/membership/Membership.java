@@ -128,6 +128,7 @@ public final class Membership {
     private static Config withOwn(NodeSettings settings, DurableDataAge durable, Config pekko) {
         List<String> roles = new ArrayList<>(pekko.getStringList("pekko.cluster.roles"));
         roles.add(Members.NAME_ROLE + settings.name());
+        roles.add(Members.ZONE_ROLE + settings.zone());
         roles.addAll(CAPABILITIES);
         roles.add(durable.role());
         Duration drainBound = settings.shutdownGrace().plusSeconds(1);

@@ -3,10 +3,13 @@ package io.weir.node.state;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** Passive health observations, which the control plane collects from the loops periodically. */
+/** Passive health observations, which the control plane collects from the loops. */
 public interface EndpointObservations {
     /** Calls {@code sink} once, on any thread, with the observations since the last call. */
     void collect(Consumer<List<EndpointObservation>> sink);
+
+    /** Calls {@code listener} on a loop at the first change of its requests in flight after each collection. */
+    void onInFlightChange(Runnable listener);
 
     /** Calls {@code listener} on a loop as soon as an endpoint reaches its consecutive-failure threshold. */
     void onConsecutiveFailures(Consumer<EndpointStatus> listener);

@@ -93,6 +93,14 @@ class ClusterHealthTest {
         try (InProcessCluster cluster = InProcessCluster.of(2, directory)) {
             List<Node> nodes = List.of(new Node(cluster, 0), new Node(cluster, 1));
             awaitUsable(nodes, Set.of("127.0.0.1:1", "127.0.0.1:2", "127.0.0.1:3"));
+            for (int count : new int[] {7, 0}) {
+                nodes.get(0).inFlight = count;
+                nodes.get(0).inFlightChanged.run();
+                Await.until(
+                        () -> count + " in flight",
+                        () -> nodes.get(1).status("127.0.0.1:1").remoteInFlight() == count);
+            }
+
             nodes.get(0).fail("127.0.0.1:1");
             awaitUsable(nodes, Set.of("127.0.0.1:2", "127.0.0.1:3"));
             awaitUsable(nodes, Set.of("127.0.0.1:1", "127.0.0.1:2", "127.0.0.1:3"));
@@ -187,6 +195,8 @@ class ClusterHealthTest {
         private final EndpointStatuses statuses = new EndpointStatuses();
         private final ClusterHealth health;
         private final int many;
+        private volatile int inFlight;
+        private volatile Runnable inFlightChanged = () -> {};
         private final List<String> returned = new CopyOnWriteArrayList<>();
         private volatile Consumer<EndpointStatus> failures = endpoint -> {};
 
@@ -212,7 +222,12 @@ class ClusterHealthTest {
             EndpointObservations observations = new EndpointObservations() {
                 @Override
                 public void collect(Consumer<List<EndpointObservation>> sink) {
-                    sink.accept(List.of());
+                    sink.accept(List.of(new EndpointObservation(status("127.0.0.1:1"), inFlight, 0, 0, 0)));
+                }
+
+                @Override
+                public void onInFlightChange(Runnable listener) {
+                    inFlightChanged = listener;
                 }
 
                 @Override

@@ -9,7 +9,8 @@ import java.util.Map;
 @JsonSubTypes({
     @JsonSubTypes.Type(value = HealthMessage.NodeHealth.class, name = "health"),
     @JsonSubTypes.Type(value = HealthMessage.NodeHealthPart.class, name = "health-part"),
-    @JsonSubTypes.Type(value = HealthMessage.NodeLoad.class, name = "load")
+    @JsonSubTypes.Type(value = HealthMessage.NodeLoad.class, name = "load"),
+    @JsonSubTypes.Type(value = HealthMessage.Digest.class, name = "digest")
 })
 public sealed interface HealthMessage extends ClusterMessage {
     /**
@@ -46,12 +47,23 @@ public sealed interface HealthMessage extends ClusterMessage {
     }
 
     /**
-     * Sent several times a second.
+     * Sent when it changes.
      *
      * @param name the node's name
      * @param viewHash a hash of this node's health statuses; equal hashes mean agreement
      * @param inFlight active exchanges by endpoint, omitting zeros
+     * @param version the highest wins; always 0 from release 0.2.0
      */
-    record NodeLoad(String node, String name, String viewHash, Map<String, Integer> inFlight)
+    record NodeLoad(String node, String name, String viewHash, Map<String, Integer> inFlight, long version)
             implements HealthMessage {}
+
+    /**
+     * The versions that {@code node} has of some nodes. The receiver sends what it has newer.
+     *
+     * @param reply if so, the receiver sends no digest of its own
+     */
+    record Digest(String node, Map<String, Versions> versions, boolean reply) implements HealthMessage {}
+
+    /** 0 for none. */
+    record Versions(long health, long load) {}
 }

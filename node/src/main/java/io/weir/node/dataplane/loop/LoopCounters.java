@@ -16,6 +16,22 @@ public final class LoopCounters implements LoopLoad {
     private long[] successes = new long[0];
     private long[] failures = new long[0];
     private int[] consecutiveFailures = new int[0];
+    private Runnable listener = () -> {};
+    private boolean changed;
+
+    /** The listener is called now, and at the first change of the requests in flight after each {@link #collect}. */
+    public void onChange(Runnable next) {
+        listener = next;
+        next.run();
+    }
+
+    private void addInFlight(int slot, int delta) {
+        inFlight[slot] += delta;
+        if (!changed) {
+            changed = true;
+            listener.run();
+        }
+    }
 
     @Override
     public int inFlight(EndpointStatus endpoint) {
@@ -29,12 +45,12 @@ public final class LoopCounters implements LoopLoad {
             grow(slot);
         }
         endpoints[slot] = endpoint;
-        inFlight[slot]++;
+        addInFlight(slot, 1);
     }
 
     /** Ends an exchange without an outcome, as when the client disconnects. */
     public void ended(EndpointStatus endpoint) {
-        inFlight[endpoint.slot()]--;
+        addInFlight(endpoint.slot(), -1);
     }
 
     /** Records a success for a tunnel, which stays in flight. */
@@ -59,7 +75,7 @@ public final class LoopCounters implements LoopLoad {
     /** Calls {@code ejected} each time the consecutive failures reach the upstream's threshold. */
     public void failed(EndpointPlan endpoint, int maxInARow, Consumer<EndpointStatus> ejected) {
         int slot = endpoint.status().slot();
-        inFlight[slot]--;
+        addInFlight(slot, -1);
         failures[slot]++;
         consecutiveFailures[slot]++;
         if (maxInARow > 0 && consecutiveFailures[slot] % maxInARow == 0) {
@@ -78,6 +94,7 @@ public final class LoopCounters implements LoopLoad {
 
     /** Adds each endpoint's counts to {@code sink} and resets successes and failures. */
     public void collect(List<EndpointObservation> sink) {
+        changed = false;
         for (int slot = 0; slot < endpoints.length; slot++) {
             EndpointStatus endpoint = endpoints[slot];
             if (endpoint != null) {

@@ -7,6 +7,8 @@ import io.weir.protocol.cluster.HealthMessage.Report;
 import io.weir.protocol.hash.Rendezvous;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -19,12 +21,20 @@ import java.util.function.Function;
  *
  * @param observed each member's newest report; those of departed members are ignored
  * @param live members that are up and reachable
+ * @param zones of the live members; one without an entry has the empty zone
  * @param drained drained endpoint keys, each with its {@link DrainMode#moveKey} if sessions should move
  */
-public record HealthView(Map<String, NodeHealth> observed, Set<String> live, Set<String> drained) {
+public record HealthView(
+        Map<String, NodeHealth> observed, Set<String> live, Map<String, String> zones, Set<String> drained) {
+
+    public HealthView(Map<String, NodeHealth> observed, Set<String> live, Set<String> drained) {
+        this(observed, live, Map.of(), drained);
+    }
+
     public HealthView {
         observed = Map.copyOf(observed);
         live = Set.copyOf(live);
+        zones = Map.copyOf(zones);
         drained = Set.copyOf(drained);
     }
 
@@ -69,7 +79,8 @@ public record HealthView(Map<String, NodeHealth> observed, Set<String> live, Set
                     ejections.add(new Ejection(member, Long.MAX_VALUE, "consecutive failures in traffic"));
                 }
             }
-            views.add(new EndpointView(endpoint, chooseProbers(key, live, probers), reports, ejections, drain(key)));
+            views.add(new EndpointView(
+                    endpoint, chooseProbers(key, live, zones, probers), reports, ejections, drain(key)));
         }
         return HealthStatus.ofUpstream(views, tiered, previous);
     }
@@ -107,15 +118,23 @@ public record HealthView(Map<String, NodeHealth> observed, Set<String> live, Set
 
     /**
      * Assigns each endpoint to its {@code k} highest-ranking live nodes, so that probe cost does not grow with the
-     * cluster. Returns up to {@code k} probers, the same on all nodes with the same members.
+     * cluster. Returns up to {@code k} probers, the same on all nodes with the same members. No zone gets a
+     * second prober before each has one, so that the probers of one zone cannot outvote the others.
      *
      * @param endpointKey {@code upstream/endpoint}
      * @param members names of the live nodes, in any order
      */
-    public static List<String> chooseProbers(String endpointKey, Collection<String> members, int k) {
+    public static List<String> chooseProbers(
+            String endpointKey, Collection<String> members, Map<String, String> zones, int k) {
         long key = Rendezvous.hash(endpointKey);
         List<String> distinct = members.stream().distinct().toList();
-        return Rendezvous.ranking(distinct, member -> Rendezvous.rank(Rendezvous.hash(member), key)).stream()
+        Map<String, Integer> perZone = new HashMap<>();
+        Map<String, Integer> placeInZone = new HashMap<>();
+        List<String> ranking = Rendezvous.ranking(distinct, member -> Rendezvous.rank(Rendezvous.hash(member), key));
+        ranking.forEach(
+                member -> placeInZone.put(member, perZone.merge(zones.getOrDefault(member, ""), 1, Integer::sum)));
+        return ranking.stream()
+                .sorted(Comparator.comparingInt(member -> placeInZone.getOrDefault(member, 0)))
                 .limit(k)
                 .toList();
     }

@@ -151,7 +151,7 @@ final class HealthStatusTest {
         }
         return new EndpointView(
                 name,
-                HealthView.chooseProbers(name, NODES, 3),
+                HealthView.chooseProbers(name, NODES, Map.of(), 3),
                 reports,
                 ejections,
                 random.nextBoolean() ? DrainMode.SESSIONS_MOVE : DrainMode.NO);

@@ -26,13 +26,23 @@ final class ProberSelectionTest {
     void everyNodeChoosesTheSameWhateverTheOrderItKnowsThemIn() {
         Random random = new Random(1);
         for (int i = 0; i < ENDPOINTS; i++) {
-            List<String> chosen = HealthView.chooseProbers("orders/10.1.0." + i, members, PROBERS);
+            List<String> chosen = HealthView.chooseProbers("orders/10.1.0." + i, members, Map.of(), PROBERS);
             List<String> shuffled = new ArrayList<>(members);
             shuffled.addAll(members);
             Collections.shuffle(shuffled, random);
             assertThat(chosen).hasSize(PROBERS).doesNotHaveDuplicates();
-            assertThat(HealthView.chooseProbers("orders/10.1.0." + i, shuffled, PROBERS))
+            assertThat(HealthView.chooseProbers("orders/10.1.0." + i, shuffled, Map.of(), PROBERS))
                     .isEqualTo(chosen);
+        }
+    }
+
+    @Test
+    void eachZoneHasAProberBeforeOneHasTwo() {
+        Map<String, String> zones = Map.of(members.get(0), "a", members.get(1), "b");
+        for (int i = 0; i < ENDPOINTS; i++) {
+            assertThat(HealthView.chooseProbers("orders/10.1.0." + i, members, zones, PROBERS))
+                    .hasSize(PROBERS)
+                    .contains(members.get(0), members.get(1));
         }
     }
 
@@ -40,7 +50,7 @@ final class ProberSelectionTest {
     void theWorkIsSharedEvenly() {
         Map<String, Integer> work = new HashMap<>();
         for (int i = 0; i < ENDPOINTS; i++) {
-            HealthView.chooseProbers("orders/10.1.0." + i, members, PROBERS)
+            HealthView.chooseProbers("orders/10.1.0." + i, members, Map.of(), PROBERS)
                     .forEach(member -> work.merge(member, 1, Integer::sum));
         }
         assertThat(work).hasSize(members.size());
@@ -52,8 +62,9 @@ final class ProberSelectionTest {
     void whenAMemberGoesOnlyItsOwnWorkMoves() {
         List<String> left = members.subList(1, members.size());
         for (int i = 0; i < ENDPOINTS; i++) {
-            List<String> before = new ArrayList<>(HealthView.chooseProbers("orders/10.1.0." + i, members, PROBERS));
-            List<String> after = HealthView.chooseProbers("orders/10.1.0." + i, left, PROBERS);
+            List<String> before =
+                    new ArrayList<>(HealthView.chooseProbers("orders/10.1.0." + i, members, Map.of(), PROBERS));
+            List<String> after = HealthView.chooseProbers("orders/10.1.0." + i, left, Map.of(), PROBERS);
             before.remove(members.get(0));
             assertThat(after).containsAll(before);
         }
@@ -61,9 +72,10 @@ final class ProberSelectionTest {
 
     @Test
     void whereThereAreFewerAllOfThemProbe() {
-        assertThat(HealthView.chooseProbers("e", List.of("b", "a"), PROBERS)).containsExactlyInAnyOrder("a", "b");
-        assertThat(HealthView.chooseProbers("e", List.of(), PROBERS)).isEmpty();
-        assertThat(HealthView.chooseProbers("e", members, 0))
+        assertThat(HealthView.chooseProbers("e", List.of("b", "a"), Map.of(), PROBERS))
+                .containsExactlyInAnyOrder("a", "b");
+        assertThat(HealthView.chooseProbers("e", List.of(), Map.of(), PROBERS)).isEmpty();
+        assertThat(HealthView.chooseProbers("e", members, Map.of(), 0))
                 .as("there are no active checks")
                 .isEmpty();
     }

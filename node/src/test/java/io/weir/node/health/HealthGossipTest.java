@@ -1,0 +1,116 @@
+package io.weir.node.health;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.weir.protocol.cluster.HealthMessage;
+import io.weir.protocol.cluster.HealthMessage.Probed;
+import io.weir.protocol.cluster.HealthMessage.Report;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Random;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class HealthGossipTest {
+
+    private record Sent(String to, HealthMessage message) {}
+
+    private final Map<String, HealthGossip> nodes = new TreeMap<>();
+    private final List<Sent> underWay = new ArrayList<>();
+    private Random random = new Random(0);
+
+    private void start(int cores, int edges) {
+        for (int i = 0; i < cores + edges; i++) {
+            String name = (i < cores ? "core-" : "edge-") + i;
+            nodes.put(name, new HealthGossip(name, name, (to, message) -> underWay.add(new Sent(to, message))));
+        }
+        nodes.forEach((name, node) -> {
+            Map<String, HealthGossip.Peer> peers = new HashMap<>();
+            nodes.keySet().forEach(other -> peers.put(other, new HealthGossip.Peer(other.startsWith("core"), true)));
+            peers.remove(name);
+            node.onMembers(nodes.keySet(), peers);
+        });
+    }
+
+    /** In any order. Returns what was sent. */
+    private List<Sent> deliver(double loss) {
+        List<Sent> all = new ArrayList<>();
+        while (!underWay.isEmpty()) {
+            Sent sent = underWay.remove(random.nextInt(underWay.size()));
+            all.add(sent);
+            if (random.nextDouble() >= loss) {
+                Objects.requireNonNull(nodes.get(sent.to())).onMessage(sent.message());
+            }
+        }
+        return all;
+    }
+
+    private void change(int round) {
+        for (HealthGossip node : nodes.values()) {
+            node.publish(Map.of("u/e:1", new Report(Probed.DOWN, "round " + round, false)));
+            node.publishLoad("hash", Map.of("u/e:1", round + 1));
+        }
+    }
+
+    private void assertAgreement() {
+        HealthGossip first = nodes.values().iterator().next();
+        assertThat(first.reports()).hasSameSizeAs(nodes);
+        assertThat(first.loads()).hasSize(nodes.size());
+        for (HealthGossip node : nodes.values()) {
+            assertThat(node.reports()).isEqualTo(first.reports());
+            assertThat(node.loads()).containsExactlyInAnyOrderElementsOf(first.loads());
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {3, 22})
+    void anIdleNodeSendsOneDigestToOneCoreNode(int edges) {
+        start(3, edges);
+        deliver(0);
+        assertAgreement();
+        change(1);
+        deliver(0);
+        assertAgreement();
+
+        change(1);
+        nodes.values().forEach(HealthGossip::repair);
+        nodes.values().forEach(HealthGossip::repeatForOldNodes);
+        assertThat(deliver(0)).hasSize(nodes.size()).allMatch(sent -> sent.to().startsWith("core"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3, 4, 5})
+    void digestsRepairLosses(int seed) {
+        random = new Random(seed);
+        start(1 + seed % 3, 12);
+        for (int round = 0; round < 3; round++) {
+            change(round);
+            deliver(0.5);
+        }
+        for (int round = 0; round < 4; round++) {
+            nodes.values().forEach(HealthGossip::repair);
+            deliver(0);
+        }
+        assertAgreement();
+    }
+
+    @Test
+    void anOldNodeGetsRepetitionsAndNoDigest() {
+        start(1, 0);
+        HealthGossip node = nodes.values().iterator().next();
+        node.onMembers(nodes.keySet(), Map.of("old", new HealthGossip.Peer(true, false)));
+        node.repair();
+        assertThat(node.repeatForOldNodes()).isTrue();
+        assertThat(underWay).hasSize(4).noneMatch(sent -> sent.message() instanceof HealthMessage.Digest);
+
+        for (int count : new int[] {5, 2}) {
+            node.onMessage(new HealthMessage.NodeLoad("old", "old", "", Map.of("u/e:1", count), 0));
+            assertThat(node.loads()).anyMatch(load -> load.inFlight().equals(Map.of("u/e:1", count)));
+        }
+    }
+}
