@@ -17,7 +17,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The state of all rules, on a majority of the nodes. A node accepts each version only once, so of two nodes that change the same version, at most one succeeds. Thread-safe, never blocks. */
+/** The state of all rules, on a majority of the core nodes. A node accepts each version only once, so of two nodes that change the same version, at most one succeeds. Thread-safe, never blocks. */
 final class AlertRegister implements AutoCloseable {
     private static final NodeCalls.Topic<Long, Reply> READ =
             new NodeCalls.Topic<>("alerts-read", Long.class, Reply.class);
@@ -35,8 +35,11 @@ final class AlertRegister implements AutoCloseable {
     /** @param newer null unless it is newer than the caller's */
     record Reply(Candidate candidate, @Nullable Ledger newer) {}
 
-    /** @param decider empty without a majority */
-    record View(Ledger ledger, boolean majority, Optional<Candidate> decider) {}
+    /**
+     * @param complete every core node that is reachable has replied and could decide
+     * @param decider empty without a majority
+     */
+    record View(Ledger ledger, boolean majority, boolean complete, Optional<Candidate> decider) {}
 
     private final Worker disk = new Worker("weir-alerts-disk");
     private final Path file;
@@ -68,13 +71,22 @@ final class AlertRegister implements AutoCloseable {
                 .exceptionally(failure -> failure.getCause() instanceof IOException);
     }
 
+    private <Q, R> CompletionStage<NodeCalls.Replies<R>> callCores(NodeCalls.Topic<Q, R> topic, Q request) {
+        return calls.gather(calls.cores(), node -> calls.call(node, topic, request, TIMEOUT));
+    }
+
+    /** This node's copy, which may be outdated. */
+    Ledger ledger() {
+        return ledger;
+    }
+
     boolean isEmpty() {
         return ledger.rules().isEmpty();
     }
 
     /** Of the nodes with the latest configuration and its secrets, the one that has run longest decides: it has the most complete figures. */
     CompletionStage<View> read() {
-        return calls.callAll(READ, ledger.version(), TIMEOUT).thenCompose(replies -> {
+        return callCores(READ, ledger.version()).thenCompose(replies -> {
             Collection<Reply> all = replies.byNode().values();
             boolean majority = all.size() > replies.missing().size();
             Optional<Candidate> decider = all.stream()
@@ -88,13 +100,22 @@ final class AlertRegister implements AutoCloseable {
                     .flatMap(reply -> Stream.ofNullable(reply.newer()))
                     .max(Comparator.comparingLong(Ledger::version))
                     .orElse(ledger);
-            return accept(newest).thenApply(accepted -> new View(ledger, majority, decider));
+            long candidates = all.stream()
+                    .filter(reply -> reply.candidate().revision() > 0)
+                    .count();
+            boolean complete = candidates
+                    == calls.nodes().stream()
+                            .filter(node -> node.core() && node.reachable())
+                            .count();
+            return calls.isCore()
+                    ? accept(newest).thenApply(accepted -> new View(ledger, majority, complete, decider))
+                    : CompletableFuture.completedFuture(new View(newest, majority, complete, decider));
         });
     }
 
     /** Whether a majority has accepted the successor of {@code base}. If not, it may still take effect. */
     CompletionStage<Boolean> write(Ledger base, Map<String, AlertState> rules) {
-        return calls.callAll(WRITE, RecordFiles.encode(new Ledger(base.version() + 1, rules)), TIMEOUT)
+        return callCores(WRITE, RecordFiles.encode(new Ledger(base.version() + 1, rules)))
                 .thenApply(replies -> 2 * Collections.frequency(replies.byNode().values(), true)
                         > replies.byNode().size() + replies.missing().size());
     }

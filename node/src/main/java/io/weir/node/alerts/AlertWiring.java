@@ -36,6 +36,7 @@ public final class AlertWiring {
     private final Path folder;
     private final Membership membership;
     private final NodeCalls calls;
+    private final Snapshots snapshots;
     private final Telemetry telemetry;
     private final ClusterErrors errors;
     private final AlertSender sender;
@@ -54,6 +55,7 @@ public final class AlertWiring {
             throws IOException {
         this.membership = membership;
         this.calls = calls;
+        this.snapshots = snapshots;
         this.telemetry = telemetry;
         folder = settings.dataDir().resolve("errors");
         sender = new AlertSender(
@@ -98,7 +100,8 @@ public final class AlertWiring {
                 new AlertSignals(usage, errors::limited, health::endpoints, certificates::daysLeft, clock);
         ClusterAlerts alerts =
                 new ClusterAlerts(folder.resolve("alerts"), calls, () -> rules(config), signals::read, sender, clock);
-        alerts.start();
+        Runnable rulesChanged = alerts.start();
+        snapshots.onActivate(snapshot -> rulesChanged.run());
         telemetry.onClose(alerts::close);
         membership.afterDraining("errors", () -> errors.handOver()
                 .thenCombine(alerts.handOver(), (missing, done) -> Done.getInstance())

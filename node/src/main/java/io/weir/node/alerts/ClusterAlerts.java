@@ -7,6 +7,7 @@ import io.weir.node.alerts.AlertSignals.Reading;
 import io.weir.node.alerts.AlertState.Delivery;
 import io.weir.node.alerts.AlertState.Notice;
 import io.weir.node.cluster.NodeCalls;
+import io.weir.node.support.OnDemandTask;
 import io.weir.node.support.Worker;
 import io.weir.protocol.admin.AlertsReport;
 import java.nio.file.Path;
@@ -33,6 +34,9 @@ public final class ClusterAlerts implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterAlerts.class);
     private static final Duration INTERVAL = Duration.ofSeconds(2);
 
+    /** The register is also read when the members or the rules change, and before each write. */
+    private static final Duration READ_AGAIN = Duration.ofSeconds(30);
+
     /** A new node has not probed its endpoints yet, so it resolves nothing that fired before its start. */
     private static final Duration WARM_UP = Duration.ofMinutes(1);
 
@@ -56,6 +60,17 @@ public final class ClusterAlerts implements AutoCloseable {
 
     private volatile boolean leaving;
 
+    private final NodeCalls calls;
+    private final OnDemandTask timer = new OnDemandTask("alerts", INTERVAL, worker.scheduler(), this::evaluate);
+
+    /** What the last complete read of the register was based on. Confined to the worker, like {@link #decides}. */
+    private Optional<Election> election = Optional.empty();
+
+    private boolean decides;
+    private volatile boolean started;
+
+    private record Election(Rules rules, List<NodeCalls.Node> cores, long period) {}
+
     /** Replies to other nodes at once; periodic work begins with {@link #start}. */
     public ClusterAlerts(
             Path file,
@@ -68,6 +83,7 @@ public final class ClusterAlerts implements AutoCloseable {
         this.signals = signals;
         this.sender = sender;
         this.clock = clock;
+        this.calls = calls;
         self = calls.self();
         startedMillis = clock.millis();
         register = new AlertRegister(file, calls, this::candidate);
@@ -78,8 +94,14 @@ public final class ClusterAlerts implements AutoCloseable {
         return new Candidate(self, leaving ? 0 : live.revision(), live.hasSecrets(), startedMillis, Map.copyOf(values));
     }
 
-    public void start() {
-        worker.every("alerts", INTERVAL, this::evaluate);
+    /** Returns what to call after each change of the rules. Edge nodes evaluate nothing. */
+    public Runnable start() {
+        if (!calls.isCore()) {
+            return () -> {};
+        }
+        started = true;
+        calls.onChange(timer::wake);
+        return timer::wake;
     }
 
     /** One evaluation, with the results of its attempts stored. */
@@ -95,20 +117,41 @@ public final class ClusterAlerts implements AutoCloseable {
         return round();
     }
 
-    private void evaluate() {
+    /** Returns whether it has to run again after the interval. */
+    private boolean evaluate() {
         storeResults();
-        if (leaving || (rules.get().alerts().isEmpty() && register.isEmpty())) {
-            return;
+        Rules live = rules.get();
+        if (leaving || !calls.isCore() || (live.alerts().isEmpty() && register.isEmpty())) {
+            return !attempts.isEmpty();
         }
-        View view = register.read().toCompletableFuture().join();
-        if (view.decider().filter(decider -> decider.node().equals(self)).isPresent()) {
-            decide(view.ledger(), rules.get().alerts());
-        } else {
-            values.clear();
+        Election now = new Election(
+                live,
+                calls.nodes().stream().filter(NodeCalls.Node::core).toList(),
+                clock.millis() / READ_AGAIN.toMillis());
+        if (!election.equals(Optional.of(now)) || decides && !decide(register.ledger(), live.alerts(), false)) {
+            View view = register.read().toCompletableFuture().join();
+            election = view.complete() && view.majority() ? Optional.of(now) : Optional.empty();
+            decides = view.decider()
+                    .filter(decider -> decider.node().equals(self))
+                    .isPresent();
+            if (decides) {
+                decide(view.ledger(), live.alerts(), true);
+            } else {
+                values.clear();
+            }
         }
+        if (started) {
+            timer.wakeAfter(READ_AGAIN);
+        }
+        return decides || election.isEmpty() || !attempts.isEmpty();
     }
 
-    private void decide(AlertRegister.Ledger ledger, List<Alert> alerts) {
+    /**
+     * Returns whether the ledger stays as it is.
+     *
+     * @param writes the ledger has just been read from a majority
+     */
+    private boolean decide(AlertRegister.Ledger ledger, List<Alert> alerts, boolean writes) {
         Map<Alert, AlertState> observed = new LinkedHashMap<>();
         alerts.forEach(rule -> observed.put(
                 rule,
@@ -125,10 +168,13 @@ public final class ClusterAlerts implements AutoCloseable {
             next.put(rule.name(), state.claimed(due, now));
         });
         values.keySet().retainAll(next.keySet());
-        if (!next.equals(ledger.rules())
+        boolean unchanged = next.equals(ledger.rules());
+        if (!unchanged
+                && writes
                 && register.write(ledger, next).toCompletableFuture().join()) {
             claimed.forEach(this::send);
         }
+        return unchanged;
     }
 
     private AlertState observe(Alert rule, AlertState state) {

@@ -17,7 +17,6 @@ import io.weir.node.cache.CacheWiring;
 import io.weir.node.certificates.CertificateService;
 import io.weir.node.certificates.CertificateWiring;
 import io.weir.node.cluster.ClusterCalls;
-import io.weir.node.cluster.Periodic;
 import io.weir.node.cluster.SentMessages;
 import io.weir.node.configuration.ConfigControl;
 import io.weir.node.dataplane.DataPlane;
@@ -40,10 +39,10 @@ import io.weir.node.usage.ClusterUsage;
 import io.weir.node.versions.ClusterTraffic;
 import io.weir.protocol.admin.NodeReport;
 import java.io.IOException;
-import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
+import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 
@@ -52,7 +51,6 @@ import org.apache.pekko.actor.typed.DispatcherSelector;
  * regions of joining ones.
  */
 final class ControlWiring {
-    private static final Duration READ_VERSIONS = Duration.ofSeconds(5);
 
     private final NodeSettings settings;
     private final Membership membership;
@@ -85,8 +83,8 @@ final class ControlWiring {
         revocations = ClusterRevocations.start(system);
         replays = ClusterReplays.start(system);
         cache = CacheWiring.start(system, settings.dataDir(), telemetry);
-        traffic = ClusterTraffic.start(system, telemetry.versions());
-        Periodic.start(system, "api-version-counts", READ_VERSIONS, telemetry::readVersions);
+        traffic = new ClusterTraffic(system, calls, telemetry.versions());
+        membership.afterDraining("version-callers", () -> traffic.handOver().thenApply(missing -> Done.getInstance()));
         dns = ClusterDns.start(system, settings.dns(), snapshots);
         registrations = new ClusterRegistrations(system, snapshots, InstantSource.system());
         tokens = ClusterTokens.start(system);

@@ -3,6 +3,8 @@ package io.weir.node.cluster;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
+import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
+import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.weir.protocol.cluster.CallMessage;
@@ -15,6 +17,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -39,8 +42,9 @@ public final class ClusterCalls implements NodeCalls {
     private static final int PART_BYTES = 200 * 1024;
     private static final int MAX_REPLY_BYTES = 16 << 20;
     private static final Part FAILED = new Part(0, -1, new byte[0]);
-    private static final ObjectMapper CBOR =
-            new CBORMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
+    private static final ObjectMapper CBOR = new CBORMapper()
+            .registerModules(new Jdk8Module(), new JavaTimeModule())
+            .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
 
     private final ActorSystem<?> system;
     private final Map<String, Function<byte[], CompletionStage<byte[]>>> handlers = new ConcurrentHashMap<>();
@@ -110,12 +114,31 @@ public final class ClusterCalls implements NodeCalls {
     }
 
     @Override
-    public List<String> members() {
-        return Stream.concat(
-                        Stream.of(self()), Members.of(system).serving().stream().map(Members::name))
-                .distinct()
-                .sorted()
-                .toList();
+    public List<Node> nodes() {
+        Members members = Members.of(system);
+        Map<String, Node> byName = new TreeMap<>();
+        for (Member member : Stream.concat(Stream.of(members.self()), members.serving().stream())
+                .toList()) {
+            Node node = new Node(
+                    Members.name(member),
+                    Members.id(member),
+                    Members.isCore(member),
+                    member.hasRole(Members.QUIET_ROLE),
+                    members.isReachable(member));
+            // A node that has restarted on another address shares its name with its predecessor for a while.
+            byName.merge(node.name(), node, (one, other) -> one.reachable() ? one : other);
+        }
+        return List.copyOf(byName.values());
+    }
+
+    @Override
+    public void onChange(Runnable listener) {
+        Members.onChange(system, listener);
+    }
+
+    @Override
+    public boolean isCore() {
+        return Members.of(system).isCore();
     }
 
     @Override
@@ -144,18 +167,29 @@ public final class ClusterCalls implements NodeCalls {
         if (node.equals(self())) {
             return handle(topic, body);
         }
+        return this.<CallMessage>actor(node, WIRE)
+                .map(peer -> receive(
+                        peer,
+                        replyTo -> new CallMessage.Call(topic, body, replyTo),
+                        new ByteArrayOutputStream(),
+                        timeout))
+                .orElseGet(() -> failed(node + " cannot be called"));
+    }
+
+    /** As {@link #call}, for a message that nodes of release 0.2.0 expect at an actor of its own. */
+    public <M, R> CompletionStage<R> ask(
+            String node, String actorName, Function<ActorRef<R>, M> request, Duration timeout) {
+        return this.<M>actor(node, actorName)
+                .map(peer -> AskPattern.<M, R>ask(peer, request::apply, timeout, system.scheduler()))
+                .orElseGet(() -> failed(node + " cannot be called"));
+    }
+
+    private <M> Optional<ActorRef<M>> actor(String node, String actorName) {
         Members members = Members.of(system);
-        Optional<Member> found = members.serving().stream()
+        return Stream.concat(Stream.of(members.self()), members.serving().stream())
                 .filter(member -> Members.name(member).equals(node) && members.isReachable(member))
-                .findFirst();
-        if (found.isEmpty()) {
-            return failed(node + " cannot be called");
-        }
-        return receive(
-                SystemActors.on(system, found.get().address(), WIRE),
-                replyTo -> new CallMessage.Call(topic, body, replyTo),
-                new ByteArrayOutputStream(),
-                timeout);
+                .findFirst()
+                .map(member -> SystemActors.on(system, member.address(), actorName));
     }
 
     private CompletionStage<byte[]> receive(
@@ -179,7 +213,7 @@ public final class ClusterCalls implements NodeCalls {
                 });
     }
 
-    private static CompletionStage<byte[]> failed(String why) {
+    private static <T> CompletionStage<T> failed(String why) {
         return CompletableFuture.failedFuture(new IOException(why));
     }
 

@@ -1,5 +1,6 @@
 package io.weir.node.cluster;
 
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -19,11 +20,52 @@ public interface NodeCalls {
     /** @param missing the members that failed, were too slow or do not serve the topic */
     record Replies<R>(Map<String, R> byNode, List<String> missing) {}
 
+    /**
+     * @param id differs for each start of the node
+     * @param quiet false for release 0.2.0, see {@link Members#QUIET_ROLE}
+     */
+    record Node(String name, String id, boolean core, boolean quiet, boolean reachable) {}
+
+    /** For a report that an edge node requests from a core node. */
+    Duration CORE_TIMEOUT = Duration.ofSeconds(15);
+
     /** This node's name. */
     String self();
 
-    /** The names of the members that are up or leaving, and this node's. */
-    List<String> members();
+    /** The members that are up or leaving, and this node, by name. */
+    List<Node> nodes();
+
+    /** Runs the listener now, and whenever {@link #nodes} may have changed. It must not block. */
+    void onChange(Runnable listener);
+
+    /** The names of the {@link #nodes}. */
+    default List<String> members() {
+        return nodes().stream().map(Node::name).toList();
+    }
+
+    default List<String> cores() {
+        return nodes().stream().filter(Node::core).map(Node::name).toList();
+    }
+
+    boolean isCore();
+
+    /**
+     * Serves the topic, and returns the handler for this node's own use. On an edge node that asks one core node after the other, and
+     * runs the handler itself only if none replies.
+     */
+    default <Q, R> Function<Q, CompletionStage<R>> onCore(Topic<Q, R> topic, Function<Q, CompletionStage<R>> handler) {
+        serve(topic, handler);
+        return request -> {
+            if (isCore()) {
+                return handler.apply(request);
+            }
+            CompletionStage<R> reply = CompletableFuture.failedFuture(new IOException("no core node is known"));
+            for (String core : cores()) {
+                reply = reply.exceptionallyCompose(failure -> call(core, topic, request, CORE_TIMEOUT));
+            }
+            return reply.exceptionallyCompose(failure -> handler.apply(request));
+        };
+    }
 
     /** Adds the nodes that were removed as unreachable and may still be serving. */
     default CompletionStage<List<String>> withCutOff(List<String> missing) {
@@ -43,7 +85,10 @@ public interface NodeCalls {
 
     /** Collects one result for each of the {@link #members}. Never fails. */
     default <R> CompletionStage<Replies<R>> gather(Function<String, CompletionStage<R>> call) {
-        List<String> nodes = members();
+        return gather(members(), call);
+    }
+
+    default <R> CompletionStage<Replies<R>> gather(List<String> nodes, Function<String, CompletionStage<R>> call) {
         Map<String, R> replies = new ConcurrentSkipListMap<>();
         return CompletableFuture.allOf(nodes.stream()
                         .map(node -> call.apply(node)

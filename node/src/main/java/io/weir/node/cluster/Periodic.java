@@ -18,7 +18,7 @@ public final class Periodic {
 
     /** A timer that runs only while it has work, for a short task that does not block. */
     public static OnDemandTask onDemand(ActorSystem<?> system, String name, Duration interval, BooleanSupplier task) {
-        return new OnDemandTask(name, interval, scheduler(system, system.executionContext()), task);
+        return new OnDemandTask(name, interval, scheduler(system), task);
     }
 
     public static OnDemandTask onDemandBlocking(
@@ -34,6 +34,10 @@ public final class Periodic {
             self.tell(tick);
             return false;
         });
+    }
+
+    public static OnDemandTask.Scheduler scheduler(ActorSystem<?> system) {
+        return scheduler(system, system.executionContext());
     }
 
     private static OnDemandTask.Scheduler scheduler(ActorSystem<?> system, ExecutionContext executor) {

@@ -1,9 +1,11 @@
 package io.weir.node.errors;
 
+import io.weir.node.cluster.CursorPull;
 import io.weir.node.cluster.NodeCalls;
 import io.weir.node.errors.ErrorStore.Changes;
 import io.weir.node.errors.ErrorStore.Cursor;
 import io.weir.node.state.ExchangeRecord;
+import io.weir.node.support.OnDemandTask;
 import io.weir.node.support.PrivateFiles;
 import io.weir.node.support.Worker;
 import io.weir.protocol.admin.ErrorsReport;
@@ -15,18 +17,16 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 
-/** Keeps all error groups on this node. It fetches the changes of the other nodes periodically and before each report. Thread-safe, never blocks. */
+/** Keeps all error groups on each core node, which fetches the changes of the others when they have some and before each report. Thread-safe, never blocks. */
 public final class ClusterErrors implements AutoCloseable {
     public enum Action {
         RESOLVE,
@@ -54,25 +54,35 @@ public final class ClusterErrors implements AutoCloseable {
     private static final NodeCalls.Topic<Fetch, Changes> CHANGES =
             new NodeCalls.Topic<>("errors-changes", Fetch.class, Changes.class);
 
-    /** Makes a node fetch and store the changes of the named one. */
-    private static final NodeCalls.Topic<String, Boolean> STORE =
-            new NodeCalls.Topic<>("errors-store", String.class, Boolean.class);
+    record Change(String id, long millis, Action action, String by, String text, Duration length) {}
+
+    record Found(Optional<Detail> detail) {}
+
+    private static final NodeCalls.Topic<Query, ErrorsReport> LIST =
+            new NodeCalls.Topic<>("errors-list", Query.class, ErrorsReport.class);
+    private static final NodeCalls.Topic<String, Found> FIND =
+            new NodeCalls.Topic<>("errors-find", String.class, Found.class);
+    private static final NodeCalls.Topic<Change, Found> CHANGE =
+            new NodeCalls.Topic<>("errors-change", Change.class, Found.class);
 
     private static final Duration COLLECT = Duration.ofSeconds(1);
-    private static final Duration COPY = Duration.ofSeconds(4);
+
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
-    /** Enough for all groups. It ends a fetch from a node whose groups change faster than they are fetched. */
-    private static final int MAX_PAGES = 30;
+    private static final CursorPull.Settings<Cursor> COPY = new CursorPull.Settings<>(
+            "errors", "errors-store", Cursor.START, Duration.ofSeconds(3), Duration.ofSeconds(3));
 
     private final Worker worker = new Worker("weir-errors");
     private final Queue<ErrorCollector.Cell> changed = new ConcurrentLinkedQueue<>();
-    private final Map<String, Cursor> cursors = new ConcurrentHashMap<>();
+    private final OnDemandTask counting = new OnDemandTask("errors-count", COLLECT, worker.scheduler(), this::count);
+    private final CursorPull<Cursor> copies;
+    private final Function<Query, CompletionStage<ErrorsReport>> listing;
+    private final Function<String, CompletionStage<Found>> finding;
+    private final Function<Change, CompletionStage<Found>> changing;
     private final ErrorStore store;
     private final NodeCalls calls;
     private final InstantSource clock;
     private final LongSupplier revision;
-    private CompletableFuture<?> copying = CompletableFuture.completedFuture(true);
 
     /** Replies to other nodes at once; periodic work begins with {@link #start}. */
     public ClusterErrors(Path folder, NodeCalls calls, InstantSource clock, LongSupplier revision) throws IOException {
@@ -83,26 +93,37 @@ public final class ClusterErrors implements AutoCloseable {
         store = new ErrorStore(folder, calls.self());
         worker.executor().execute(store::load);
         calls.serve(CHANGES, fetch -> worker.call(() -> (fetch.collect() ? collect() : store).since(fetch.cursor())));
-        calls.serve(STORE, node -> fetch(node, 0).thenCompose(done -> save()));
+        copies = new CursorPull<>(COPY, calls, worker.scheduler(), new Copy());
+        listing = calls.onCore(LIST, this::listHere);
+        finding = calls.onCore(
+                FIND,
+                id -> copies.pullAll(false).thenCompose(calls::withCutOff).thenCompose(missing -> detail(id, missing)));
+        changing = calls.onCore(CHANGE, this::changeHere);
     }
 
     public void start() {
-        worker.every("errors-count", COLLECT, this::collect);
-        worker.every("errors-copy", COPY, () -> {
-            if (copying.isDone()) {
-                copying = fetchAll().thenCompose(missing -> save()).toCompletableFuture();
-            }
-        });
+        copies.start();
     }
 
     /** Takes the requests of one event loop. */
     public Consumer<ExchangeRecord> forLoop() {
-        return new ErrorCollector(calls.self(), clock, revision, changed);
+        return new ErrorCollector(calls.self(), clock, revision, cell -> {
+            changed.add(cell);
+            counting.wake();
+        });
+    }
+
+    /** Keeps running while there are errors, so that the loops need not start it. */
+    private boolean count() {
+        boolean any = !changed.isEmpty();
+        collect();
+        return any;
     }
 
     private ErrorStore collect() {
         for (int left = changed.size(); left > 0; left--) {
             store.add(changed.remove().take());
+            copies.changed();
         }
         store.trim(clock.millis());
         return store;
@@ -115,32 +136,34 @@ public final class ClusterErrors implements AutoCloseable {
         });
     }
 
-    private CompletionStage<Boolean> fetch(String node, int page) {
-        if (node.equals(calls.self()) || page == MAX_PAGES) {
-            return CompletableFuture.completedFuture(true);
+    private final class Copy implements CursorPull.Store<Cursor> {
+        @Override
+        public CompletionStage<CursorPull.Page<Cursor>> pull(String node, Cursor cursor, int page) {
+            return calls.call(node, CHANGES, new Fetch(cursor, page == 0), TIMEOUT)
+                    .thenCompose(changes -> worker.call(() -> {
+                        changes.groups().forEach(store::merge);
+                        return new CursorPull.Page<>(changes.next(), changes.more());
+                    }));
         }
-        return calls.call(node, CHANGES, new Fetch(cursors.getOrDefault(node, Cursor.START), page == 0), TIMEOUT)
-                .thenCompose(changes -> worker.call(() -> {
-                    changes.groups().forEach(store::merge);
-                    cursors.put(node, changes.next());
-                    return changes.more();
-                }))
-                .thenCompose(more -> more ? fetch(node, page + 1) : CompletableFuture.completedFuture(true));
+
+        @Override
+        public CompletionStage<?> save() {
+            return ClusterErrors.this.save();
+        }
     }
 
-    private CompletionStage<List<String>> fetchAll() {
-        cursors.keySet().retainAll(calls.members());
-        return calls.gather(node -> fetch(node, 0)).thenApply(NodeCalls.Replies::missing);
-    }
-
-    /** Stores this node's groups on all nodes, and returns those that are missing. Never fails. */
+    /** Stores this node's groups on all core nodes, and returns those that are missing. Never fails. */
     public CompletionStage<List<String>> handOver() {
-        return calls.callAll(STORE, calls.self(), TIMEOUT.multipliedBy(2)).thenApply(NodeCalls.Replies::missing);
+        return copies.handOver();
     }
 
     /** Includes every request that had ended before the call, on all nodes that are not missing. */
     public CompletionStage<ErrorsReport> list(Query query) {
-        return fetchAll()
+        return listing.apply(query);
+    }
+
+    private CompletionStage<ErrorsReport> listHere(Query query) {
+        return copies.pullAll(false)
                 .thenCompose(calls::withCutOff)
                 .thenCompose(missing -> worker.call(() -> {
                     long now = clock.millis();
@@ -168,25 +191,32 @@ public final class ClusterErrors implements AutoCloseable {
     }
 
     public CompletionStage<Optional<Detail>> find(String id) {
-        return fetchAll().thenCompose(calls::withCutOff).thenCompose(missing -> detail(id, missing));
+        return finding.apply(id).thenApply(Found::detail);
     }
 
-    private CompletionStage<Optional<Detail>> detail(String id, List<String> missing) {
-        return worker.call(() -> collect().find(id).map(group -> group.detail(clock.millis(), missing)));
+    private CompletionStage<Found> detail(String id, List<String> missing) {
+        return worker.call(() -> new Found(collect().find(id).map(group -> group.detail(clock.millis(), missing))));
     }
 
-    /** Completes when all nodes that are not missing have stored the change. Empty for an unknown group.
+    /** Completes when all core nodes that are not missing have stored the change. Empty for an unknown group.
      *
      * @param length of a mute; zero for no end */
     public CompletionStage<Optional<Detail>> change(String id, Action action, String by, String text, Duration length) {
-        return fetchAll()
+        return changing.apply(new Change(id, clock.millis(), action, by, text, length))
+                .thenApply(Found::detail);
+    }
+
+    private CompletionStage<Found> changeHere(Change change) {
+        return copies.pullAll(false)
                 .thenRunAsync(
-                        () -> collect()
-                                .find(id)
-                                .ifPresent(group -> store.merge(group.noted(clock.millis(), by, action, text, length))),
+                        () -> collect().find(change.id()).ifPresent(group -> {
+                            store.merge(group.noted(
+                                    change.millis(), change.by(), change.action(), change.text(), change.length()));
+                            copies.changed();
+                        }),
                         worker.executor())
                 .thenCompose(done -> handOver())
-                .thenCompose(missing -> detail(id, missing));
+                .thenCompose(missing -> detail(change.id(), missing));
     }
 
     /** The requests that a rate limit or quota has denied, from this node's copy.

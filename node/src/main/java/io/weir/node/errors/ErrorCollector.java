@@ -32,11 +32,11 @@ final class ErrorCollector implements Consumer<ExchangeRecord> {
     private final String node;
     private final InstantSource clock;
     private final LongSupplier revision;
-    private final Queue<Cell> changed;
+    private final Consumer<Cell> changed;
     private final Table failures = new Table(false);
     private final Table rejections = new Table(true);
 
-    ErrorCollector(String node, InstantSource clock, LongSupplier revision, Queue<Cell> changed) {
+    ErrorCollector(String node, InstantSource clock, LongSupplier revision, Consumer<Cell> changed) {
         this.node = node;
         this.clock = clock;
         this.revision = revision;
@@ -123,7 +123,7 @@ final class ErrorCollector implements Consumer<ExchangeRecord> {
         if (!cell.queued) {
             cell.first = new Seen(now, revision.getAsLong());
             cell.queued = true;
-            changed.add(cell);
+            changed.accept(cell);
         }
     }
 

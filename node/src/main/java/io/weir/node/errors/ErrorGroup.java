@@ -182,7 +182,16 @@ record ErrorGroup(
     }
 
     /** The note follows all that is known, even if this node's clock is behind. */
+    /** A comment that an edge node has sent to a second core node is kept once. */
     ErrorGroup noted(long now, String by, Action action, String text, Duration length) {
+        if (action == Action.COMMENT
+                && notes.stream()
+                        .anyMatch(known -> known.time() >= now
+                                && known.action() == action
+                                && known.by().equals(by)
+                                && known.text().equals(text))) {
+            return this;
+        }
         Note note =
                 new Note(Math.max(now, touched() + 1), by, action, text, length.isZero() ? 0 : now + length.toMillis());
         return merge(new ErrorGroup(key, first, last, null, Map.of(), List.of(), List.of(note)));

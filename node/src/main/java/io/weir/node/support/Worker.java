@@ -1,12 +1,10 @@
 package io.weir.node.support;
 
-import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -15,15 +13,17 @@ import org.slf4j.LoggerFactory;
 public final class Worker {
     private static final Logger LOG = LoggerFactory.getLogger(Worker.class);
 
-    private final ScheduledExecutorService thread;
+    private final ScheduledThreadPoolExecutor thread;
     private long quietUntilNanos = System.nanoTime();
 
     public Worker(String name) {
-        thread = Executors.newSingleThreadScheduledExecutor(task -> {
+        thread = new ScheduledThreadPoolExecutor(1, task -> {
             Thread made = new Thread(task, name);
             made.setDaemon(true);
             return made;
         });
+        thread.setRemoveOnCancelPolicy(true);
+        thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
     }
 
     public <T> CompletableFuture<T> call(Callable<T> task) {
@@ -40,9 +40,8 @@ public final class Worker {
                         thread);
     }
 
-    public void every(String name, Duration interval, Runnable task) {
-        long millis = PeriodicWork.register(name, interval).toMillis();
-        thread.scheduleWithFixedDelay(new RepeatedTask(name, task), millis, millis, TimeUnit.MILLISECONDS);
+    public OnDemandTask.Scheduler scheduler() {
+        return OnDemandTask.Scheduler.of(thread);
     }
 
     private void log(Exception failure) {

@@ -127,14 +127,9 @@ public final class Telemetry implements TrafficRecorder.Factory, Metrics, AutoCl
         observers.add(perLoop);
     }
 
-    /** This node's API version callers. Requires periodic calls to {@link #readVersions}. */
+    /** This node's API version callers.  */
     public VersionCallers versions() {
         return versions;
-    }
-
-    /** Call every few seconds; the interval sets the precision of last-seen times. */
-    public void readVersions() {
-        versions.read();
     }
 
     /** Registers the cluster, configuration and endpoint gauges. Call once. */

@@ -34,6 +34,9 @@ final class VersionCallerTracker implements VersionCallers {
     private final Map<String, Page> pages = new ConcurrentHashMap<>();
     private final Queue<Entry> entries = new ConcurrentLinkedQueue<>();
 
+    private volatile Runnable listener = () -> {};
+    private boolean unread;
+
     private record Entry(CallerCounter tally, CallerStats caller) {}
 
     VersionCallerTracker(InstantSource clock) {
@@ -103,13 +106,30 @@ final class VersionCallerTracker implements VersionCallers {
         entries.add(new Entry(tally, caller));
     }
 
-    /** Collects the loops' counts. Call every few seconds; the interval sets the precision of last-seen times. */
-    synchronized void read() {
+    void counted() {
+        listener.run();
+    }
+
+    @Override
+    public void onRequest(Runnable next) {
+        listener = next;
+    }
+
+    @Override
+    public synchronized boolean read() {
+        collect();
+        boolean before = unread;
+        unread = false;
+        return before;
+    }
+
+    private void collect() {
         long now = clock.millis();
         for (Entry entry : entries) {
             long more = entry.tally.take();
             if (more > 0) {
                 entry.caller.add(more, now);
+                unread = true;
             }
         }
     }
@@ -121,7 +141,7 @@ final class VersionCallerTracker implements VersionCallers {
 
     @Override
     public synchronized List<Caller> callers() {
-        read();
+        collect();
         long now = clock.millis();
         return entries.stream()
                 .map(Entry::caller)

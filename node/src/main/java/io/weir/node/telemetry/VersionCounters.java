@@ -41,6 +41,7 @@ final class VersionCounters {
         if (consumer != null) {
             CallerCounter known = consumers.get(consumer.name());
             (known == null ? learn(consumer) : known).add();
+            callerTracker.counted();
             return;
         }
         RequestHead head = exchange.head;
@@ -48,6 +49,7 @@ final class VersionCounters {
             long network = ClientNetwork.of(head.clientAddress());
             CallerCounter known = networks.get(network);
             (known == null ? learn(network) : known).add();
+            callerTracker.counted();
         }
     }
 

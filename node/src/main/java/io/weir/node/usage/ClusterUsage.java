@@ -1,11 +1,14 @@
 package io.weir.node.usage;
 
+import io.weir.node.cluster.CursorPull;
 import io.weir.node.cluster.NodeCalls;
 import io.weir.node.state.ExchangeRecord;
 import io.weir.node.support.Metrics;
+import io.weir.node.support.OnDemandTask;
 import io.weir.node.support.Worker;
 import io.weir.protocol.admin.UsageReport;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -20,7 +23,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
@@ -30,8 +35,13 @@ public final class ClusterUsage implements AutoCloseable {
             new NodeCalls.Topic<>("usage-live", Tap.class, byte[].class);
     private static final Duration DRAIN = Duration.ofMillis(100);
 
-    /** A request is on another node's disk after two of these. */
-    private static final Duration COPY = Duration.ofSeconds(3);
+    private static final NodeCalls.Topic<Query, UsageReport> REPORT =
+            new NodeCalls.Topic<>("usage-report", Query.class, UsageReport.class);
+    private static final NodeCalls.Topic<Query, UsageReport> STORED =
+            new NodeCalls.Topic<>("usage-stored", Query.class, UsageReport.class);
+
+    private static final CursorPull.Settings<UsageStore.Cursor> COPY = new CursorPull.Settings<>(
+            "usage", "usage-sync", new UsageStore.Cursor(0, 0), Duration.ofSeconds(3), Duration.ofSeconds(3));
 
     /** For time zones, and clocks of other nodes that are ahead. */
     private static final Duration MARGIN = Duration.ofDays(1);
@@ -47,8 +57,18 @@ public final class ClusterUsage implements AutoCloseable {
     private final UsageCollector collector;
     private final UsageStore store;
     private final UsageReplicator replicator;
+    private final CursorPull<UsageStore.Cursor> copies;
+    private final OnDemandTask draining = new OnDemandTask("usage-count", DRAIN, counting.scheduler(), this::drain);
+    private final OnDemandTask compaction =
+            new OnDemandTask("usage-compaction", COMPACT, reports.scheduler(), this::compactNow);
+    private final Function<Query, CompletionStage<UsageReport>> complete;
+    private final Function<Query, CompletionStage<UsageReport>> stored;
     private final NodeCalls calls;
     private final InstantSource clock;
+    private volatile boolean started;
+
+    /** The number of damaged files when all segments were last listed again. */
+    private final AtomicInteger rewoundAt = new AtomicInteger();
 
     record Tap(long millis, boolean own) {}
 
@@ -142,7 +162,11 @@ public final class ClusterUsage implements AutoCloseable {
         this.clock = clock;
         collector = new UsageCollector(clock);
         store = new UsageStore(folder, maxBytes, clock);
-        replicator = new UsageReplicator(collector, store, calls, disk);
+        replicator = new UsageReplicator(collector, store, calls, disk, this::compactSoon);
+        copies = new CursorPull<>(COPY, calls, disk.scheduler(), replicator);
+        complete = calls.onCore(REPORT, this::reportHere);
+        stored = calls.onCore(
+                STORED, query -> reports.call(() -> read(query, calls.isCore() ? List.of() : calls.cores())));
         calls.serve(LIVE, wanted -> counting.call(() -> collector.openTap(wanted.own))
                 .thenApplyAsync(
                         tap -> collector.closeTap(tap).encode(),
@@ -150,9 +174,35 @@ public final class ClusterUsage implements AutoCloseable {
     }
 
     public void start() {
-        counting.every("usage-count", DRAIN, collector::drain);
-        disk.every("usage-copy", COPY, replicator::tick);
-        reports.every("usage-compaction", COMPACT, this::compact);
+        started = true;
+        copies.start();
+        compactSoon();
+    }
+
+    private boolean drain() {
+        boolean counted = collector.hasCounted();
+        if (counted) {
+            copies.changed();
+        }
+        return counted;
+    }
+
+    private void compactSoon() {
+        if (started) {
+            compaction.wake();
+        }
+    }
+
+    /** Without new counts, there is work only after the end of an hour. */
+    private boolean compactNow() {
+        long now = clock.instant().getEpochSecond() - COMPACT.toSeconds();
+        compaction.wakeAfter(Duration.ofSeconds(Step.HOUR.ceiling(now + 1) + 1 - now));
+        try {
+            store.compact();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return false;
     }
 
     CompletableFuture<Boolean> compact() {
@@ -164,7 +214,7 @@ public final class ClusterUsage implements AutoCloseable {
 
     /** Takes the requests of one event loop. */
     public Consumer<ExchangeRecord> forLoop() {
-        return collector.forLoop();
+        return collector.forLoop(draining::wake);
     }
 
     public void registerMetrics(Metrics metrics) {
@@ -176,25 +226,31 @@ public final class ClusterUsage implements AutoCloseable {
         return collector.dropped();
     }
 
-    /** Hands all counts to the other nodes, before this one leaves. Never fails. */
+    /** Hands all counts to the core nodes, before this one leaves. Never fails. */
     public CompletionStage<List<String>> handOver() {
-        return replicator.sync();
+        return copies.handOver();
     }
 
-    /** Includes every request that had ended before the call, and has stored them on all nodes that are not missing. */
+    /** Includes every request that had ended before the call, and has stored them on all core nodes that are not missing. */
     public CompletionStage<UsageReport> report(Query query) {
+        return complete.apply(query);
+    }
+
+    private CompletionStage<UsageReport> reportHere(Query query) {
         int damaged = store.damaged();
-        return replicator
-                .sync()
+        if (rewoundAt.getAndSet(damaged) != damaged) {
+            copies.rewind();
+        }
+        return copies.pullAll(true)
                 .thenCompose(calls::withCutOff)
                 .thenCompose(missing -> reports.call(() -> read(query, missing)))
                 .thenCompose(report ->
-                        store.damaged() == damaged ? CompletableFuture.completedFuture(report) : report(query));
+                        store.damaged() == damaged ? CompletableFuture.completedFuture(report) : reportHere(query));
     }
 
-    /** From this node's copy alone, which is some seconds behind. */
+    /** From the copy of one core node, which is some seconds behind. */
     public CompletionStage<UsageReport> stored(Query query) {
-        return reports.call(() -> read(query, List.of()));
+        return stored.apply(query);
     }
 
     private UsageReport read(Query query, List<String> missing) throws IOException {
@@ -300,7 +356,7 @@ public final class ClusterUsage implements AutoCloseable {
     /** Saves the last counts. Call after the event loops have stopped. */
     @Override
     public void close() {
-        replicator.saveAndFlush();
+        replicator.save();
         Stream.of(counting, reports, disk).forEach(Worker::stop);
     }
 }

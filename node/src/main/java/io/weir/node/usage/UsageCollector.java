@@ -24,6 +24,7 @@ final class UsageCollector {
     private long minute;
     private long encodedRequests;
     private long lost;
+    private boolean counted;
 
     /** Nothing else ever counts under this number, not even this node after a restart. */
     private long origin = newOrigin();
@@ -36,8 +37,8 @@ final class UsageCollector {
         return new SecureRandom().nextLong() >>> 1;
     }
 
-    UsageQueue forLoop() {
-        UsageQueue queue = new UsageQueue();
+    UsageQueue forLoop(Runnable onWork) {
+        UsageQueue queue = new UsageQueue(onWork);
         queues.add(queue);
         return queue;
     }
@@ -54,7 +55,16 @@ final class UsageCollector {
         queues.forEach(queue -> queue.drain(this::add));
     }
 
+    /** Drains, and returns whether a request was counted since the last call. */
+    synchronized boolean hasCounted() {
+        drain();
+        boolean before = counted;
+        counted = false;
+        return before;
+    }
+
     private void add(UsageTable.Key key, long bytesIn, long bytesOut, long micros) {
+        counted = true;
         current.add(key.with("", key.consumer()), bytesIn, bytesOut, micros);
         for (int i = 0; i < taps.size(); i++) {
             taps.get(i).add(key, bytesIn, bytesOut, micros);

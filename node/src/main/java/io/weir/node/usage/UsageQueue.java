@@ -29,6 +29,13 @@ final class UsageQueue implements Consumer<ExchangeRecord> {
     private Chunk reading = writing;
     private volatile long read;
 
+    private final Runnable onWork;
+
+    /** @param onWork called on the loop after each request */
+    UsageQueue(Runnable onWork) {
+        this.onWork = onWork;
+    }
+
     interface Reader {
         void add(UsageTable.Key key, long bytesIn, long bytesOut, long micros);
     }
@@ -61,6 +68,7 @@ final class UsageQueue implements Consumer<ExchangeRecord> {
             writing = writing.next;
         }
         written.setRelease(position + 1);
+        onWork.run();
     }
 
     private static void writeKey(ExchangeRecord exchange, String[] texts, int at) {

@@ -1,10 +1,11 @@
 package io.weir.node.versions;
 
 import io.weir.config.model.EnumNames;
-import io.weir.node.cluster.Members;
+import io.weir.node.cluster.ClusterCalls;
+import io.weir.node.cluster.CursorPull;
 import io.weir.node.cluster.MessageParts;
+import io.weir.node.cluster.NodeCalls;
 import io.weir.node.cluster.Periodic;
-import io.weir.node.cluster.SystemActors;
 import io.weir.node.versions.TrafficService.VersionCallers;
 import io.weir.node.versions.TrafficService.VersionCallers.Caller;
 import io.weir.node.versions.TrafficService.VersionCallers.Kind;
@@ -13,43 +14,61 @@ import io.weir.protocol.cluster.TrafficMessage.Told;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
-import org.apache.pekko.actor.typed.ActorRef;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.Props;
-import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
-import org.apache.pekko.cluster.Member;
 
 /**
- * Collects traffic counts from all members. Reports are also fetched and cached every minute, so a dead node loses at
- * most its last minute. Thread-safe.
+ * Collects traffic counts from all members. The core nodes also fetch those that have changed every minute, so a dead node
+ * loses at most its last minute. Thread-safe.
  */
 public final class ClusterTraffic implements TrafficService {
     private static final String WIRE = "weir-traffic-wire";
     private static final Duration BOUND = Duration.ofSeconds(1);
-    private static final Duration EVERY = Duration.ofMinutes(1);
-    private static final int MAX_NODES = 64;
+    private static final Duration READ_COUNTERS = Duration.ofSeconds(5);
+    private static final int MAX_FORMER_NODES = 64;
 
-    private final ActorSystem<?> system;
-    private final Map<String, Told> last = new ConcurrentHashMap<>();
+    /** A node's report is always fetched whole. */
+    private static final CursorPull.Settings<String> COPY =
+            new CursorPull.Settings<>("version-callers", "version-callers-sync", "", Duration.ofMinutes(1), BOUND);
 
-    private ClusterTraffic(ActorSystem<?> system) {
-        this.system = system;
-    }
+    private static final NodeCalls.Topic<Boolean, Traffic> REPORT =
+            new NodeCalls.Topic<>("version-callers-report", Boolean.class, Traffic.class);
+
+    private final ClusterCalls calls;
+    private final VersionCallers own;
+    private final Map<String, Told> last = new ConcurrentSkipListMap<>();
+    private final CursorPull<String> copies;
+    private final Function<Boolean, CompletionStage<Traffic>> report;
 
     /** Call before the node joins. */
-    public static ClusterTraffic start(ActorSystem<?> system, VersionCallers own) {
-        ClusterTraffic traffic = new ClusterTraffic(system);
+    public ClusterTraffic(ActorSystem<?> system, ClusterCalls calls, VersionCallers own) {
+        this.calls = calls;
+        this.own = own;
         system.systemActorOf(wire(own), WIRE, Props.empty());
-        Periodic.start(system, "version-callers", EVERY, traffic::traffic);
-        return traffic;
+        copies = new CursorPull<>(COPY, calls, Periodic.scheduler(system), new Copy());
+        report = calls.onCore(REPORT, any -> copies.pullAll(false).thenApply(this::concluded));
+        copies.start();
+        own.onRequest(Periodic.onDemand(system, "api-version-counts", READ_COUNTERS, () -> {
+            boolean counted = own.read();
+            if (counted) {
+                copies.changed();
+            }
+            return counted;
+        })::wake);
+    }
+
+    /** Hands the counts to the core nodes, before this one leaves. Never fails. */
+    public CompletionStage<List<String>> handOver() {
+        return copies.handOver();
     }
 
     private static Behavior<TrafficMessage> wire(VersionCallers own) {
@@ -81,42 +100,41 @@ public final class ClusterTraffic implements TrafficService {
 
     @Override
     public CompletionStage<Traffic> traffic() {
-        Map<String, CompletableFuture<Boolean>> asked = new TreeMap<>();
-        Members.of(system).expected().forEach(member -> asked.put(Members.name(member), ask(member)));
-        return CompletableFuture.allOf(asked.values().toArray(CompletableFuture<?>[]::new))
-                .thenApply(all -> concluded(asked));
+        return report.apply(true);
     }
 
-    private CompletableFuture<Boolean> ask(Member member) {
-        ActorRef<TrafficMessage> there = SystemActors.on(system, member.address(), WIRE);
-        CompletionStage<Told> told = AskPattern.ask(
-                there, (ActorRef<Told> replyTo) -> new TrafficMessage.Ask(replyTo), BOUND, system.scheduler());
-        return told.handle((reply, failure) -> reply != null && keep(Members.name(member), reply))
-                .toCompletableFuture();
-    }
-
-    private boolean keep(String node, Told told) {
-        if (last.size() >= MAX_NODES && !last.containsKey(node)) {
-            last.keySet().stream().findFirst().ifPresent(last::remove);
+    private final class Copy implements CursorPull.Store<String> {
+        @Override
+        public CompletionStage<CursorPull.Page<String>> pull(String node, String cursor, int page) {
+            return calls.<TrafficMessage, Told>ask(node, WIRE, TrafficMessage.Ask::new, BOUND)
+                    .thenApply(told -> {
+                        last.put(node, told);
+                        return new CursorPull.Page<>(cursor, false);
+                    });
         }
-        last.put(node, told);
-        return true;
+
+        /** The copies are in memory only. Those of the former nodes that started first make room. */
+        @Override
+        public CompletionStage<?> save() {
+            List<String> members = calls.members();
+            last.entrySet().stream()
+                    .filter(entry -> !members.contains(entry.getKey()))
+                    .sorted(Comparator.comparingLong(entry -> -entry.getValue().sinceMillis()))
+                    .skip(MAX_FORMER_NODES)
+                    .forEach(entry -> last.remove(entry.getKey()));
+            return CompletableFuture.completedFuture(true);
+        }
     }
 
-    private Traffic concluded(Map<String, CompletableFuture<Boolean>> asked) {
-        List<String> missing = new ArrayList<>();
-        asked.forEach((name, replied) -> {
-            if (!replied.join()) {
-                missing.add(name);
-            }
-        });
+    private Traffic concluded(List<String> missing) {
+        last.put(calls.self(), told(own));
+        List<String> members = calls.members();
         List<NodeTraffic> nodes = new ArrayList<>();
-        new TreeMap<>(last)
-                .forEach((name, told) -> nodes.add(new NodeTraffic(
-                        name,
-                        Instant.ofEpochMilli(told.sinceMillis()),
-                        asked.containsKey(name),
-                        told.callers().stream().map(ClusterTraffic::caller).toList())));
+        last.forEach((name, told) -> nodes.add(new NodeTraffic(
+                name,
+                Instant.ofEpochMilli(told.sinceMillis()),
+                members.contains(name),
+                told.callers().stream().map(ClusterTraffic::caller).toList())));
         return new Traffic(nodes, missing);
     }
 

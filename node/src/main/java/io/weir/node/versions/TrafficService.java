@@ -37,6 +37,12 @@ public interface TrafficService {
         /** A bounded list, most recent first. May take a millisecond. */
         List<Caller> callers();
 
+        /** Collects the loops' counts, and returns whether there were any since the last call. Its interval sets the precision of {@code seen}. */
+        boolean read();
+
+        /** The listener is called on a loop after each request that is counted. */
+        void onRequest(Runnable listener);
+
         /** Where the name of a caller comes from. */
         enum Kind {
             CONSUMER,

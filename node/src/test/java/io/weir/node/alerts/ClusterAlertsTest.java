@@ -44,7 +44,7 @@ class ClusterAlertsTest {
     @BeforeEach
     void start() {
         LocalCalls first = new LocalCalls("a");
-        for (String name : List.of("a", "b", "c")) {
+        for (String name : List.of("a", "b", "c", "edge")) {
             calls.put(name, first.join(name));
             AlertSender sender =
                     new AlertSender(call -> receive(name, call), ref -> Octets.ascii("http://127.0.0.1/hook"));
@@ -119,12 +119,31 @@ class ClusterAlertsTest {
     }
 
     @Test
+    void sendsNothingWhileNothingChangesAndLeavesEdgeNodesOut() {
+        after(1);
+        assertThat(calls.values().stream().flatMap(node -> node.takeCalls().stream()))
+                .isNotEmpty()
+                .noneMatch(call -> call.endsWith("edge"));
+        after(2);
+        after(2);
+        assertThat(calls.values())
+                .allSatisfy(node -> assertThat(node.takeCalls()).isEmpty());
+
+        after(120);
+        assertThat(node("edge").report().toCompletableFuture().join().alerts())
+                .extracting("state")
+                .containsExactly("firing");
+        assertThat(folder.resolve("edge")).doesNotExist();
+    }
+
+    @Test
     void anotherNodeRetriesInOrder() {
         status = 503;
         after(120);
         met = false;
         after(1);
         node("a").handOver().toCompletableFuture().join();
+        reachable("a", false);
         status = 200;
         after(4);
         after(1);

@@ -107,6 +107,27 @@ class ClusterErrorsTest {
     }
 
     @Test
+    void anEdgeNodeReportsAndChangesThroughACoreNode() {
+        LocalCalls calls = callsOfA.join("edge");
+        ClusterErrors edge = open(calls);
+        fail(b, "acme", 30);
+        fail(edge, "zeta", 12);
+        ErrorsReport.Detail detail = change(edge, Action.MUTE, Duration.ofHours(1));
+        assertThat(detail.group()).extracting("count", "state").containsExactly(42L, "muted");
+        assertThat(detail.missing()).isEmpty();
+        assertThat(edge.find(detail.group().id()).toCompletableFuture().join()).contains(detail);
+        assertThat(edge.find("none").toCompletableFuture().join()).isEmpty();
+
+        calls.reachable(false);
+        assertThat(groups(edge)).as("its own errors only").map(Group::count).containsExactly(12L);
+        calls.reachable(true);
+        fail(edge, "zeta", 1);
+        edge.handOver().toCompletableFuture().join();
+        calls.remove();
+        assertThat(groups(a)).map(Group::count).containsExactly(43L);
+    }
+
+    @Test
     void groupsAreTheSameEverywhereAndOutliveNodes() {
         fail(a, "acme", 30);
         fail(b, "zeta", 12);
@@ -197,7 +218,7 @@ class ClusterErrorsTest {
     @Test
     void repeatedErrorsAllocateNothing() {
         Queue<ErrorCollector.Cell> changed = new ArrayDeque<>();
-        ErrorCollector loop = new ErrorCollector("a", InstantSource.system(), revision::get, changed);
+        ErrorCollector loop = new ErrorCollector("a", InstantSource.system(), revision::get, changed::add);
         ExchangeRecord failed = TestUsage.request("orders", "acme", 502, 1);
         assertThat(Allocations.leastOf(() -> {
                     for (int i = 0; i < 10_000; i++) {

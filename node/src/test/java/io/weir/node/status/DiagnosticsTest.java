@@ -9,6 +9,7 @@ import io.weir.node.admin.FakeNode;
 import io.weir.node.cluster.NodeCalls;
 import io.weir.node.discovery.HostResolver;
 import io.weir.node.status.NodeChecks.ClockReading;
+import io.weir.node.support.OnDemandTask;
 import io.weir.node.support.Worker;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -69,7 +70,7 @@ public class DiagnosticsTest {
                         new NodeCalls.Topic<>("diagnostics", DiagnosticsResource.Time.class, OldReport.class),
                         now -> CompletableFuture.completedFuture(new OldReport(List.of(), List.of())));
         Worker worker = new Worker("weir-test");
-        worker.every("hourly", Duration.ofHours(1), () -> {});
+        new OnDemandTask("hourly", Duration.ofHours(1), worker.scheduler(), () -> false).wake();
         try (AdminClient admin = AdminClient.of(node)) {
             assertThat(admin.get("/v1/diagnostics").body())
                     .containsIgnoringWhitespaces("{\"name\":\"hourly\",\"intervalMillis\":3600000,\"nodes\":[\""

@@ -2,25 +2,32 @@ package io.weir.node.testkit;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
+import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
+import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
 import io.weir.node.cluster.NodeCalls;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 
 /** Calls between nodes without a network. Values are encoded as on the wire. */
 public final class LocalCalls implements NodeCalls {
-    private static final ObjectMapper CBOR = new CBORMapper();
+    private static final ObjectMapper CBOR = new CBORMapper().registerModules(new Jdk8Module(), new JavaTimeModule());
 
     private final String name;
     private final Map<String, LocalCalls> nodes;
     private final Map<String, Function<Object, CompletionStage<?>>> handlers = new ConcurrentHashMap<>();
+    private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
+    private final List<String> called = new CopyOnWriteArrayList<>();
+    private final String id = UUID.randomUUID().toString();
     private volatile boolean reachable = true;
 
     /** The first node of a cluster. */
@@ -32,20 +39,34 @@ public final class LocalCalls implements NodeCalls {
         this.name = name;
         this.nodes = nodes;
         nodes.put(name, this);
+        announce();
     }
 
-    /** Adds a node, or replaces the one of that name. */
+    /** Adds a node, or replaces the one of that name. Names that start with {@code edge} or {@code old} make edge nodes and nodes of release 0.2.0. */
     public LocalCalls join(String other) {
         return new LocalCalls(other, nodes);
     }
 
     public void reachable(boolean now) {
         reachable = now;
+        announce();
     }
 
     public void remove() {
         reachable = false;
         nodes.remove(name, this);
+        announce();
+    }
+
+    private void announce() {
+        nodes.values().forEach(node -> node.listeners.forEach(Runnable::run));
+    }
+
+    /** The calls to other nodes since this was last asked, each as its topic and node. */
+    public List<String> takeCalls() {
+        List<String> all = List.copyOf(called);
+        called.subList(0, all.size()).clear();
+        return all;
     }
 
     @Override
@@ -54,8 +75,26 @@ public final class LocalCalls implements NodeCalls {
     }
 
     @Override
-    public List<String> members() {
-        return List.copyOf(nodes.keySet());
+    public List<Node> nodes() {
+        return nodes.values().stream()
+                .map(node -> new Node(
+                        node.name,
+                        node.id,
+                        node.isCore(),
+                        !node.name.startsWith("old"),
+                        node == this || reachable && node.reachable))
+                .toList();
+    }
+
+    @Override
+    public void onChange(Runnable listener) {
+        listeners.add(listener);
+        listener.run();
+    }
+
+    @Override
+    public boolean isCore() {
+        return !name.startsWith("edge");
     }
 
     @Override
@@ -65,6 +104,9 @@ public final class LocalCalls implements NodeCalls {
 
     @Override
     public <Q, R> CompletionStage<R> call(String node, Topic<Q, R> topic, Q request, Duration timeout) {
+        if (!node.equals(name)) {
+            called.add(topic.name() + " " + node);
+        }
         LocalCalls peer = nodes.get(node);
         var handler =
                 peer != null && (peer == this || reachable && peer.reachable) ? peer.handlers.get(topic.name()) : null;

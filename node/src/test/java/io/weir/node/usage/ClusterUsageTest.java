@@ -98,6 +98,38 @@ class ClusterUsageTest {
     }
 
     @Test
+    void anEdgeNodeKeepsNoCopiesReportsEverythingAndHandsOver() throws IOException {
+        Node core = start("a");
+        Node edge = start("edge-1");
+        Node other = start("edge-2");
+        for (Node node : List.of(core, edge, other)) {
+            node.loop.accept(request("r", "", 200, 1));
+        }
+        Query query = new Query(
+                START,
+                START.plusSeconds(7200),
+                Selection.of(Map.of(Dimension.ROUTE, "r"), Dimension.STATUS),
+                Optional.of(ClusterUsage.Step.HOUR),
+                true);
+        UsageReport atEdge = edge.usage.report(query).toCompletableFuture().join();
+        assertThat(atEdge.total().requests()).isEqualTo(3);
+        assertThat(atEdge)
+                .isEqualTo(core.usage.report(query).toCompletableFuture().join());
+        assertThat(atEdge)
+                .isEqualTo(edge.usage.stored(query).toCompletableFuture().join());
+        assertThat(files("edge-1")).hasSize(1);
+
+        other.loop.accept(request("r", "", 200, 1));
+        assertThat(other.usage.handOver().toCompletableFuture().join()).isEmpty();
+        other.calls.remove();
+        assertThat(report(edge).total().requests()).isEqualTo(4);
+
+        core.calls.reachable(false);
+        assertThat(report(edge).total().requests()).isOne();
+        assertThat(report(edge).missing()).containsExactly("a");
+    }
+
+    @Test
     void countsThatTheDiskDoesNotTakeAreReportedAndWrittenLater() throws IOException {
         Node a = start("a");
         Node b = start("b");
@@ -241,7 +273,7 @@ class ClusterUsageTest {
     @Test
     void aTapHasOnlyTheRequestsWhileItIsOpen() {
         UsageCollector collector = new UsageCollector(() -> now);
-        UsageQueue loop = collector.forLoop();
+        UsageQueue loop = collector.forLoop(() -> {});
         loop.accept(request("r", "", 200, 1));
         UsageTable tap = collector.openTap(false);
         loop.accept(request("r", "", 200, 1));

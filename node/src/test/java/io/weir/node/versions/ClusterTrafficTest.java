@@ -2,6 +2,7 @@ package io.weir.node.versions;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weir.node.cluster.ClusterCalls;
 import io.weir.node.testkit.InProcessCluster;
 import io.weir.node.versions.TrafficService.NodeTraffic;
 import io.weir.node.versions.TrafficService.Traffic;
@@ -21,6 +22,14 @@ class ClusterTrafficTest {
     private Path directory;
 
     private record Counted(Instant since, List<Caller> callers) implements VersionCallers {
+        @Override
+        public boolean read() {
+            return false;
+        }
+
+        @Override
+        public void onRequest(Runnable listener) {}
+
         /** As many as a node tells at most, with names as long as they may be. */
         static Counted many(int node) {
             return many(node, 90);
@@ -47,7 +56,7 @@ class ClusterTrafficTest {
         List<Counted> counted = new ArrayList<>();
         try (InProcessCluster cluster = InProcessCluster.of(2, directory, system -> {
             counted.add(Counted.many(counted.size(), 300));
-            nodes.add(ClusterTraffic.start(system, counted.get(counted.size() - 1)));
+            nodes.add(new ClusterTraffic(system, ClusterCalls.start(system), counted.get(counted.size() - 1)));
         })) {
             Traffic all = traffic(nodes.get(0));
             assertThat(all.missing()).isEmpty();
@@ -65,7 +74,7 @@ class ClusterTrafficTest {
         List<Counted> counted = new ArrayList<>();
         try (InProcessCluster cluster = InProcessCluster.of(3, directory, system -> {
             counted.add(Counted.many(counted.size()));
-            nodes.add(ClusterTraffic.start(system, counted.get(counted.size() - 1)));
+            nodes.add(new ClusterTraffic(system, ClusterCalls.start(system), counted.get(counted.size() - 1)));
         })) {
             for (ClusterTraffic node : nodes) {
                 Traffic all = traffic(node);

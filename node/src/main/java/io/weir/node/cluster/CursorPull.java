@@ -1,0 +1,234 @@
+package io.weir.node.cluster;
+
+import io.weir.node.cluster.NodeCalls.Node;
+import io.weir.node.cluster.NodeCalls.Topic;
+import io.weir.node.support.OnDemandTask;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
+
+/**
+ * Copies what each node produces to the core nodes. A node announces that it has changes, and repeats that until each core node
+ * has pulled them. Core nodes also pull from each other when one starts, and when a node is gone that may have reached only some
+ * of them. Nodes of release 0.2.0 announce nothing and are polled. Thread-safe, never blocks.
+ *
+ * @param <C> a position in the changes of one node
+ */
+public final class CursorPull<C> {
+
+    /** Ends a round with a node whose data changes faster than it is pulled. */
+    private static final int MAX_PAGES = 30;
+
+    public record Page<C>(C next, boolean more) {}
+
+    /** This node's copy. */
+    public interface Store<C> {
+        /** Fetches the changes of the node after the cursor, and keeps them. The first page of a round is 0. */
+        CompletionStage<Page<C>> pull(String node, C cursor, int page);
+
+        /** Adds what this node has produced to the copy, and writes the copy to the disk. */
+        CompletionStage<?> save();
+    }
+
+    /**
+     * @param sync the topic that makes its receiver pull from the caller and save; its name is known to release 0.2.0
+     * @param start the cursor before all changes
+     * @param interval between two announcements
+     * @param timeout how long a report or a node that leaves waits for another node
+     */
+    public record Settings<C>(String name, String sync, C start, Duration interval, Duration timeout) {}
+
+    private final Settings<C> settings;
+    private final Topic<String, Boolean> changedTopic;
+    private final Topic<String, Boolean> syncTopic;
+    private final NodeCalls calls;
+    private final Store<C> store;
+    private final OnDemandTask timer;
+    private final Map<String, Peer> peers = new ConcurrentHashMap<>();
+    private final AtomicBoolean changed = new AtomicBoolean();
+    private volatile boolean started;
+
+    /** Replies to other nodes at once; announcing and pulling begin with {@link #start}. */
+    public CursorPull(Settings<C> settings, NodeCalls calls, OnDemandTask.Scheduler scheduler, Store<C> store) {
+        this.settings = settings;
+        this.calls = calls;
+        this.store = store;
+        timer = new OnDemandTask(settings.name() + "-copy", settings.interval(), scheduler, this::tick);
+        changedTopic = new Topic<>(settings.name() + "-changed", String.class, Boolean.class);
+        syncTopic = new Topic<>(settings.sync(), String.class, Boolean.class);
+        calls.serve(changedTopic, node -> peer(node).pull().whenComplete((done, failure) -> wake()));
+        calls.serve(syncTopic, node -> (calls.isCore() ? peer(node).pull() : done())
+                .thenCompose(pulled -> store.save())
+                .thenApply(saved -> true));
+    }
+
+    public void start() {
+        started = true;
+        calls.onChange(timer::wake);
+    }
+
+    /** This node has produced something. */
+    public void changed() {
+        changed.set(true);
+        wake();
+    }
+
+    private void wake() {
+        if (started) {
+            timer.wake();
+        }
+    }
+
+    /** Makes the next pulls begin at the start, after this node has lost data. */
+    public void rewind() {
+        peers.values().forEach(peer -> peer.rewind.set(true));
+    }
+
+    /**
+     * Pulls from all nodes now, and completes with those for which that failed. An edge node keeps no copies, so it lacks all
+     * others. Never fails.
+     *
+     * @param sync first make each node save, and pull from this one
+     */
+    public CompletionStage<List<String>> pullAll(boolean sync) {
+        CompletionStage<?> saved = sync ? store.save() : done();
+        return calls.gather(node -> {
+                    if (node.equals(calls.self())) {
+                        return bounded(saved);
+                    } else if (!calls.isCore()) {
+                        return CompletableFuture.failedFuture(new IllegalStateException("this is an edge node"));
+                    }
+                    return bounded(saved.thenCompose(any -> sync ? sync(node) : done())
+                            .thenCompose(any -> peer(node).pull()));
+                })
+                .thenApply(NodeCalls.Replies::missing);
+    }
+
+    /** Makes all core nodes store this node's changes now, and completes with those for which that failed. Never fails. */
+    public CompletionStage<List<String>> handOver() {
+        CompletionStage<Boolean> saved = store.save().handle((any, failure) -> failure == null);
+        return calls.gather(calls.cores(), node -> bounded(saved.thenCompose(any -> sync(node))))
+                .thenApply(NodeCalls.Replies::missing);
+    }
+
+    private CompletionStage<Boolean> sync(String node) {
+        return calls.call(node, syncTopic, calls.self(), settings.timeout());
+    }
+
+    private CompletionStage<Boolean> bounded(CompletionStage<?> work) {
+        return work.thenApply(any -> true)
+                .toCompletableFuture()
+                .orTimeout(settings.timeout().toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    private boolean tick() {
+        List<Node> nodes = calls.nodes();
+        boolean anyGone =
+                peers.keySet().retainAll(nodes.stream().map(Node::name).toList());
+        boolean produced = changed.getAndSet(false);
+        boolean isCore = calls.isCore();
+        CompletionStage<?> saved = store.save().whenComplete((any, failure) -> {
+            if (failure != null) {
+                wake();
+            }
+        });
+        boolean polls = false;
+        for (Node node : nodes) {
+            if (node.name().equals(calls.self())) {
+                continue;
+            }
+            Peer peer = peer(node.name());
+            boolean isNew = !node.id().equals(peer.id);
+            peer.id = node.id();
+            if (node.core() && node.quiet() && (produced || isNew && !isCore)) {
+                peer.announcement.due.set(true);
+            }
+            if (isCore && (!node.quiet() || node.core() && (isNew || anyGone))) {
+                peer.catchUp.due.set(true);
+            }
+            polls |= isCore && !node.quiet();
+            if (node.reachable()) {
+                saved.whenComplete((any, failure) -> peer.announcement.runIfDue());
+                peer.catchUp.runIfDue();
+            }
+        }
+        return polls;
+    }
+
+    private Peer peer(String node) {
+        return peers.computeIfAbsent(node, Peer::new);
+    }
+
+    private static CompletableFuture<Boolean> done() {
+        return CompletableFuture.completedFuture(true);
+    }
+
+    /** A call that is repeated at each tick until it succeeds, one at a time. */
+    private final class Duty {
+        final AtomicBoolean due = new AtomicBoolean();
+        private final AtomicBoolean running = new AtomicBoolean();
+        private final Supplier<CompletionStage<?>> call;
+
+        Duty(Supplier<CompletionStage<?>> call) {
+            this.call = call;
+        }
+
+        void runIfDue() {
+            if (due.get() && running.compareAndSet(false, true)) {
+                due.set(false);
+                call.get().whenComplete((any, failure) -> {
+                    due.compareAndSet(false, failure != null);
+                    running.set(false);
+                    if (due.get()) {
+                        wake();
+                    }
+                });
+            }
+        }
+    }
+
+    private final class Peer {
+        final Duty announcement;
+        final Duty catchUp = new Duty(() -> pull().thenRun(CursorPull.this::wake));
+        final AtomicBoolean rewind = new AtomicBoolean();
+        private final String node;
+        private CompletableFuture<Boolean> last = done();
+        private C cursor = settings.start();
+
+        /** Only used by {@link #tick}. */
+        String id = "";
+
+        Peer(String node) {
+            this.node = node;
+            announcement = new Duty(() -> calls.call(node, changedTopic, calls.self(), settings.timeout()));
+        }
+
+        /** One round at a time. */
+        synchronized CompletionStage<Boolean> pull() {
+            if (node.equals(calls.self())) {
+                return done();
+            }
+            last = last.exceptionally(failure -> false).thenCompose(before -> page(0));
+            return last;
+        }
+
+        private CompletionStage<Boolean> page(int index) {
+            if (index == MAX_PAGES) {
+                catchUp.due.set(true);
+                wake();
+                return done();
+            }
+            cursor = rewind.getAndSet(false) ? settings.start() : cursor;
+            return store.pull(node, cursor, index).thenCompose(page -> {
+                cursor = page.next();
+                return page.more() ? page(index + 1) : done();
+            });
+        }
+    }
+}
