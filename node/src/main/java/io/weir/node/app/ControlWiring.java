@@ -33,6 +33,7 @@ import io.weir.node.sessions.ClusterSessions;
 import io.weir.node.state.Snapshots;
 import io.weir.node.status.DiagnosticsResource;
 import io.weir.node.status.StatusResource;
+import io.weir.node.support.PeriodicWork;
 import io.weir.node.telemetry.Telemetry;
 import io.weir.node.tokens.ClusterTokens;
 import io.weir.node.usage.ClusterUsage;
@@ -98,6 +99,7 @@ final class ControlWiring {
         alerts = new AlertWiring(settings, membership, snapshots, calls, new OutboundCalls(), telemetry);
 
         SentMessages.of(system).registerMetrics(telemetry);
+        PeriodicWork.registerMetrics(telemetry);
         limits.registerMetrics(telemetry);
         sessions.registerMetrics(telemetry);
         revocations.registerMetrics(telemetry);
@@ -138,8 +140,7 @@ final class ControlWiring {
         ClusterHealth health =
                 ClusterHealth.start(system, settings.name(), snapshots, dataPlane, dataPlane, sessions::returning, dns);
         telemetry.watch(membership.view(), config, health);
-        CertificateService certificates =
-                keys.open(system, () -> snapshots.current().document(), telemetry);
+        CertificateService certificates = keys.open(system, snapshots, telemetry);
         NodeInfo facts = new NodeInfo(
                 settings.name(),
                 BuildVersion.text(),

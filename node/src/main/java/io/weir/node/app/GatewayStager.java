@@ -62,11 +62,16 @@ final class GatewayStager implements Stager {
         return compiler.compileCandidate(document);
     }
 
-    /** Compiles the live revision again if one of its files has changed. Blocks. */
-    synchronized void reloadFiles() {
+    /** Compiles the live revision again if one of its files has changed. Blocks. Returns whether there are files to watch. */
+    synchronized boolean reloadFiles() {
         if (pending.get() > 0) {
-            return;
+            return true;
         }
+        reloadChanged();
+        return !files.isEmpty();
+    }
+
+    private void reloadChanged() {
         List<Path> changed = files.poll();
         if (!changed.isEmpty()) {
             unused = changed;

@@ -25,6 +25,7 @@ import io.weir.node.certificates.CertificateWiring;
 import io.weir.node.certificates.NodeCertificates;
 import io.weir.node.cluster.ClusterView;
 import io.weir.node.cluster.DurableDataAge;
+import io.weir.node.cluster.Members;
 import io.weir.node.cluster.Periodic;
 import io.weir.node.dataplane.DataPlane;
 import io.weir.node.dataplane.accept.SystemdNotifier;
@@ -43,6 +44,7 @@ import io.weir.node.state.EndpointStatus.EndpointStatuses;
 import io.weir.node.state.HttpCalls;
 import io.weir.node.state.Secrets;
 import io.weir.node.state.Snapshots;
+import io.weir.node.support.OnDemandTask;
 import io.weir.node.support.ReplicationResult;
 import io.weir.node.support.WatchedFiles;
 import io.weir.node.telemetry.Telemetry;
@@ -57,6 +59,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.DispatcherSelector;
@@ -97,6 +100,7 @@ final class WeirNode implements RejoinLoop.Node {
 
     private volatile @Nullable Membership membership;
     private volatile Runnable reopenLog = () -> {};
+    private volatile Runnable onStop = () -> {};
 
     /** @param document proposed when the cluster has none */
     WeirNode(NodeSettings settings, Optional<Configuration> document) {
@@ -192,13 +196,7 @@ final class WeirNode implements RejoinLoop.Node {
                 .join();
         own.whenEnded().thenRun(AdminUrlFile.write(settings.name(), settings.admin(), admin.address()));
         settings.healthAddress().ifPresent(wanted -> serveHealth(admin, wanted));
-        SystemdNotifier.ofEnvironment()
-                .ifPresent(systemd -> Periodic.start(
-                        own.system(),
-                        "systemd",
-                        NOTIFY_INTERVAL,
-                        () -> systemd.report(
-                                admin.hasStarted(settings.document().isPresent()), admin.waitingFor())));
+        SystemdNotifier.ofEnvironment().ifPresent(systemd -> notifySystemd(systemd, own, admin));
         Optional<String> others = discoveryTarget(settings.cluster());
         others.ifPresent(they -> lifecycle.starting("a cluster: this node has not joined " + they + " yet"));
         Membership.seedAliasWarning(settings.cluster()).ifPresent(LOG::warn);
@@ -232,6 +230,17 @@ final class WeirNode implements RejoinLoop.Node {
             ended.join();
             dataPlane.stop().toCompletableFuture().join();
         }
+    }
+
+    /** Reports until the node is ready, and again after a change of the members and when it stops. */
+    private void notifySystemd(SystemdNotifier systemd, Membership own, AdminServer admin) {
+        OnDemandTask notifying = Periodic.onDemand(own.system(), "systemd", NOTIFY_INTERVAL, () -> {
+            boolean started = admin.hasStarted(settings.document().isPresent());
+            List<String> waitingFor = admin.waitingFor();
+            return !systemd.report(started, waitingFor) || !started || !waitingFor.isEmpty();
+        });
+        Members.onChange(own.system(), notifying::wake);
+        onStop = notifying::wake;
     }
 
     private void join(Membership own, CompletableFuture<?> ended) {
@@ -309,8 +318,8 @@ final class WeirNode implements RejoinLoop.Node {
         };
         ExecutionContextExecutor blocking = own.system().dispatchers().lookup(DispatcherSelector.blocking());
         BackendTlsCompiler backendTls = new BackendTlsCompiler(tls, blocking);
-        Periodic.startBlocking(own.system(), "backend-tls-files", FILE_POLL_INTERVAL, backendTls::refresh);
-        Periodic.startBlocking(own.system(), "listener-tls-files", FILE_POLL_INTERVAL, dataPlane::refreshTls);
+        watchFiles(own, "backend-tls-files", FILE_POLL_INTERVAL, backendTls::refresh);
+        watchFiles(own, "listener-tls-files", FILE_POLL_INTERVAL, dataPlane::refreshTls);
         adminTls.ifPresent(
                 ownTls -> Periodic.startBlocking(own.system(), "admin-tls-files", FILE_POLL_INTERVAL, ownTls::refresh));
         HttpCalls calls = new OutboundCalls();
@@ -342,7 +351,7 @@ final class WeirNode implements RejoinLoop.Node {
                 dataPlane,
                 snapshots,
                 own.system().dispatchers().lookup(DispatcherSelector.blocking()));
-        Periodic.startBlocking(own.system(), "configuration-files", WatchedFiles.INTERVAL, stager::reloadFiles);
+        watchFiles(own, "configuration-files", WatchedFiles.INTERVAL, stager::reloadFiles);
         own.beforeLeaving("drain", () -> {
             control.endWaiting();
             control.cache.caches().leave();
@@ -403,6 +412,12 @@ final class WeirNode implements RejoinLoop.Node {
         }
     }
 
+    /** @param poll returns false if the live revision has no such files */
+    private void watchFiles(Membership own, String name, Duration interval, BooleanSupplier poll) {
+        OnDemandTask watching = Periodic.onDemandBlocking(own.system(), name, interval, poll);
+        snapshots.onActivate(snapshot -> watching.wake());
+    }
+
     private static void warnIfUnverified(Upstream upstream) {
         if (upstream.tls().filter(tls -> !tls.verify()).isPresent()) {
             LOG.warn(
@@ -441,6 +456,7 @@ final class WeirNode implements RejoinLoop.Node {
         }
         boolean serving = lifecycle.isServing();
         lifecycle.stopping();
+        onStop.run();
         Duration delay = settings.shutdownDelay();
         if (serving && !delay.isZero()) {
             LOG.info(

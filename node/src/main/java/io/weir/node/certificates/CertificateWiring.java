@@ -1,13 +1,13 @@
 package io.weir.node.certificates;
 
 import io.weir.config.formation.NodeSettings;
-import io.weir.config.model.GatewayConfig;
 import io.weir.node.certificates.acme.AcmeOrders;
 import io.weir.node.secrets.ClusterSecret;
 import io.weir.node.secrets.ClusterVault;
 import io.weir.node.secrets.LocalSecrets;
 import io.weir.node.secrets.Sealer;
 import io.weir.node.secrets.Vault;
+import io.weir.node.state.Snapshots;
 import io.weir.node.state.TicketKeys;
 import io.weir.node.support.Metrics;
 import java.io.IOException;
@@ -15,7 +15,6 @@ import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
@@ -50,11 +49,12 @@ public record CertificateWiring(
     }
 
     /** Starts the renewal by ACME, registers the metrics, and returns the service for the admin API. */
-    public CertificateService open(ActorSystem<?> system, Supplier<GatewayConfig> live, Metrics metrics) {
+    public CertificateService open(ActorSystem<?> system, Snapshots snapshots, Metrics metrics) {
         AcmeOrders orders = AcmeOrders.start(
                 system,
                 new AcmeOrders.Ports(vault, kept, challenges, certificates, secrets, InstantSource.system()),
-                live);
+                () -> snapshots.current().document(),
+                listener -> snapshots.onActivate(snapshot -> listener.run()));
         metrics.gauges(
                 "weir.certificate.expiry.days",
                 "Days until the certificate expires",

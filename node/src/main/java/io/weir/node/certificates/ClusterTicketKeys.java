@@ -7,6 +7,7 @@ import io.weir.node.cluster.ReplicatedValue;
 import io.weir.node.cluster.ReplicatedValue.WriteQuorum;
 import io.weir.node.secrets.Sealer;
 import io.weir.node.state.TicketKeys;
+import io.weir.node.support.OnDemandTask;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -41,6 +42,9 @@ public final class ClusterTicketKeys implements TicketKeys {
     /** Ticks that a node without keys waits to receive them, since its replicator has no peers at first. */
     private static final int STARTUP_WAIT_TICKS = 12;
 
+    /** Keys age by the wall clock, which may be set. */
+    private static final Duration CHECK_AGE = Duration.ofMinutes(1);
+
     private static final int PART = 16;
     private static final Logger LOG = LoggerFactory.getLogger(ClusterTicketKeys.class);
 
@@ -49,6 +53,7 @@ public final class ClusterTicketKeys implements TicketKeys {
     private final InstantSource clock;
     private final SelfUniqueAddress self;
     private final ReplicatedValue<LWWRegister<String>> value;
+    final OnDemandTask timer;
     private final SecureRandom random = new SecureRandom();
 
     private final AtomicBoolean underWay = new AtomicBoolean();
@@ -65,6 +70,7 @@ public final class ClusterTicketKeys implements TicketKeys {
         this.system = system;
         this.sealing = sealing;
         this.clock = clock;
+        this.timer = Periodic.onDemand(system, "ticket-keys", TICK, this::tick);
         this.self = DistributedData.get(system).selfUniqueAddress();
         this.value = new ReplicatedValue<>(
                 system, LWWRegisterKey.create("weir-ticket-keys"), LWWRegister.create(self, "", (now, nothing) -> 0L));
@@ -74,7 +80,7 @@ public final class ClusterTicketKeys implements TicketKeys {
     public static ClusterTicketKeys start(ActorSystem<?> system, Sealer sealing, InstantSource clock) {
         ClusterTicketKeys keys = new ClusterTicketKeys(system, sealing, clock);
         keys.value.subscribe(register -> keys.onUpdate(register.getValue()));
-        Periodic.start(system, "ticket-keys", Duration.ZERO, TICK, keys::tick, system.executionContext());
+        Members.onChange(system, keys.timer::wake);
         return keys;
     }
 
@@ -93,6 +99,7 @@ public final class ClusterTicketKeys implements TicketKeys {
             unreadable = read == null;
             ring = read == null ? TicketRing.EMPTY : read;
             publish();
+            timer.wake();
         }
     }
 
@@ -113,14 +120,20 @@ public final class ClusterTicketKeys implements TicketKeys {
         }
     }
 
-    private void tick() {
+    private boolean tick() {
+        timer.wakeAfter(CHECK_AGE);
         boolean due;
+        boolean waits;
         synchronized (this) {
             publish();
             ticks++;
-            due = !unreadable && ring.isDue(clock.millis()) && (!ring.keys().isEmpty() || ticks > STARTUP_WAIT_TICKS);
+            waits = ring.keys().isEmpty() && ticks <= STARTUP_WAIT_TICKS;
+            due = !unreadable
+                    && !waits
+                    && ring.isDue(clock.millis())
+                    && Members.of(system).leads();
         }
-        if (due && Members.of(system).leads() && underWay.compareAndSet(false, true)) {
+        if (due && underWay.compareAndSet(false, true)) {
             rotate().whenComplete((done, failure) -> {
                 underWay.set(false);
                 if (failure != null) {
@@ -128,6 +141,7 @@ public final class ClusterTicketKeys implements TicketKeys {
                 }
             });
         }
+        return waits || due;
     }
 
     /** Reads from a majority first, because a new node may become leader before it has received the keys. */

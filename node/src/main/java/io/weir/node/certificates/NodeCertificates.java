@@ -10,8 +10,7 @@ import io.weir.node.certificates.decide.ValidityPeriod;
 import io.weir.node.secrets.LocalSecrets;
 import io.weir.node.state.Certificates;
 import io.weir.node.state.Certificates.CertificateMaterial;
-import io.weir.node.support.PeriodicWork;
-import io.weir.node.support.RepeatedTask;
+import io.weir.node.support.OnDemandTask;
 import io.weir.policy.api.StagingException;
 import java.time.Duration;
 import java.time.Instant;
@@ -24,7 +23,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -35,8 +33,7 @@ public final class NodeCertificates implements Certificates, AutoCloseable {
     /** A changed file is in use after at most two polls. */
     static final Duration POLL_INTERVAL = Duration.ofMillis(400);
 
-    /** Every ten seconds. */
-    private static final int POLLS_PER_EXPIRY_CHECK = 25;
+    private static final Duration EXPIRY_INTERVAL = Duration.ofSeconds(10);
 
     private static final Logger LOG = LoggerFactory.getLogger(NodeCertificates.class);
 
@@ -47,11 +44,12 @@ public final class NodeCertificates implements Certificates, AutoCloseable {
     private final StoreWatch kept;
     private final ExpiryWatch expiry;
     private final InstantSource clock;
-    private int polls;
+    private long nextExpiryNanos = System.nanoTime();
     /** Certificates of a revision that is live in the cluster but not yet on this node. */
     private volatile Map<String, LoadedCertificate> awaited = Map.of();
 
     private final ScheduledExecutorService watching;
+    private final OnDemandTask timer;
 
     private NodeCertificates(
             LocalSecrets secrets, ClusterCertificateStore keeping, AcmeChallenges challenges, InstantSource clock) {
@@ -63,6 +61,8 @@ public final class NodeCertificates implements Certificates, AutoCloseable {
         this.kept = new StoreWatch(keeping, sources, active);
         this.expiry = new ExpiryWatch(active, clock);
         this.watching = Executors.newSingleThreadScheduledExecutor(NodeCertificates::thread);
+        this.timer =
+                new OnDemandTask("certificate-files", POLL_INTERVAL, OnDemandTask.Scheduler.of(watching), this::poll);
     }
 
     /** Watches files and the cluster store until closed. */
@@ -70,11 +70,7 @@ public final class NodeCertificates implements Certificates, AutoCloseable {
             LocalSecrets secrets, ClusterCertificateStore keeping, AcmeChallenges challenges, InstantSource clock) {
         NodeCertificates certificates = new NodeCertificates(secrets, keeping, challenges, clock);
         ScheduledExecutorService thread = certificates.watching;
-        thread.scheduleWithFixedDelay(
-                new RepeatedTask("certificate-files", certificates::poll),
-                POLL_INTERVAL.toMillis(),
-                PeriodicWork.register("certificate-files", POLL_INTERVAL).toMillis(),
-                TimeUnit.MILLISECONDS);
+
         keeping.onChange((origin, name) -> {
             if (!thread.isShutdown()) {
                 thread.execute(certificates::poll);
@@ -89,16 +85,25 @@ public final class NodeCertificates implements Certificates, AutoCloseable {
         return thread;
     }
 
-    private void poll() {
+    /** Returns whether there are files to watch. */
+    private boolean poll() {
+        List<LoadedCertificate> all =
+                active.sets().stream().flatMap(set -> set.all().stream()).toList();
+        long now = System.nanoTime();
         try {
             files.poll();
             kept.look();
-            if (polls++ % POLLS_PER_EXPIRY_CHECK == 0) {
+            if (now - nextExpiryNanos >= 0) {
+                nextExpiryNanos = now + EXPIRY_INTERVAL.toNanos();
                 expiry.look();
             }
         } catch (RuntimeException e) {
             LOG.error("Checking the certificate files failed", e);
         }
+        if (!all.isEmpty()) {
+            timer.wakeAfter(EXPIRY_INTERVAL);
+        }
+        return all.stream().anyMatch(held -> held.declared().source() instanceof Certificate.Source.Pem);
     }
 
     /** The certificates of a staged revision. Exactly one of the two methods is called. */
@@ -136,11 +141,13 @@ public final class NodeCertificates implements Certificates, AutoCloseable {
         }
         CertificateSet shelf = new CertificateSet(loaded);
         active.stage(shelf);
+        timer.wake();
         return new Staged() {
             @Override
             public void activate() {
                 active.activate(shelf);
                 awaited = Map.of();
+                timer.wake();
             }
 
             @Override

@@ -33,12 +33,16 @@ public final class SentMessages implements Extension {
         return system.registerExtension(ID);
     }
 
-    /** By the name of the message's class, without its package. */
+    /** By the name of the message's class, without its package. Those of Pekko begin with {@code pekko.}. */
     public Map<String, Long> byType() {
         Map<String, Long> byType = new TreeMap<>();
-        counts.forEach((type, count) ->
-                byType.merge(type.getName().replaceAll("^.*\\.|\\$$", "").replace('$', '.'), count.sum(), Long::sum));
+        counts.forEach((type, count) -> byType.merge(name(type), count.sum(), Long::sum));
         return byType;
+    }
+
+    private static String name(Class<?> type) {
+        String name = type.getName().replaceAll("^.*\\.|\\$$", "").replace('$', '.');
+        return type.getName().startsWith("org.apache.pekko.") ? "pekko." + name : name;
     }
 
     public void registerMetrics(Metrics metrics) {

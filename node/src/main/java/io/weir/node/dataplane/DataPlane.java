@@ -160,9 +160,9 @@ public final class DataPlane implements EndpointObservations, Probes {
                 traffic.get(0).loop(), pickers, listeners, fronts, limits, new WhatIf(recent, calls, candidates));
     }
 
-    /** Reloads changed listener TLS files. Blocks; never call on an event loop. */
-    public void refreshTls() {
-        fronts.refresh();
+    /** Reloads changed listener TLS files, and returns whether a listener has TLS. Blocks; never call on an event loop. */
+    public boolean refreshTls() {
+        return fronts.refresh();
     }
 
     /** Opens the new sockets. Blocks; never call on an event loop. */

@@ -6,6 +6,7 @@ import io.weir.node.cluster.Periodic;
 import io.weir.node.cluster.SharedEntries;
 import io.weir.node.state.Snapshots;
 import io.weir.node.support.Metrics;
+import io.weir.node.support.OnDemandTask;
 import java.io.IOException;
 import java.net.UnknownHostException;
 import java.nio.file.Path;
@@ -57,6 +58,7 @@ public final class ClusterDns implements HostResolver {
     private final Snapshots snapshots;
     private final SharedEntries entries;
     private final ThreadPoolExecutor lookups;
+    private final OnDemandTask timer;
     private final Map<String, Followed> followed = new ConcurrentHashMap<>();
     private final Map<String, Published> published = new ConcurrentHashMap<>();
     private final AtomicBoolean changed = new AtomicBoolean();
@@ -131,14 +133,20 @@ public final class ClusterDns implements HostResolver {
             return thread;
         });
         lookups.allowCoreThreadTimeOut(true);
+        timer = Periodic.onDemandBlocking(system, "dns", TICK, this::tick);
         entries = SharedEntries.start(system, "dns", SHARDS, texts -> texts.forEach(this::onEntry));
     }
 
     /** Call before the node joins. */
     public static ClusterDns start(ActorSystem<?> system, NodeSettings.Dns settings, Snapshots snapshots) {
         ClusterDns dns = new ClusterDns(system, settings, snapshots);
-        snapshots.onActivate(snapshot -> dns.live = snapshot.document().dnsNames());
-        Periodic.startBlocking(system, "dns", TICK, dns::tick);
+        snapshots.onActivate(snapshot -> {
+            long now = System.nanoTime();
+            dns.live.forEach(
+                    name -> Optional.ofNullable(dns.followed.get(name)).ifPresent(state -> state.wantedNanos = now));
+            dns.live = snapshot.document().dnsNames();
+            dns.timer.wake();
+        });
         return dns;
     }
 
@@ -168,7 +176,7 @@ public final class ClusterDns implements HostResolver {
         return failures.get();
     }
 
-    private void tick() {
+    private boolean tick() {
         live.forEach(this::follow);
         long now = System.nanoTime();
         List<String> unused = followed.entrySet().stream()
@@ -180,6 +188,13 @@ public final class ClusterDns implements HostResolver {
         if (changed.getAndSet(false)) {
             snapshots.refreshEndpoints();
         }
+        followed.forEach((name, state) -> {
+            if (!state.running.get()) {
+                long due = live.contains(name) ? state.dueNanos : state.wantedNanos + UNUSED_NANOS;
+                timer.wakeAfter(Duration.ofNanos(Math.max(due - now, TICK.toNanos())));
+            }
+        });
+        return false;
     }
 
     private Followed follow(String name) {
@@ -193,6 +208,7 @@ public final class ClusterDns implements HostResolver {
                 } finally {
                     state.running.set(false);
                     state.first.complete(null);
+                    timer.wake();
                 }
             });
         }
@@ -269,6 +285,7 @@ public final class ClusterDns implements HostResolver {
         Published before = published.put(name, next);
         if (before == null || !before.addresses.equals(next.addresses)) {
             changed.set(true);
+            timer.wake();
             if (live.contains(name)) {
                 LOG.info(
                         "the endpoint name {} now has the addresses {}",

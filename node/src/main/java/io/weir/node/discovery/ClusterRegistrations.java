@@ -5,15 +5,18 @@ import io.weir.config.model.HostPort;
 import io.weir.node.cluster.Periodic;
 import io.weir.node.cluster.SharedEntries;
 import io.weir.node.state.Snapshots;
+import io.weir.node.support.OnDemandTask;
 import io.weir.node.support.ReplicationResult;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.BinaryOperator;
 import java.util.stream.Collectors;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -29,27 +32,32 @@ public final class ClusterRegistrations implements RegistrationService {
     /** Expired entries are deleted late, so that a wrong clock affects only its own node. */
     private static final Duration KEPT = Duration.ofHours(1);
 
+    /** Bounds the effect of a clock that is set. */
+    private static final Duration MAX_SLEEP = Duration.ofMinutes(1);
+
     private final Map<String, Registration> known = new ConcurrentSkipListMap<>();
     private final Snapshots snapshots;
     private final InstantSource clock;
 
     private final SharedEntries entries;
+    private final OnDemandTask timer;
     private volatile Map<String, List<Endpoint>> live = Map.of();
 
     /** Call before the node joins. */
     public ClusterRegistrations(ActorSystem<?> system, Snapshots snapshots, InstantSource clock) {
         this.snapshots = snapshots;
         this.clock = clock;
+        timer = Periodic.onDemand(system, "registrations", TICK, this::tick);
 
         synchronized (this) { // the listener must not run before the field is set
             entries = SharedEntries.start(system, "registrations", SHARDS, this::changed);
         }
-        Periodic.start(system, "registrations", TICK, this::tick);
     }
 
     private void changed(Map<String, String> texts) {
         texts.forEach((id, text) -> known.compute(id, (same, before) -> text.isEmpty() ? null : decode(id, text)));
         apply();
+        timer.wake();
     }
 
     private static Registration decode(String id, String text) {
@@ -71,11 +79,24 @@ public final class ClusterRegistrations implements RegistrationService {
         return registration.upstream() + " " + address.host() + " " + address.port();
     }
 
-    private void tick() {
+    /** Keeps running while this node may have missed renewals, and otherwise sleeps until the next expiry. */
+    private boolean tick() {
         if (known.isEmpty()) {
-            return;
+            return false;
         }
+        Instant now = clock.instant();
+        boolean alone = !caughtUp();
         apply();
+        Instant next = known.values().stream()
+                .map(Registration::expires)
+                .filter(now::isBefore)
+                .reduce(now.plus(MAX_SLEEP), BinaryOperator.minBy(Comparator.naturalOrder()));
+        timer.wakeAfter(Duration.between(now, next));
+        forgetOld();
+        return alone || !caughtUp();
+    }
+
+    private void forgetOld() {
         if (!caughtUp()) {
             return;
         }

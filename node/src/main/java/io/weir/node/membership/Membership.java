@@ -113,7 +113,10 @@ public final class Membership {
         Membership membership = new Membership(system, settings);
         MembersLog log =
                 new MembersLog(settings.name(), membership.members, membership.members.lost, LOG::info, LOG::warn);
-        Periodic.start(system, "membership-log", LOOK, log::update);
+        Members.onChange(system, Periodic.onDemand(system, "membership-log", LOOK, () -> {
+            log.update();
+            return false;
+        })::wake);
         return membership;
     }
 

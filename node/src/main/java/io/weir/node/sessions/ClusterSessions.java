@@ -13,6 +13,7 @@ import io.weir.node.state.EndpointStatus;
 import io.weir.node.state.Snapshots;
 import io.weir.node.state.UpstreamPlan;
 import io.weir.node.support.Metrics;
+import io.weir.node.support.OnDemandTask;
 import io.weir.protocol.admin.SessionsView;
 import io.weir.protocol.cluster.SessionDeskMessage;
 import io.weir.protocol.cluster.SessionMessage;
@@ -38,6 +39,8 @@ import org.jspecify.annotations.Nullable;
 /** Cluster-wide learned sessions: a local cache in front of authoritative sharded owners. */
 public final class ClusterSessions implements SessionService, SessionQuery {
     private static final Duration SAVE_EVERY = Duration.ofMinutes(1);
+    private static final Duration REPORT_USE = Duration.ofSeconds(1);
+    private static final Duration EXPIRE = Duration.ofSeconds(5);
     private static final int MAX_CACHED = 200_000;
     private static final Duration OWNER_BOUND = Duration.ofSeconds(1);
     private static final EntityTypeKey<SessionPartitionCommand> TYPE =
@@ -45,8 +48,11 @@ public final class ClusterSessions implements SessionService, SessionQuery {
 
     private final ActorSystem<?> system;
     private final ToLongFunction<String> idleMillis;
-    private final SessionCache cache = new SessionCache(MAX_CACHED);
-    private final OwnedSessions owned = new OwnedSessions();
+    private final SessionCache cache;
+    private final OwnedSessions owned;
+    private final ActorRef<SessionAgent.Command> agent;
+    private final OnDemandTask saving;
+    private final OnDemandTask expiring;
     private final ActorRef<PartitionEnvelope> region;
     private final SessionFile file;
 
@@ -54,6 +60,13 @@ public final class ClusterSessions implements SessionService, SessionQuery {
         this.file = file;
         this.system = system;
         this.idleMillis = idleMillis;
+        saving = Periodic.onDemandBlocking(system, "session-file", SAVE_EVERY, () -> {
+            save();
+            return false;
+        });
+        expiring = Periodic.onDemand(system, "session-expiry", EXPIRE, this::expire);
+        cache = new SessionCache(MAX_CACHED, Periodic.onDemand(system, "session-use", REPORT_USE, this::onUse)::wake);
+        owned = new OwnedSessions(expiring::wake);
         this.region = Placement.sharded(
                 system,
                 Entity.of(TYPE, context -> SessionPartition.create(Integer.parseInt(context.getEntityId()), owned))
@@ -61,6 +74,21 @@ public final class ClusterSessions implements SessionService, SessionQuery {
                         .withMessageExtractor(new PartitionExtractor<>(
                                 PartitionEnvelope::partition,
                                 envelope -> new SessionPartitionCommand.Wire(envelope.message()))));
+        agent = system.systemActorOf(SessionAgent.create(cache, owned, this::tell), "weir-session-desk", Props.empty());
+        saving.wake();
+    }
+
+    private boolean onUse() {
+        agent.tell(SessionAgent.Own.TELL_USED);
+        saving.wake();
+        expiring.wake();
+        return false;
+    }
+
+    private boolean expire() {
+        cache.expire(System.nanoTime());
+        owned.expire(System.nanoTime());
+        return cache.size() + owned.size() > 0;
     }
 
     /** Call before the node joins. Blocks. */
@@ -84,16 +112,10 @@ public final class ClusterSessions implements SessionService, SessionQuery {
      * @param file persists this node's sessions across restarts; need not exist
      */
     static ClusterSessions start(ActorSystem<?> system, ToLongFunction<String> idleMillis, Path file) {
-        ClusterSessions sessions = new ClusterSessions(system, idleMillis, SessionFile.open(file));
-        Periodic.startBlocking(system, "session-file", SAVE_EVERY, sessions::save);
-        system.systemActorOf(
-                SessionAgent.create(sessions.cache, sessions.owned, sessions::tell),
-                "weir-session-desk",
-                Props.empty());
-        return sessions;
+        return new ClusterSessions(system, idleMillis, SessionFile.open(file));
     }
 
-    /** Also runs every minute, in case the node is killed. Blocks. */
+    /** Also runs every minute while sessions are used, in case the node is killed. Blocks. */
     public void save() {
         file.save(cache, System.nanoTime(), System.currentTimeMillis());
     }

@@ -3,11 +3,9 @@ package io.weir.node.sessions;
 import io.weir.node.cluster.MessageParts;
 import io.weir.node.sessions.decide.SessionTable;
 import io.weir.node.sessions.decide.SessionTable.SessionKey;
-import io.weir.node.support.PeriodicWork;
 import io.weir.protocol.cluster.SessionDeskMessage;
 import io.weir.protocol.cluster.SessionMessage;
 import io.weir.protocol.cluster.SessionMessage.Session;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ConcurrentHashMap;
@@ -23,13 +21,11 @@ import org.apache.pekko.actor.typed.receptionist.ServiceKey;
 final class SessionAgent {
     static final ServiceKey<SessionDeskMessage> KEY = ServiceKey.create(SessionDeskMessage.class, "weir-session-desk");
 
-    private static final Duration TELL_USED = Duration.ofSeconds(1);
-
     sealed interface Command {}
 
     record Wire(SessionDeskMessage message) implements Command {}
 
-    private enum Own implements Command {
+    enum Own implements Command {
         TELL_USED
     }
 
@@ -38,10 +34,10 @@ final class SessionAgent {
     /** @param owners sends a message to the owner of a partition */
     static Behavior<Command> create(
             SessionCache cache, OwnedSessions owned, BiConsumer<Integer, SessionMessage> owners) {
-        return Behaviors.setup(context -> Behaviors.withTimers(timers -> {
+        return Behaviors.setup(context -> {
             ActorRef<SessionDeskMessage> self = context.messageAdapter(SessionDeskMessage.class, Wire::new);
             context.getSystem().receptionist().tell(Receptionist.register(KEY, self));
-            timers.startTimerWithFixedDelay(Own.TELL_USED, PeriodicWork.register("session-use", TELL_USED));
+
             return Behaviors.receive(Command.class)
                     .onMessage(Wire.class, wire -> onMessage(self, wire.message(), cache, owned))
                     .onMessageEquals(Own.TELL_USED, () -> {
@@ -49,7 +45,7 @@ final class SessionAgent {
                         return Behaviors.same();
                     })
                     .build();
-        }));
+        });
     }
 
     private static Behavior<Command> onMessage(
@@ -95,6 +91,21 @@ final class SessionAgent {
     /** The tables of the partitions that this node owns now, for the admin API. Thread-safe. */
     static final class OwnedSessions {
         private final ConcurrentHashMap<Integer, SessionTable> tables = new ConcurrentHashMap<>();
+
+        private final Runnable onChange;
+
+        OwnedSessions(Runnable onChange) {
+            this.onChange = onChange;
+        }
+
+        /** A table has got a session. */
+        void changed() {
+            onChange.run();
+        }
+
+        void expire(long nowNanos) {
+            tables.values().forEach(table -> table.expire(nowNanos));
+        }
 
         void add(int partition, SessionTable table) {
             tables.put(partition, table);

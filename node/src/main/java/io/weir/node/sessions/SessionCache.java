@@ -21,7 +21,11 @@ final class SessionCache {
     /** Goes round the map. Starting anew each time would empty its first buckets, and then search through them. */
     private final AtomicReference<@Nullable Iterator<SessionKey>> victims = new AtomicReference<>();
 
-    SessionCache(int capacity) {
+    private final Runnable onUse;
+
+    /** @param onUse called on the request path for each session that is used or added */
+    SessionCache(int capacity, Runnable onUse) {
+        this.onUse = onUse;
         this.capacity = capacity;
     }
 
@@ -49,6 +53,7 @@ final class SessionCache {
             return null;
         }
         entry.usedNanos = nowNanos;
+        onUse.run();
         return entry;
     }
 
@@ -66,16 +71,19 @@ final class SessionCache {
             dropAny();
         }
         entries.put(key, new Entry(endpoint, idleNanos, nowNanos));
+        onUse.run();
     }
 
-    /** Assignments used since the last call, by partition; forgets those idle for too long. */
+    void expire(long nowNanos) {
+        entries.values().removeIf(entry -> entry.isIdle(nowNanos));
+    }
+
+    /** Assignments used since the last call, by partition. */
     Map<Integer, List<Session>> usedSinceLastCall(long nowNanos) {
         Map<Integer, List<Session>> used = new HashMap<>();
         for (Map.Entry<SessionKey, Entry> entry : entries.entrySet()) {
             Entry value = entry.getValue();
-            if (value.isIdle(nowNanos)) {
-                entries.remove(entry.getKey(), value);
-            } else if (value.usedNanos - value.toldNanos > 0) {
+            if (!value.isIdle(nowNanos) && value.usedNanos - value.toldNanos > 0) {
                 value.toldNanos = value.usedNanos;
                 used.computeIfAbsent(entry.getKey().partition(), p -> new ArrayList<>())
                         .add(value.session(entry.getKey()));

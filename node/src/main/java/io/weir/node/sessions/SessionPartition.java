@@ -5,7 +5,6 @@ import io.weir.node.sessions.SessionPartition.SessionPartitionCommand.Own;
 import io.weir.node.sessions.decide.SessionTable;
 import io.weir.node.sessions.decide.SessionTable.Result;
 import io.weir.node.sessions.decide.SessionTable.SessionKey;
-import io.weir.node.support.PeriodicWork;
 import io.weir.protocol.cluster.SessionDeskMessage;
 import io.weir.protocol.cluster.SessionMessage;
 import java.time.Duration;
@@ -33,7 +32,6 @@ final class SessionPartition {
     private static final int MAX_WAITING = 10_000;
     private static final Duration RECALL_BOUND = Duration.ofMillis(500);
     private static final Duration REMEMBER_BOUND = Duration.ofMillis(200);
-    private static final Duration SWEEP = Duration.ofSeconds(5);
 
     /** Sent by sharding when the partition moves to another node. */
     static final SessionPartitionCommand STOP = Own.STOP;
@@ -78,7 +76,7 @@ final class SessionPartition {
                 context.messageAdapter(Receptionist.Listing.class, SessionPartitionCommand.Agents::new);
         context.getSystem().receptionist().tell(Receptionist.subscribe(SessionAgent.KEY, listings));
         timers.startSingleTimer(Own.RECALL_OVER, RECALL_BOUND);
-        timers.startTimerWithFixedDelay(Own.SWEEP, PeriodicWork.register("session-expiry", SWEEP));
+
         return recalling();
     }
 
@@ -88,7 +86,6 @@ final class SessionPartition {
                 .onMessage(SessionPartitionCommand.Wire.class, this::whileRecalling)
                 .onMessageEquals(Own.RECALL_OVER, this::serve)
                 .onMessage(SessionPartitionCommand.NotRemembered.class, late -> reply(late.number()))
-                .onMessageEquals(Own.SWEEP, Behaviors::same)
                 .onMessageEquals(Own.STOP, Behaviors::stopped)
                 .onSignal(PostStop.class, signal -> forget())
                 .build();
@@ -127,10 +124,6 @@ final class SessionPartition {
                     agents = found.listing().getServiceInstances(SessionAgent.KEY);
                     return Behaviors.same();
                 })
-                .onMessageEquals(Own.SWEEP, () -> {
-                    table.expire(System.nanoTime());
-                    return Behaviors.same();
-                })
                 .onMessage(SessionPartitionCommand.NotRemembered.class, late -> reply(late.number()))
                 .onMessageEquals(Own.RECALL_OVER, Behaviors::same)
                 .onMessageEquals(Own.STOP, Behaviors::stopped)
@@ -160,6 +153,7 @@ final class SessionPartition {
         SessionKey key = new SessionKey(assign.upstream(), assign.key());
         long idleNanos = TimeUnit.MILLISECONDS.toNanos(assign.idleMillis());
         Result held = table.propose(key, assign.proposed(), assign.lost(), idleNanos, System.nanoTime());
+        owned.changed();
         Runnable reply = () -> assign.replyTo().tell(new SessionMessage.Assigned(held.endpoint()));
         int others = held.needsReplication() ? replicate(sessionOf(key, held, assign.idleMillis())) : 0;
         if (others > 0) {
@@ -202,6 +196,7 @@ final class SessionPartition {
         SessionKey key = new SessionKey(session.upstream(), session.key());
         long idleNanos = TimeUnit.MILLISECONDS.toNanos(session.idleMillis());
         Result held = table.refresh(key, session.endpoint(), idleNanos, System.nanoTime());
+        owned.changed();
         SessionMessage.Session holds = sessionOf(key, held, session.idleMillis());
         if (held.needsReplication()) {
             replicate(holds);
@@ -240,7 +235,6 @@ final class SessionPartition {
         /** Messages to self. */
         enum Own implements SessionPartitionCommand {
             RECALL_OVER,
-            SWEEP,
             STOP
         }
     }

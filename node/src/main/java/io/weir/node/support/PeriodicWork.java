@@ -60,10 +60,12 @@ public final class PeriodicWork {
         return intervals;
     }
 
-    /** How often each task has run. The timers of actors do not count their runs. */
-    public static Map<String, Long> runs() {
-        Map<String, Long> runs = new TreeMap<>();
-        ALL.forEach((name, work) -> runs.put(name, work.runs.sum()));
-        return runs;
+    /** The timers of actors do not count their runs. */
+    public static void registerMetrics(Metrics metrics) {
+        metrics.counters("weir.timer.runs", "Runs of background tasks", "task", () -> {
+            Map<String, Long> runs = new TreeMap<>();
+            ALL.forEach((name, work) -> runs.put(name, work.runs.sum()));
+            return runs;
+        });
     }
 }

@@ -32,6 +32,10 @@ public final class WatchedFiles {
         }
     }
 
+    public boolean isEmpty() {
+        return reported.isEmpty();
+    }
+
     public static void onRead(Path file) {
         WatchedFiles recording = RECORDING.get();
         if (recording != null) {

@@ -1,7 +1,6 @@
 package io.weir.node.telemetry;
 
 import io.weir.node.support.EssentialThreads;
-import io.weir.node.support.PeriodicWork;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,13 +30,13 @@ final class BatchQueue<T> {
     private final Thread thread;
     private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
     private volatile boolean closing;
+    private volatile boolean asleep;
 
     /** @param sender may block; returns whether the batch was delivered */
     BatchQueue(String name, int capacity, Duration delay, Predicate<List<T>> sender) {
         this.capacity = capacity;
         this.batchSize = Math.min(MAX_BATCH, (capacity + 1) / 2);
-        this.delayNanos =
-                PeriodicWork.register(name.replaceFirst("^weir-", ""), delay).toNanos();
+        this.delayNanos = delay.toNanos();
         this.sender = sender;
         thread = new Thread(() -> EssentialThreads.run(this::run), name);
         thread.setDaemon(true);
@@ -56,7 +55,8 @@ final class BatchQueue<T> {
     /** Call after {@link #admits}, which saves building an item that would be dropped. */
     void add(T item) {
         items.add(item);
-        if (size.incrementAndGet() == batchSize) {
+        int count = size.incrementAndGet();
+        if (count == batchSize || count == 1 && asleep) {
             LockSupport.unpark(thread);
         }
     }
@@ -68,6 +68,11 @@ final class BatchQueue<T> {
     private void run() {
         long pauseNanos = 0;
         while (!closing || !items.isEmpty()) {
+            asleep = true;
+            while (!closing && size.get() <= 0) {
+                LockSupport.park(this);
+            }
+            asleep = false;
             if (!closing && (pauseNanos > 0 || size.get() < batchSize)) {
                 LockSupport.parkNanos(this, Math.max(delayNanos, pauseNanos));
             }

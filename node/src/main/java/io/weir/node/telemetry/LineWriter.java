@@ -7,7 +7,6 @@ import java.io.IOException;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -16,12 +15,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The thread that drains the rings, 20 times a second and whenever one is half full. While the sink fails, lines are
+ * The thread that drains the rings, 20 times a second while there are lines, and whenever one is half full. While the sink fails, lines are
  * dropped and counted, and it is retried every second.
  */
 final class LineWriter implements Runnable {
     private static final Logger LOG = LoggerFactory.getLogger(LineWriter.class);
     private static final long LOOK_NANOS = 50_000_000;
+    private static final PeriodicWork RUNS = PeriodicWork.of("access-log");
     private static final long RETRY_NANOS = 1_000_000_000;
     private static final int CHUNK_BYTES = 64 * 1024;
     private static final int RING_BYTES = 512 * 1024;
@@ -31,6 +31,7 @@ final class LineWriter implements Runnable {
     private final LineSink sink;
     private final Thread thread = new Thread(() -> EssentialThreads.run(this), "weir-access-log");
     private volatile boolean closing;
+    private volatile boolean asleep;
     private final AtomicBoolean reopens = new AtomicBoolean();
     private volatile long lost;
     private boolean failing;
@@ -42,15 +43,22 @@ final class LineWriter implements Runnable {
     }
 
     void start() {
-        PeriodicWork.register("access-log", Duration.ofNanos(LOOK_NANOS));
+
         thread.start();
     }
 
     /** A ring for one more loop. */
     LineRing newRing() {
-        LineRing ring = new LineRing(RING_BYTES, () -> LockSupport.unpark(thread));
+        LineRing ring = new LineRing(RING_BYTES, () -> LockSupport.unpark(thread), this::onLine);
         rings.add(ring);
         return ring;
+    }
+
+    private void onLine() {
+        if (asleep) {
+            asleep = false;
+            LockSupport.unpark(thread);
+        }
     }
 
     /** Lines lost since the start, in full rings and by a failing sink. */
@@ -75,8 +83,16 @@ final class LineWriter implements Runnable {
             if (reopens.getAndSet(false)) {
                 closeSink();
             }
-            writeAll();
-            LockSupport.parkNanos(this, LOOK_NANOS);
+            RUNS.countRun();
+            // The flag is set one interval before the thread sleeps, so a line that did not see it is written first.
+            boolean wasAsleep = asleep;
+            boolean idle = !writeAll();
+            if (idle && wasAsleep) {
+                LockSupport.park(this);
+            } else {
+                asleep = idle;
+                LockSupport.parkNanos(this, LOOK_NANOS);
+            }
         }
         writeAll();
         closeSink();
@@ -96,7 +112,8 @@ final class LineWriter implements Runnable {
         }
     }
 
-    private void writeAll() {
+    private boolean writeAll() {
+        boolean any = false;
         for (LineRing ring : rings) {
             boolean more;
             do {
@@ -107,9 +124,11 @@ final class LineWriter implements Runnable {
                 chunk.flip();
                 if (chunk.hasRemaining()) {
                     write();
+                    any = true;
                 }
             } while (more);
         }
+        return any;
     }
 
     private void write() {
@@ -159,8 +178,8 @@ final class LineWriter implements Runnable {
 
     /**
      * A single-producer, single-consumer byte ring from one loop to the writer (L. Lamport, "Specifying concurrent program
-     * modules", 1983). Adding a line is a copy and a release store, without locks or system calls; the writer is woken only
-     * at half full. Lines that do not fit are dropped and counted.
+     * modules", 1983). Adding a line is a copy and a release store, without locks or system calls; a writer that is running
+     * is woken only at half full. Lines that do not fit are dropped and counted.
      */
     static final class LineRing {
         private static final VarHandle CURSOR = MethodHandles.arrayElementVarHandle(long[].class);
@@ -174,6 +193,7 @@ final class LineWriter implements Runnable {
         private final byte[] ring;
         private final int mask;
         private final Runnable wake;
+        private final Runnable onLine;
         private final long[] cursors = new long[96];
 
         /** Producer-local: the writer's last seen position, and whether it has been woken. */
@@ -184,8 +204,10 @@ final class LineWriter implements Runnable {
         /**
          * @param capacity in bytes, a power of two
          * @param wake wakes the writer
+         * @param onLine called after each line
          */
-        LineRing(int capacity, Runnable wake) {
+        LineRing(int capacity, Runnable wake, Runnable onLine) {
+            this.onLine = onLine;
             ring = new byte[capacity];
             mask = capacity - 1;
             this.wake = wake;
@@ -206,6 +228,7 @@ final class LineWriter implements Runnable {
             copyIn(line, length, (int) tail & mask);
             CURSOR.setRelease(cursors, TAIL, end);
             wakeWhenHalfFull(used);
+            onLine.run();
         }
 
         private void copyIn(byte[] line, int length, int at) {

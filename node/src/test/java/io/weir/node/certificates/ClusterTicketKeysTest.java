@@ -33,6 +33,7 @@ final class ClusterTicketKeysTest {
     @TempDir
     private Path folder;
 
+    private final List<ClusterTicketKeys> started = new ArrayList<>();
     private volatile Duration ahead = Duration.ZERO;
     private final InstantSource clock = () -> Instant.now().plus(ahead);
 
@@ -56,7 +57,14 @@ final class ClusterTicketKeysTest {
     }
 
     private Listening start(ActorSystem<?> system, Sealer sealing) {
-        return new Listening(ClusterTicketKeys.start(system, sealing, clock));
+        ClusterTicketKeys keys = ClusterTicketKeys.start(system, sealing, clock);
+        started.add(keys);
+        return new Listening(keys);
+    }
+
+    private void setAhead(Duration time) {
+        ahead = time;
+        started.forEach(keys -> keys.timer.wake());
     }
 
     private static void awaitSame(int count, List<Listening> nodes) {
@@ -78,12 +86,12 @@ final class ClusterTicketKeysTest {
             List<String> first = nodes.get(0).names();
             assertThat(first.get(0)).as("it issues, there is no other").endsWith("!");
 
-            ahead = Duration.ofHours(8).plusMinutes(1);
+            setAhead(Duration.ofHours(8).plusMinutes(1));
             awaitSame(2, nodes);
             assertThat(nodes.get(0).names())
                     .as("the new one does not issue yet")
                     .contains(first.get(0));
-            ahead = Duration.ofHours(8).plusMinutes(2);
+            setAhead(Duration.ofHours(8).plusMinutes(2));
             Await.until(() -> "the new one issues", () -> !nodes.get(1).names().contains(first.get(0)));
             awaitSame(2, nodes);
 
@@ -93,9 +101,9 @@ final class ClusterTicketKeysTest {
             // Whoever leads after that goes on.
             cluster.kill(0);
             List<Listening> left = nodes.subList(1, 3);
-            ahead = Duration.ofHours(17);
+            setAhead(Duration.ofHours(17));
             awaitSame(3, left);
-            ahead = Duration.ofHours(26);
+            setAhead(Duration.ofHours(26));
             String oldest = first.get(0).replace("!", "");
             Await.until(() -> "the oldest is forgotten", () -> left.stream()
                     .noneMatch(node -> node.names().toString().contains(oldest)));
@@ -110,7 +118,7 @@ final class ClusterTicketKeysTest {
             awaitSame(1, List.of(node));
             Listening other = start(cluster.grow(), Secret.of(2));
             List<String> names = node.names();
-            ahead = Duration.ofMinutes(1);
+            setAhead(Duration.ofMinutes(1));
             Await.until(() -> "time passes", () -> node.names().equals(names));
             assertThat(other.names()).isEmpty();
         }

@@ -127,7 +127,7 @@ class ClusterSessionsTest {
             throws IOException {
         Path file = directory.resolve("sessions");
         SessionKey key = new SessionKey("u", "k");
-        SessionCache cache = new SessionCache(10);
+        SessionCache cache = new SessionCache(10, () -> {});
         cache.put(key, "a:1", TimeUnit.SECONDS.toNanos(60), 0);
         SessionFile.open(file).save(cache, TimeUnit.SECONDS.toNanos(20), 100_000);
         assertThat(SessionFile.open(file).endpoint(key, 139_000)).isEqualTo("a:1");

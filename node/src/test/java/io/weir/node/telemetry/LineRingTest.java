@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 class LineRingTest {
     private final AtomicInteger wakes = new AtomicInteger();
-    private final LineRing ring = new LineRing(64, wakes::incrementAndGet);
+    private final LineRing ring = new LineRing(64, wakes::incrementAndGet, () -> {});
     private final ByteBuffer chunk = ByteBuffer.allocate(40);
 
     @Test
@@ -64,7 +64,7 @@ class LineRingTest {
     @Test
     void nothingIsLostBetweenTwoThreads() throws InterruptedException {
         int lines = 200_000;
-        LineRing shared = new LineRing(4096, () -> {});
+        LineRing shared = new LineRing(4096, () -> {}, () -> {});
         Thread loop = new Thread(() -> {
             for (int i = 0; i < lines; i++) {
                 byte[] line = (i + "\n").getBytes(StandardCharsets.US_ASCII);

@@ -9,6 +9,7 @@ import io.weir.node.auth.replay.ClusterReplays;
 import io.weir.node.auth.revocation.ClusterRevocations;
 import io.weir.node.auth.token.IdentityProviders;
 import io.weir.node.certificates.CertificateWiring;
+import io.weir.node.cluster.SentMessages;
 import io.weir.node.discovery.ClusterDns;
 import io.weir.node.limits.ClusterLimits;
 import io.weir.node.membership.Membership;
@@ -23,6 +24,7 @@ import io.weir.node.state.TrafficRecorder.ConnectionRefusal;
 import io.weir.node.state.TrafficRecorder.TcpMeter;
 import io.weir.node.state.TrafficRecorder.TlsHandshakeOutcome;
 import io.weir.node.support.Metrics;
+import io.weir.node.support.PeriodicWork;
 import io.weir.node.testkit.FakePorts;
 import io.weir.node.testkit.LocalCalls;
 import io.weir.node.testkit.TestUsage;
@@ -64,13 +66,14 @@ class MetricsDocumentTest {
             Metrics metrics = new WithOneSeries(telemetry);
             Snapshots snapshots = new Snapshots();
             usage.registerMetrics(metrics);
+            SentMessages.of(system).registerMetrics(metrics);
+            PeriodicWork.registerMetrics(metrics);
             ClusterLimits.start(system).registerMetrics(metrics);
             ClusterSessions.start(system, snapshots, folder).registerMetrics(metrics);
             ClusterRevocations.start(system).registerMetrics(metrics);
             ClusterReplays.start(system).registerMetrics(metrics);
             ClusterDns.start(system, settings.dns(), snapshots).registerMetrics(metrics);
-            CertificateWiring.start(settings, Sealer.UNAVAILABLE, system)
-                    .open(system, () -> snapshots.current().document(), metrics);
+            CertificateWiring.start(settings, Sealer.UNAVAILABLE, system).open(system, snapshots, metrics);
             new IdentityProviders(
                             new OutboundCalls(),
                             ref -> new byte[0],

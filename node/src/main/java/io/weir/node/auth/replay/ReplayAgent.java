@@ -4,8 +4,9 @@ import io.weir.node.auth.ReplayDetector;
 import io.weir.node.auth.signature.decide.ReplayCache;
 import io.weir.node.auth.signature.decide.ReplayCache.ReplayVote;
 import io.weir.node.cluster.Members;
+import io.weir.node.cluster.Periodic;
 import io.weir.node.cluster.SystemActors;
-import io.weir.node.support.PeriodicWork;
+import io.weir.node.support.OnDemandTask;
 import io.weir.protocol.cluster.ReplayMessage;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -47,6 +48,8 @@ final class ReplayAgent {
     private Map<Address, ActorRef<ReplayMessage>> agents = Map.of();
     private long numbers;
     private boolean member;
+    private final OnDemandTask voteTimer;
+    private final OnDemandTask markTimer;
 
     /** A vote in progress. */
     private record Open(long number, ReplayVote ballot, long begunNanos, ReplayCommand.Show asked) {}
@@ -56,6 +59,9 @@ final class ReplayAgent {
         this.remembered = remembered;
         self = context.messageAdapter(ReplayMessage.class, ReplayCommand.Wire::new);
         system = context.getSystem();
+        voteTimer = Periodic.onDemand(context, "replay-votes", LOOK_AT_TIME, ReplayCommand.Own.LOOK_AT_TIME);
+        markTimer = Periodic.onDemand(context, "replay-marks", FORGET, ReplayCommand.Own.FORGET);
+        voteTimer.wake();
     }
 
     /**
@@ -63,18 +69,15 @@ final class ReplayAgent {
      * @param remembered updated with the number of marks
      */
     static Behavior<ReplayCommand> create(Duration longestWait, AtomicInteger remembered) {
-        return Behaviors.setup(context -> Behaviors.withTimers(timers -> {
+        return Behaviors.setup(context -> {
             ReplayAgent replayAgent = new ReplayAgent(context, longestWait, remembered);
             context.getSystem().receptionist().tell(Receptionist.register(KEY, replayAgent.self));
             // A separate actor, because the receptionist cannot watch one as both service and subscriber.
             ActorRef<Receptionist.Listing> listings =
                     context.spawn(SystemActors.forwarding(context.getSelf(), ReplayCommand.Agents::new), "listings");
             context.getSystem().receptionist().tell(Receptionist.subscribe(KEY, listings));
-            timers.startTimerWithFixedDelay(
-                    ReplayCommand.Own.LOOK_AT_TIME, PeriodicWork.register("replay-votes", LOOK_AT_TIME));
-            timers.startTimerWithFixedDelay(ReplayCommand.Own.FORGET, PeriodicWork.register("replay-marks", FORGET));
             return replayAgent.serving();
-        }));
+        });
     }
 
     private Behavior<ReplayCommand> serving() {
@@ -88,7 +91,7 @@ final class ReplayAgent {
                 .onMessageEquals(ReplayCommand.Own.LOOK_AT_TIME, this::endLate)
                 .onMessageEquals(ReplayCommand.Own.FORGET, () -> {
                     marks.forget(seconds());
-                    remembered.set(marks.size());
+                    marksChanged();
                     return Behaviors.same();
                 })
                 .build();
@@ -103,6 +106,13 @@ final class ReplayAgent {
             }
         }
         return desks;
+    }
+
+    private void marksChanged() {
+        remembered.set(marks.size());
+        if (marks.size() > 0) {
+            markTimer.wake();
+        }
     }
 
     private static long seconds() {
@@ -125,6 +135,7 @@ final class ReplayAgent {
         Open open = new Open(number, ballot, System.nanoTime(), show);
         ballots.put(number, open);
         byAge.add(open);
+        voteTimer.wake();
         take(open, vote(question));
         return Behaviors.same();
     }
@@ -159,7 +170,7 @@ final class ReplayAgent {
             return ReplayMessage.Vote.ABSTAINS;
         }
         ReplayCache.Vote vote = marks.vote(shown.high(), shown.low(), shown.created(), shown.latest(), shown.until());
-        remembered.set(marks.size());
+        marksChanged();
         return ReplayMessage.Vote.valueOf(vote.name());
     }
 
@@ -208,6 +219,9 @@ final class ReplayAgent {
             }
             byAge.remove();
             end(oldest, oldest.ballot().finalResult());
+        }
+        if (!member || !byAge.isEmpty()) {
+            voteTimer.wake();
         }
         return Behaviors.same();
     }

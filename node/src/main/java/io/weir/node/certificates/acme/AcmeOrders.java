@@ -22,6 +22,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.cluster.typed.SingletonActor;
@@ -62,10 +63,14 @@ public final class AcmeOrders implements CertificateOrders {
             Secrets secrets,
             InstantSource clock) {}
 
-    /** @param live the live configuration */
-    public static AcmeOrders start(ActorSystem<?> system, Ports ports, Supplier<GatewayConfig> live) {
+    /**
+     * @param live the live configuration
+     * @param onChange takes a listener, which it runs now and after each change of it
+     */
+    public static AcmeOrders start(
+            ActorSystem<?> system, Ports ports, Supplier<GatewayConfig> live, Consumer<Runnable> onChange) {
         AcmeOrders orders = new AcmeOrders(ports);
-        OrderPorts work = new OrderPorts(live, ports.certificates, orders.run, ports.clock, orders::count);
+        OrderPorts work = new OrderPorts(live, onChange, ports.certificates, orders.run, ports.clock, orders::count);
         Placement.singleton(system, SingletonActor.of(OrderScheduler.create(work), "weir-acme"));
         return orders;
     }

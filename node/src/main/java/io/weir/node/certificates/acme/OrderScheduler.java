@@ -4,8 +4,9 @@ import io.weir.config.model.Certificate;
 import io.weir.config.model.Certificate.Source.Acme;
 import io.weir.config.model.GatewayConfig;
 import io.weir.node.certificates.acme.OrderAttempt.Outcome;
+import io.weir.node.cluster.Periodic;
 import io.weir.node.state.Certificates;
-import io.weir.node.support.PeriodicWork;
+import io.weir.node.support.OnDemandTask;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -31,7 +32,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The cluster singleton that orders certificates. Every second it picks the most overdue one and orders it on a
+ * The cluster singleton that orders certificates. While there are any, it picks the most overdue one each second and orders it on a
  * dedicated thread. Orders run one at a time: there are few, and servers apply rate limits.
  */
 final class OrderScheduler extends AbstractBehavior<OrderScheduler.OrderCommand> {
@@ -40,8 +41,8 @@ final class OrderScheduler extends AbstractBehavior<OrderScheduler.OrderCommand>
     /** Ticks to skip when ordering is impossible (no majority, or the vault is full). */
     private static final int BACKOFF_TICKS = 15;
 
-    /** Ticks between cleanups of obsolete state. */
-    private static final int CLEANUP_TICKS = 3600;
+    /** Between cleanups of obsolete state. */
+    private static final Duration CLEANUP = Duration.ofHours(1);
 
     private static final Logger LOG = LoggerFactory.getLogger(OrderScheduler.class);
 
@@ -53,10 +54,13 @@ final class OrderScheduler extends AbstractBehavior<OrderScheduler.OrderCommand>
     private String trying = "";
     private boolean busy;
     private int resting;
-    private int ticks;
+    private long cleanedNanos = System.nanoTime();
+    private final OnDemandTask timer;
 
-    private OrderScheduler(ActorContext<OrderCommand> context, OrderPorts ports) {
+    private OrderScheduler(ActorContext<OrderCommand> context, OrderPorts ports, Duration look) {
         super(context);
+        timer = Periodic.onDemand(context, "acme-orders", look, OrderCommand.Own.TICK);
+        ports.onChange().accept(timer::wake);
         this.ports = ports;
         this.thread = Executors.newSingleThreadExecutor(run -> {
             Thread own = new Thread(run, "weir-acme");
@@ -71,10 +75,7 @@ final class OrderScheduler extends AbstractBehavior<OrderScheduler.OrderCommand>
 
     /** @param look the tick interval */
     static Behavior<OrderCommand> create(OrderPorts ports, Duration look) {
-        Behavior<OrderCommand> orderer = Behaviors.setup(context -> Behaviors.withTimers(timers -> {
-            timers.startTimerWithFixedDelay(OrderCommand.Own.TICK, PeriodicWork.register("acme-orders", look));
-            return new OrderScheduler(context, ports);
-        }));
+        Behavior<OrderCommand> orderer = Behaviors.setup(context -> new OrderScheduler(context, ports, look));
         return Behaviors.supervise(orderer).onFailure(SupervisorStrategy.restart());
     }
 
@@ -94,7 +95,12 @@ final class OrderScheduler extends AbstractBehavior<OrderScheduler.OrderCommand>
     }
 
     private Behavior<OrderCommand> tick() {
-        if (++ticks % CLEANUP_TICKS == 0) {
+        timer.wakeAfter(CLEANUP);
+        if (ports.live().get().certificates().stream().anyMatch(one -> one.source() instanceof Acme)) {
+            timer.wake();
+        }
+        if (System.nanoTime() - cleanedNanos >= CLEANUP.toNanos()) {
+            cleanedNanos = System.nanoTime();
             Set<String> declared = ports.live().get().certificates().stream()
                     .map(Certificate::name)
                     .collect(Collectors.toSet());
@@ -191,11 +197,13 @@ final class OrderScheduler extends AbstractBehavior<OrderScheduler.OrderCommand>
      * The orderer's dependencies.
      *
      * @param live the configuration whose certificates are ordered
+     * @param onChange takes a listener, which it runs now and after each change of that configuration
      * @param certificates this node's certificates
      * @param ended receives the outcome of each attempt
      */
     record OrderPorts(
             Supplier<GatewayConfig> live,
+            Consumer<Runnable> onChange,
             Certificates certificates,
             OrderAttempt run,
             InstantSource clock,

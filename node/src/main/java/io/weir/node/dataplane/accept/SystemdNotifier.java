@@ -30,8 +30,8 @@ public final class SystemdNotifier {
                 .map(SystemdNotifier::new);
     }
 
-    /** Sends only changes. Does not block. */
-    public synchronized void report(boolean started, List<String> waitingFor) {
+    /** Sends only changes. Does not block. Returns false if it is worth trying again. */
+    public synchronized boolean report(boolean started, List<String> waitingFor) {
         String status = waitingFor.isEmpty()
                 ? "ready"
                 : "waiting for " + String.join("; ", waitingFor).replace('\n', ' ');
@@ -40,11 +40,13 @@ public final class SystemdNotifier {
             if (!message.equals(last) && send(message.getBytes(StandardCharsets.UTF_8))) {
                 last = message;
             }
+            return message.equals(last);
         } catch (IOException | UnsatisfiedLinkError e) {
             if (!warned) {
                 LOG.warn("systemd cannot be notified ({}): use Type=exec in the unit", e.toString());
             }
             warned = true;
+            return e instanceof UnsatisfiedLinkError;
         }
     }
 

@@ -73,8 +73,8 @@ public final class BackendTlsCompiler implements BackendTls.Compiler {
         return context;
     }
 
-    /** Reloads changed files and certificates. Blocks. Failures are logged and change nothing. */
-    public synchronized void refresh() {
+    /** Reloads changed files and certificates. Blocks. Failures are logged and change nothing. Returns whether TLS is in use. */
+    public synchronized boolean refresh() {
         for (Iterator<Map.Entry<String, WeakReference<UpstreamTlsContext>>> all =
                         byUpstream.entrySet().iterator();
                 all.hasNext(); ) {
@@ -86,6 +86,7 @@ public final class BackendTlsCompiler implements BackendTls.Compiler {
                 refresh(one.getKey(), context);
             }
         }
+        return !byUpstream.isEmpty();
     }
 
     private static void refresh(String upstream, UpstreamTlsContext context) {

@@ -61,9 +61,10 @@ public final class ListenerTlsManager {
         }
     }
 
-    /** Reloads changed trust files and CRLs. */
-    public synchronized void refresh() {
+    /** Reloads changed trust files and CRLs. Returns whether a listener has TLS. */
+    public synchronized boolean refresh() {
         live.forEach(ListenerTlsContext::refresh);
+        return !live.isEmpty();
     }
 
     private synchronized void setTicketKeys(List<TicketKey> newKeys) {

@@ -20,8 +20,10 @@ import io.weir.policy.api.testkit.Await;
 import java.math.BigInteger;
 import java.nio.file.Path;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.pekko.actor.typed.ActorSystem;
 
@@ -31,7 +33,8 @@ record Member(
         AcmeOrders orders,
         CertificateManager register,
         LocalSecrets secrets,
-        AtomicReference<GatewayConfig> live)
+        AtomicReference<GatewayConfig> live,
+        List<Runnable> listeners)
         implements AutoCloseable {
     static Member start(ActorSystem<?> system, Path folder, InstantSource clock) {
         Vault vault = ClusterVault.start(system, Secret.of(1));
@@ -40,10 +43,22 @@ record Member(
         LocalSecrets secrets = new LocalSecrets(folder, Map.of("MAC", Pebble.MAC + "\n"));
         NodeCertificates certificates = NodeCertificates.start(secrets, kept, challenges, clock);
         AtomicReference<GatewayConfig> live = new AtomicReference<>(GatewayConfig.EMPTY);
+        List<Runnable> listeners = new CopyOnWriteArrayList<>();
         AcmeOrders orders = AcmeOrders.start(
-                system, new AcmeOrders.Ports(vault, kept, challenges, certificates, secrets, clock), live::get);
+                system,
+                new AcmeOrders.Ports(vault, kept, challenges, certificates, secrets, clock),
+                live::get,
+                listener -> {
+                    listeners.add(listener);
+                    listener.run();
+                });
         return new Member(
-                certificates, orders, new CertificateManager(certificates, kept, orders, Runnable::run), secrets, live);
+                certificates,
+                orders,
+                new CertificateManager(certificates, kept, orders, Runnable::run),
+                secrets,
+                live,
+                listeners);
     }
 
     /** Loads the document's certificates, as a node does that stages it; what is due is ordered from {@link #begin} on. */
@@ -55,6 +70,7 @@ record Member(
 
     void begin(String document) {
         live.set(ConfigReader.read(document, "test.yaml").orThrow());
+        listeners.forEach(Runnable::run);
     }
 
     TlsResources tls() {

@@ -90,6 +90,6 @@ final class OrderSchedulerTest {
         InstantSource clock = InstantSource.system();
         OrderAttempt run = new OrderAttempt(
                 client, new OrderHistory(vault), new ClusterCertificateStore(vault, clock), clock, () -> 0);
-        return new OrderPorts(() -> document, certificates, run, clock, outcomes::add);
+        return new OrderPorts(() -> document, Runnable::run, certificates, run, clock, outcomes::add);
     }
 }
