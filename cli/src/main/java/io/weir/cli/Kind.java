@@ -18,7 +18,7 @@ enum Kind {
             "node",
             "cluster",
             "members",
-            "NODE=name status reachable revision leader address | HEALTH-VIEW=healthView",
+            "NODE=name role status reachable revision leader address | HEALTH-VIEW=healthView",
             "name"),
     ROUTES(
             "route",

@@ -33,6 +33,10 @@ public final class ControlPlaneConfig {
                 settings.dataDir().resolve("durable").toAbsolutePath().toString());
         Config weir = ConfigFactory.parseMap(own, "weir settings")
                 .withFallback(settings.pekko())
+                .withFallback(
+                        settings.role() == NodeSettings.Role.EDGE
+                                ? SettingLayers.resource("edge.conf")
+                                : ConfigFactory.empty())
                 .withFallback(SettingLayers.resource("pekko.conf"));
         return ConfigFactory.load(weir);
     }

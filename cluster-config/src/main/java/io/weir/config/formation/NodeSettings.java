@@ -45,7 +45,8 @@ public record NodeSettings(
         Dns dns,
         OtlpSettings otlp,
         long usageMaxBytes,
-        DocumentMode documentMode) {
+        DocumentMode documentMode,
+        Role role) {
 
     /** Without a separate health endpoint or shutdown delay. */
     public NodeSettings(
@@ -79,7 +80,8 @@ public record NodeSettings(
                 new Dns(List.of(), Duration.ofSeconds(1), Duration.ofSeconds(5), Duration.ofSeconds(30)),
                 OtlpSettings.OFF,
                 1L << 30,
-                DocumentMode.START);
+                DocumentMode.START,
+                Role.CORE);
     }
 
     /** A copy for a standalone node, without peer discovery. */
@@ -111,7 +113,8 @@ public record NodeSettings(
                 dns,
                 otlp,
                 usageMaxBytes,
-                documentMode);
+                documentMode,
+                role);
     }
 
     /**
@@ -312,6 +315,13 @@ public record NodeSettings(
      * @param dropAfter how long a name keeps its addresses while DNS replies that it has none
      */
     public record Dns(List<HostPort> servers, Duration minTtl, Duration maxTtl, Duration dropAfter) {}
+
+    public enum Role {
+        /** Votes, owns shards and keeps the cluster's data. */
+        CORE,
+        /** Serves traffic, and depends on core nodes for the rest. */
+        EDGE
+    }
 
     /** When {@link #document} is applied. */
     public enum DocumentMode {

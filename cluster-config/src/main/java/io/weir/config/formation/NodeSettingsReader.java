@@ -75,7 +75,11 @@ public final class NodeSettingsReader {
                 new OtlpSettingsReader(reader, problems)
                         .read(name, accessLog.to() instanceof NodeSettings.Target.Otlp, warnings),
                 reader.bytes("weir.usage.max-disk"),
-                reader.constant("weir.node.document-mode", NodeSettings.DocumentMode.values()));
+                reader.constant("weir.node.document-mode", NodeSettings.DocumentMode.values()),
+                reader.constant("weir.node.role", NodeSettings.Role.values()));
+        if (settings.role() == NodeSettings.Role.EDGE) {
+            checkEdge(settings.cluster());
+        }
         if (settings.documentMode() == NodeSettings.DocumentMode.ALWAYS
                 && settings.document().isEmpty()) {
             problems.add("weir.node.document: is missing (weir.node.document-mode = always expects a file)");
@@ -86,7 +90,15 @@ public final class NodeSettingsReader {
         return settings;
     }
 
-    /** Stable across restarts, and distinct for nodes on one machine. */
+    private void checkEdge(NodeSettings.Cluster cluster) {
+        if (cluster.seeds().contains(cluster.address())) {
+            problems.add(
+                    "weir.cluster.seeds: lists this edge node, " + cluster.address() + " (expected core nodes only)");
+        } else if (cluster.seeds().isEmpty() && cluster.discoveryService().isEmpty()) {
+            problems.add("weir.cluster.seeds: is missing (weir.node.role = edge expects host:port of some core nodes)");
+        }
+    }
+
     private NodeSettings.Dns dns(SettingReader reader) {
         NodeSettings.Dns dns = new NodeSettings.Dns(
                 reader.list(
@@ -104,6 +116,7 @@ public final class NodeSettingsReader {
         return dns;
     }
 
+    /** Stable across restarts, and distinct for nodes on one machine. */
     private static String defaultName(String hostName, int offset) {
         String host = hostName.replaceAll("[^A-Za-z0-9._-]", "-").replaceAll("^[^A-Za-z0-9]+", "");
         String base = host.isEmpty() ? "node" : host.substring(0, Math.min(80, host.length()));

@@ -154,6 +154,7 @@ final class SettingLayers {
                 "weir.node.document",
                 "weir.node.document-mode",
                 "weir.node.zone",
+                "weir.node.role",
                 "weir.usage.max-disk",
                 "weir.dns.servers",
                 "weir.dns.min-ttl",

@@ -92,7 +92,12 @@ public interface ConfigService {
     /** The result of a proposal. */
     sealed interface Outcome {
 
-        record Accepted(long revision, String hash) implements Outcome {}
+        /** @param missing edge nodes that have not confirmed it; they catch up later */
+        record Accepted(long revision, String hash, List<String> missing) implements Outcome {
+            public Accepted(long revision, String hash) {
+                this(revision, hash, List.of());
+            }
+        }
 
         /** If-Match named a revision that is no longer live. */
         record Stale(long liveRevision) implements Outcome {}

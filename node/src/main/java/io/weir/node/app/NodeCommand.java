@@ -61,6 +61,15 @@ final class NodeCommand implements Callable<Integer> {
         try {
             NodeSettings settings =
                     NodeSettingsReader.read(SettingSources.ofProcess(Optional.ofNullable(config), sets));
+            if (settings.role() == NodeSettings.Role.EDGE) {
+                System.err.println("weir: weir.node.role: rate limits do not support edge nodes yet (expected core)");
+                return CALLED_WRONGLY;
+            }
+            if (formCluster && settings.role() == NodeSettings.Role.EDGE) {
+                System.err.println(
+                        "weir: --form-cluster: an edge node cannot form a cluster (expected weir.node.role = core)");
+                return CALLED_WRONGLY;
+            }
             Optional<Configuration> document = StartFile.initial(settings);
             RejoinLoop node = new RejoinLoop(
                     new WeirNode(formCluster ? settings.standalone() : settings, document),

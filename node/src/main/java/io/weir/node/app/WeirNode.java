@@ -201,7 +201,7 @@ final class WeirNode implements RejoinLoop.Node {
         others.ifPresent(they -> lifecycle.starting("a cluster: this node has not joined " + they + " yet"));
         Membership.seedAliasWarning(settings.cluster()).ifPresent(LOG::warn);
         CompletableFuture<?> ended = own.whenEnded().toCompletableFuture();
-        boolean joinsFirst = others.isPresent() && durable.mayBeOutdated();
+        boolean joinsFirst = settings.role() == NodeSettings.Role.CORE && others.isPresent() && durable.mayBeOutdated();
         if (joinsFirst) {
             join(own, ended);
             if (!ended.isDone() && own.hasOutdated(durable)) {
@@ -249,7 +249,9 @@ final class WeirNode implements RejoinLoop.Node {
     }
 
     private void recordContact(Membership own) {
-        if (own.view().up() && !own.view().isolated()) {
+        if (settings.role() == NodeSettings.Role.CORE
+                && own.view().up()
+                && !own.view().isolated()) {
             DataDirectory.recordContact(settings.dataDir(), Instant.now());
         }
     }

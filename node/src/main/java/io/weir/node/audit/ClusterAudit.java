@@ -1,6 +1,7 @@
 package io.weir.node.audit;
 
 import io.weir.node.admin.AuditLog;
+import io.weir.node.cluster.Members;
 import io.weir.node.cluster.SharedEntries;
 import io.weir.protocol.admin.AuditReport.Entry;
 import java.io.IOException;
@@ -48,6 +49,7 @@ public final class ClusterAudit implements AuditLog {
     private static final int SHARE_OF_REFUSALS = 5;
 
     private final String node;
+    private final boolean isCore;
     private final AuditJournal journal;
     private final ExecutionContextExecutor blocking;
     private final Scheduler scheduler;
@@ -63,6 +65,7 @@ public final class ClusterAudit implements AuditLog {
 
     ClusterAudit(ActorSystem<?> system, String node, AuditJournal journal, Duration retryAfter) {
         this.node = node;
+        this.isCore = Members.of(system).isCore();
         this.scheduler = system.scheduler();
         this.retryAfter = retryAfter;
         this.journal = journal;
@@ -101,7 +104,9 @@ public final class ClusterAudit implements AuditLog {
         if (held.size() > MAX_ENTRIES + MAX_ENTRIES / 10) {
             Set<String> gone = toEvict(held, MAX_ENTRIES);
             gone.forEach(held::remove);
-            entries.forget(gone);
+            if (isCore) {
+                entries.forget(gone);
+            }
         }
     }
 

@@ -19,7 +19,6 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.cluster.ddata.LWWMap;
 import org.apache.pekko.cluster.ddata.LWWMapKey;
 import org.apache.pekko.cluster.ddata.SelfUniqueAddress;
-import org.apache.pekko.cluster.ddata.typed.javadsl.DistributedData;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -48,7 +47,7 @@ public final class ClusterChallenges implements AcmeChallenges {
         this.system = system;
         this.sealing = sealing;
         this.clock = clock;
-        this.self = DistributedData.get(system).selfUniqueAddress();
+        this.self = ReplicatedValue.self(system);
         this.value = new ReplicatedValue<>(system, LWWMapKey.create("weir-challenges"), LWWMap.create());
     }
 

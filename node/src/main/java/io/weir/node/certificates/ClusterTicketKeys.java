@@ -23,7 +23,6 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.cluster.ddata.LWWRegister;
 import org.apache.pekko.cluster.ddata.LWWRegisterKey;
 import org.apache.pekko.cluster.ddata.SelfUniqueAddress;
-import org.apache.pekko.cluster.ddata.typed.javadsl.DistributedData;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -71,7 +70,7 @@ public final class ClusterTicketKeys implements TicketKeys {
         this.sealing = sealing;
         this.clock = clock;
         this.timer = Periodic.onDemand(system, "ticket-keys", TICK, this::tick);
-        this.self = DistributedData.get(system).selfUniqueAddress();
+        this.self = ReplicatedValue.self(system);
         this.value = new ReplicatedValue<>(
                 system, LWWRegisterKey.create("weir-ticket-keys"), LWWRegister.create(self, "", (now, nothing) -> 0L));
     }

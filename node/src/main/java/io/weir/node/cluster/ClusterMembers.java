@@ -36,7 +36,8 @@ public final class ClusterMembers implements ClusterView {
                         member.status().toString().toLowerCase(Locale.ROOT),
                         members.isReachable(member),
                         members.isSelf(member),
-                        members.isLeader(member)))
+                        members.isLeader(member),
+                        Members.isCore(member)))
                 .sorted(Comparator.comparing(ClusterView.Node::address))
                 .toList();
     }
@@ -131,7 +132,7 @@ public final class ClusterMembers implements ClusterView {
         private void compare(ClusterView.Node member, ClusterView.@org.jspecify.annotations.Nullable Node before) {
             if (before == null) {
                 info.accept(describe(member) + " has joined the cluster");
-                if (!lost.containsKey(member.name())) {
+                if (member.core() && !lost.containsKey(member.name())) {
                     // A replacement may have another name.
                     lost.entrySet().stream()
                             .min(Map.Entry.comparingByValue())
@@ -149,7 +150,9 @@ public final class ClusterMembers implements ClusterView {
                 info.accept(describe(member) + " has left the cluster");
             } else {
                 warn.accept(describe(member) + " has been removed from the cluster, because it could not be reached");
-                lost.put(member.name(), Instant.now().truncatedTo(ChronoUnit.SECONDS));
+                if (member.core()) {
+                    lost.put(member.name(), Instant.now().truncatedTo(ChronoUnit.SECONDS));
+                }
             }
         }
 
@@ -161,7 +164,7 @@ public final class ClusterMembers implements ClusterView {
             boolean now = cluster.isolated();
             if (now && !isolated) {
                 List<String> missing = cluster.members().stream()
-                        .filter(member -> !member.reachable())
+                        .filter(member -> member.core() && !member.reachable())
                         .map(MembersLog::describe)
                         .toList();
                 warn.accept(self + " cannot reach a majority of the cluster (missing: " + String.join(", ", missing)

@@ -44,5 +44,12 @@ public interface ClusterView {
      * @param self whether it is this node
      * @param leader whether it is the cluster leader
      */
-    record Node(String name, String address, String status, boolean reachable, boolean self, boolean leader) {}
+    record Node(
+            String name,
+            String address,
+            String status,
+            boolean reachable,
+            boolean self,
+            boolean leader,
+            boolean core) {}
 }

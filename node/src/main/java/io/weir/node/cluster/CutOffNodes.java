@@ -14,10 +14,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
 import org.apache.pekko.cluster.ClusterEvent.MemberRemoved;
@@ -32,10 +30,16 @@ public final class CutOffNodes implements Extension {
     /** Shorter than the time a change waits for confirmations. */
     private static final Duration PROBE_BOUND = Duration.ofMillis(800);
 
+    /** Edge nodes often vanish with their machines, and no operator confirms that. */
+    private static final Duration EDGE_LISTED = Duration.ofMinutes(10);
+
+    /** The id of an edge node's entry continues with the time of its expiry. */
+    private static final String EDGE_ID = "edge ";
+
     private static final Id ID = new Id();
 
     private final ActorSystem<?> system;
-    private final Executor blocking;
+
     private final SharedEntries entries;
     private final Map<String, CutOff> known = new ConcurrentHashMap<>();
 
@@ -60,7 +64,7 @@ public final class CutOffNodes implements Extension {
 
     private CutOffNodes(ActorSystem<?> system) {
         this.system = system;
-        blocking = system.dispatchers().lookup(DispatcherSelector.blocking());
+
         entries = SharedEntries.start(system, "cut-off", 1, this::changed);
         Members.onEvent(system, "weir-cut-off-watch", MemberRemoved.class, this::removed);
     }
@@ -84,10 +88,21 @@ public final class CutOffNodes implements Extension {
         Member member = removed.member();
         if (removed.previousStatus().equals(MemberStatus.down())
                 && !Members.of(system).isSelf(member)) {
-            CutOff cutOff = new CutOff(Members.name(member), addressOf(member));
-            known.put(Members.id(member), cutOff); // changes may come before the entry does
-            entries.putLocal(Members.id(member), cutOff.text());
+            add(member);
         }
+    }
+
+    void add(Member member) {
+        String id = Members.isCore(member)
+                ? Members.id(member)
+                : EDGE_ID + (System.currentTimeMillis() + EDGE_LISTED.toMillis()) + ' ' + Members.id(member);
+        CutOff cutOff = new CutOff(Members.name(member), addressOf(member));
+        known.put(id, cutOff); // changes may come before the entry does
+        entries.putLocal(id, cutOff.text());
+    }
+
+    private static boolean isExpired(String id) {
+        return id.startsWith(EDGE_ID) && Long.parseLong(id.split(" ", 3)[1]) < System.currentTimeMillis();
     }
 
     private static HostPort addressOf(Member member) {
@@ -101,16 +116,20 @@ public final class CutOffNodes implements Extension {
             return CompletableFuture.completedFuture(List.of());
         }
         Set<Object> present = new HashSet<>();
-        for (Member member : Members.of(system).expected()) {
-            present.add(Members.name(member));
-            present.add(addressOf(member));
+        Members members = Members.of(system);
+        for (Member member : members.expected()) {
+            // An edge node is listed just before it is removed.
+            if (Members.isCore(member) || members.isReachable(member)) {
+                present.add(Members.name(member));
+                present.add(addressOf(member));
+            }
         }
         Map<String, CompletableFuture<Boolean>> over = new ConcurrentHashMap<>();
         known.forEach((id, node) -> over.put(
                 id,
-                present.contains(node.name) || present.contains(node.address)
+                isExpired(id) || present.contains(node.name) || present.contains(node.address)
                         ? CompletableFuture.completedFuture(true)
-                        : CompletableFuture.supplyAsync(() -> hasEnded(node.address), blocking)));
+                        : probe(node.address)));
         return CompletableFuture.allOf(over.values().toArray(CompletableFuture[]::new))
                 .thenApply(done -> left(over));
     }
@@ -142,6 +161,19 @@ public final class CutOffNodes implements Extension {
             entries.forget(gone);
         }
         return names.stream().distinct().sorted().toList();
+    }
+
+    static CompletableFuture<Boolean> probe(Member member) {
+        return probe(addressOf(member));
+    }
+
+    /** On a thread of its own, because many nodes can vanish together. */
+    private static CompletableFuture<Boolean> probe(HostPort there) {
+        return CompletableFuture.supplyAsync(() -> hasEnded(there), task -> {
+            Thread thread = new Thread(task, "weir-probe");
+            thread.setDaemon(true);
+            thread.start();
+        });
     }
 
     /** A refused connection means that the process has exited; without a reply it may still run. Blocks. */

@@ -1,6 +1,9 @@
 package io.weir.node.cluster;
 
+import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Extension;
@@ -8,6 +11,9 @@ import org.apache.pekko.actor.typed.ExtensionId;
 
 /** The core node through which this edge node takes part in the cluster. Thread-safe. */
 final class Home implements Extension {
+    /** How often an edge node compares its copies with those of its home, in case a message was lost. */
+    static final Duration REPAIR = Duration.ofSeconds(30);
+
     private static final ExtensionId<Home> ID = new ExtensionId<>() {
         @Override
         public Home createExtension(ActorSystem<?> system) {
@@ -15,17 +21,30 @@ final class Home implements Extension {
         }
     };
 
+    private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     private volatile Optional<Address> address = Optional.empty();
 
     static Home get(ActorSystem<?> system) {
         return system.registerExtension(ID);
     }
 
+    /** Empty while no core node with a majority replies. */
     Optional<Address> address() {
         return address;
     }
 
+    boolean is(String core) {
+        return address.filter(home -> home.toString().equals(core)).isPresent();
+    }
+
+    /** Runs the listener now, when the home changes, and when messages from it may have been lost. It must not block. */
+    void onChange(Runnable listener) {
+        listeners.add(listener);
+        listener.run();
+    }
+
     void set(Optional<Address> core) {
         address = core;
+        listeners.forEach(Runnable::run);
     }
 }

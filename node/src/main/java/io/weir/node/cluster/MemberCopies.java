@@ -2,13 +2,13 @@ package io.weir.node.cluster;
 
 import io.weir.node.support.ReplicationResult;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 import org.apache.pekko.actor.ActorSelection;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.cluster.Member;
-import org.apache.pekko.cluster.ddata.DistributedData;
 import org.apache.pekko.cluster.ddata.Key;
 import org.apache.pekko.cluster.ddata.ReplicatedData;
 import org.apache.pekko.cluster.ddata.Replicator;
@@ -30,19 +30,23 @@ public final class MemberCopies {
      */
     public static <D extends ReplicatedData> CompletionStage<ReplicationResult> having(
             ActorSystem<?> system, Key<D> key, boolean stored, Predicate<D> change) {
-        String replicator = DistributedData.get(Adapter.toClassic(system))
-                .replicator()
-                .path()
-                .toStringWithoutAddress();
-        return SharedEntries.spread(system, stored, member -> read(system, member, replicator, key)
-                .handle((reply, failure) ->
-                        reply instanceof Replicator.GetSuccess<?> found && change.test(found.get(key)))
+        return SharedEntries.spread(system, stored, member -> read(system, member, key)
+                .handle((value, failure) ->
+                        value != null && value.filter(change).isPresent())
                 .toCompletableFuture());
     }
 
-    private static CompletionStage<Object> read(
-            ActorSystem<?> system, Member member, String replicator, Key<? extends ReplicatedData> key) {
-        ActorSelection there = Adapter.toClassic(system).actorSelection(member.address() + replicator);
-        return Patterns.ask(there, new Replicator.Get<>(key, Replicator.readLocal()), BOUND);
+    private static <D extends ReplicatedData> CompletionStage<Optional<D>> read(
+            ActorSystem<?> system, Member member, Key<D> key) {
+        if (!Members.isCore(member)) {
+            return EdgeReplica.refresh(system, member, key, BOUND).thenApply(Replica.Found::value);
+        }
+        String replicator = system.settings().config().getString("pekko.cluster.distributed-data.name");
+        ActorSelection there =
+                Adapter.toClassic(system).actorSelection(SystemActors.path(member.address(), replicator));
+        return Patterns.ask(there, new Replicator.Get<>(key, Replicator.readLocal()), BOUND)
+                .thenApply(reply -> reply instanceof Replicator.GetSuccess<?> found
+                        ? Optional.of(found.get(key))
+                        : Optional.empty());
     }
 }

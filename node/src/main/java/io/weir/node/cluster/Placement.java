@@ -6,6 +6,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.cluster.ddata.typed.javadsl.DistributedData;
 import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
 import org.apache.pekko.cluster.sharding.typed.javadsl.Entity;
 import org.apache.pekko.cluster.typed.ClusterSingleton;
@@ -20,8 +21,11 @@ public final class Placement {
 
     /** @return the shard region, or its proxy on an edge node */
     public static <M, E> ActorRef<E> sharded(ActorSystem<?> system, Entity<M, E> entity) {
-        return onCores(system, entity.typeKey().name(), () -> ClusterSharding.get(system)
-                .init(entity));
+        return onCores(system, entity.typeKey().name(), () -> {
+            // Majorities need a replicator on every core node, not only on those that host an entity.
+            DistributedData.get(system);
+            return ClusterSharding.get(system).init(entity);
+        });
     }
 
     /** @return the proxy */

@@ -18,7 +18,7 @@ import org.apache.pekko.cluster.UniqueAddress;
 import org.apache.pekko.cluster.typed.Cluster;
 
 /**
- * The nodes that are up, and those that failed a short time ago. A restarted node is removed some seconds before it joins
+ * The core nodes that are up, and those that failed a short time ago. A restarted node is removed some seconds before it joins
  * again, so all remaining members can be a minority of the nodes. A change that only they have stored is lost if they crash
  * and the others form a cluster. Thread-safe.
  */
@@ -31,6 +31,8 @@ public final class RecentMembers implements Extension {
     private final ActorSystem<?> system;
     private final Map<UniqueAddress, Member> recent = new ConcurrentHashMap<>();
 
+    private List<Member> cores = List.of();
+
     private static final class Id extends ExtensionId<RecentMembers> {
         @Override
         public RecentMembers createExtension(ActorSystem<?> system) {
@@ -40,12 +42,24 @@ public final class RecentMembers implements Extension {
 
     private RecentMembers(ActorSystem<?> system) {
         this.system = system;
-        Members.onEvent(system, "weir-recent-members", MemberEvent.class, event -> changed(event.member()));
+        if (Members.of(system).isCore()) {
+            Members.onEvent(system, "weir-recent-members", MemberEvent.class, event -> changed(event.member()));
+        } else {
+            Members.onChange(system, this::compareCores);
+        }
     }
 
     /** The first call starts watching. */
     public static RecentMembers get(ActorSystem<?> system) {
         return system.registerExtension(ID);
+    }
+
+    /** An edge node gets lists of members instead of events. */
+    private synchronized void compareCores() {
+        List<Member> now = Members.of(system).cores();
+        now.forEach(this::changed);
+        cores.stream().filter(core -> !now.contains(core)).forEach(core -> changed(core.copy(MemberStatus.removed())));
+        cores = now;
     }
 
     private void changed(Member member) {
@@ -87,6 +101,7 @@ public final class RecentMembers implements Extension {
     }
 
     private int members() {
-        return Math.max(1, Members.of(system).serving().size());
+        return Math.max(1, (int)
+                Members.of(system).serving().stream().filter(Members::isCore).count());
     }
 }

@@ -24,7 +24,9 @@ public final class Services {
 
     /** Once for each key and node. */
     public static <T> void register(ActorSystem<?> system, ServiceKey<T> key, ActorRef<T> service) {
-        system.receptionist().tell(Receptionist.register(key, service));
+        if (Members.of(system).isCore()) {
+            system.receptionist().tell(Receptionist.register(key, service));
+        }
         system.systemActorOf(SystemActors.forwarding(service, (T message) -> message), name(key), Props.empty());
     }
 
@@ -35,8 +37,11 @@ public final class Services {
             directory.listed(listing.getServiceInstances(key));
             return Behaviors.same();
         });
-        String name = key.id() + "-listings-" + SUBSCRIBERS.incrementAndGet();
-        system.receptionist().tell(Receptionist.subscribe(key, system.systemActorOf(listings, name, Props.empty())));
+        if (Members.of(system).isCore()) {
+            String name = key.id() + "-listings-" + SUBSCRIBERS.incrementAndGet();
+            system.receptionist()
+                    .tell(Receptionist.subscribe(key, system.systemActorOf(listings, name, Props.empty())));
+        }
         Members.onChange(system, directory::publish);
     }
 
@@ -66,7 +71,7 @@ public final class Services {
             Members members = Members.of(system);
             Set<ActorRef<T>> all = new HashSet<>(listed);
             for (Member member : members.serving()) {
-                boolean isListed = members.isSelf(member) || members.isCore() && Members.isCore(member);
+                boolean isListed = members.isCore() && Members.isCore(member);
                 if (!isListed && members.isReachable(member)) {
                     all.add(SystemActors.on(system, member.address(), name(key)));
                 }

@@ -5,6 +5,8 @@ import io.weir.node.cluster.ReplicatedValue.WriteQuorum;
 import io.weir.node.support.ReplicationResult;
 import io.weir.protocol.cluster.EntryMessage;
 import io.weir.protocol.cluster.EntryMessage.Held;
+import io.weir.protocol.cluster.ReplicaMessage.Outcome;
+import io.weir.protocol.cluster.ReplicaMessage.Quorum;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -22,39 +24,34 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.cluster.Member;
 import org.apache.pekko.cluster.ddata.Key;
 import org.apache.pekko.cluster.ddata.LWWMap;
 import org.apache.pekko.cluster.ddata.LWWMapKey;
 import org.apache.pekko.cluster.ddata.SelfUniqueAddress;
-import org.apache.pekko.cluster.ddata.typed.javadsl.DistributedData;
-import org.apache.pekko.cluster.ddata.typed.javadsl.Replicator;
 
 /**
  * A durable, replicated map from ids to short texts. A change is written to all replicas, and its result lists the
  * members that have applied it. Thread-safe, never blocks.
  */
 public final class SharedEntries {
-    /** Generous: the replicator always replies, and timing out first would leave the outcome unknown. */
-    private static final Duration ASK_TIMEOUT = Duration.ofSeconds(10);
-
     private final ActorSystem<?> system;
+    private final Replica replica;
     private final EntryShards shards;
     private final SyncState catchUp;
-    private final ActorRef<EntriesCommand> keeper;
+    private final Runnable readAgain;
     private final SelfUniqueAddress self;
     /** How long members may take to confirm a change. */
     private final Duration confirmWithin;
 
-    private SharedEntries(
-            ActorSystem<?> system, EntryShards shards, SyncState catchUp, ActorRef<EntriesCommand> keeper) {
-        this.keeper = keeper;
+    private SharedEntries(ActorSystem<?> system, EntryShards shards, SyncState catchUp, Runnable readAgain) {
+        this.readAgain = readAgain;
+        this.replica = Replica.of(system);
         this.system = system;
         this.shards = shards;
         this.catchUp = catchUp;
-        this.self = DistributedData.get(system).selfUniqueAddress();
+        this.self = ReplicatedValue.self(system);
         this.confirmWithin =
                 system.settings().config().getDuration("pekko.cluster.distributed-data.weir.confirm-within");
     }
@@ -75,10 +72,10 @@ public final class SharedEntries {
         RecentMembers.get(system);
         EntryShards keys = new EntryShards(name, shards);
         SyncState catchUp = new SyncState();
-        ActorRef<EntriesCommand> keeper =
-                system.systemActorOf(EntriesSubscriber.create(keys, catchUp, listener), "weir-" + name, Props.empty());
-        system.systemActorOf(SystemActors.forwarding(keeper, EntriesCommand.Wire::new), keys.wire(), Props.empty());
-        return new SharedEntries(system, keys, catchUp, keeper);
+        Runnable readAgain = Members.of(system).isCore()
+                ? EntriesSubscriber.start(system, keys, catchUp, listener)
+                : EdgeEntries.start(system, keys, catchUp, listener);
+        return new SharedEntries(system, keys, catchUp, readAgain);
     }
 
     /** @param text not empty */
@@ -93,27 +90,25 @@ public final class SharedEntries {
     /** Completes with whether a majority has the entry on disk; the others get it by gossip. */
     public CompletionStage<Boolean> add(String id, String text) {
         Predicate<WriteQuorum> enough = RecentMembers.get(system).beforeWrite();
-        return update(id, new Replicator.WriteMajority(confirmWithin), entries -> entries.put(self, id, text))
-                .handle((response, failure) ->
-                        response instanceof Replicator.UpdateSuccess<?> && enough.test(WriteQuorum.MAJORITY));
+        return update(id, Quorum.MAJORITY, entries -> entries.put(self, id, text))
+                .handle((response, failure) -> response == Outcome.CONFIRMED && enough.test(WriteQuorum.MAJORITY));
+    }
+
+    /** Sends the entry to all nodes at once, but does not ask who has applied it. */
+    public void publish(String id, String text) {
+        update(id, Quorum.ALL, entries -> entries.put(self, id, text));
     }
 
     /** A best-effort local write that spreads by gossip. */
     public void putLocal(String id, String text) {
-        update(id, Replicator.writeLocal(), entries -> entries.put(self, id, text));
+        update(id, Quorum.ONE, entries -> entries.put(self, id, text));
     }
 
     /** Removes obsolete entries locally; the removal spreads by gossip. */
     public void forget(Collection<String> ids) {
         ids.stream().collect(Collectors.groupingBy(shards::of)).forEach((shard, gone) -> {
-            DistributedData.get(system)
-                    .replicator()
-                    .tell(new Replicator.Update<>(
-                            shards.key(shard),
-                            LWWMap.create(),
-                            Replicator.writeLocal(),
-                            system.ignoreRef(),
-                            entries -> without(entries, gone)));
+            replica.write(
+                    shards.key(shard), LWWMap.create(), Quorum.ONE, confirmWithin, entries -> without(entries, gone));
         });
     }
 
@@ -133,7 +128,7 @@ public final class SharedEntries {
     /** Marks the node as out of sync after an absence, until it has reread everything. */
     public void wasAway() {
         catchUp.wasAway();
-        keeper.tell(EntriesCommand.Own.READ_AGAIN);
+        readAgain.run();
     }
 
     /** Completes when this node has caught up for the first time. */
@@ -173,19 +168,12 @@ public final class SharedEntries {
 
     private CompletionStage<Boolean> write(String id, UnaryOperator<LWWMap<String, String>> modify) {
         // A write that timed out is on this node's disk and goes on by gossip.
-        return update(id, new Replicator.WriteAll(confirmWithin), modify)
-                .handle((response, failure) -> response instanceof Replicator.UpdateSuccess<?>
-                        || response instanceof Replicator.UpdateTimeout<?>);
+        return update(id, Quorum.ALL, modify)
+                .handle((outcome, failure) -> failure == null && outcome != Outcome.FAILED);
     }
 
-    private CompletionStage<Replicator.UpdateResponse<LWWMap<String, String>>> update(
-            String id, Replicator.WriteConsistency consistency, UnaryOperator<LWWMap<String, String>> modify) {
-        return AskPattern.ask(
-                DistributedData.get(system).replicator(),
-                (ActorRef<Replicator.UpdateResponse<LWWMap<String, String>>> replyTo) -> new Replicator.Update<>(
-                        shards.key(shards.of(id)), LWWMap.create(), consistency, replyTo, modify),
-                ASK_TIMEOUT,
-                system.scheduler());
+    private CompletionStage<Outcome> update(String id, Quorum quorum, UnaryOperator<LWWMap<String, String>> modify) {
+        return replica.write(shards.key(shards.of(id)), LWWMap.create(), quorum, confirmWithin, modify);
     }
 
     private CompletableFuture<Boolean> ask(Member member, String id, String text) {
@@ -288,18 +276,22 @@ public final class SharedEntries {
      */
     static final class EntryShards {
         private final List<Key<LWWMap<String, String>>> keys = new ArrayList<>();
-        private final String wire;
+        private final String actor;
 
         EntryShards(String name, int count) {
-            wire = "weir-" + name + "-wire";
+            actor = "weir-" + name;
             for (int shard = 0; shard < count; shard++) {
                 keys.add(LWWMapKey.create(ControlPlaneConfig.DURABLE_PREFIX + name + '-' + shard));
             }
         }
 
+        String actor() {
+            return actor;
+        }
+
         /** The name of each node's actor for remote messages. */
         String wire() {
-            return wire;
+            return actor + "-wire";
         }
 
         int count() {

@@ -1,11 +1,15 @@
 package io.weir.node.cluster;
 
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorRefResolver;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.DispatcherSelector;
+import org.apache.pekko.actor.typed.Props;
+import org.apache.pekko.actor.typed.SupervisorStrategy;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
 /** Addresses of system actors, which each node starts under the same name. */
@@ -19,6 +23,26 @@ public final class SystemActors {
 
     public static String path(Address node, String name) {
         return node + "/system/" + name;
+    }
+
+    /** An actor that runs tasks, so that the state they use needs no locks. A task that fails does not stop it. */
+    public static ActorRef<Runnable> tasks(ActorSystem<?> system, String name, Props props) {
+        Behavior<Runnable> tasks = Behaviors.receiveMessage(task -> {
+            task.run();
+            return Behaviors.same();
+        });
+        return system.systemActorOf(Behaviors.supervise(tasks).onFailure(SupervisorStrategy.resume()), name, props);
+    }
+
+    /** Starts an actor of that name, whose messages are handled as tasks of {@code tasks}. */
+    static <M> ActorRef<M> receive(ActorSystem<?> system, String name, ActorRef<Runnable> tasks, Consumer<M> handler) {
+        return system.systemActorOf(
+                forwarding(tasks, (M message) -> () -> handler.accept(message)), name, membershipDispatcher(system));
+    }
+
+    /** For work that must not queue behind replication, or a busy node is taken for dead. */
+    static DispatcherSelector membershipDispatcher(ActorSystem<?> system) {
+        return DispatcherSelector.fromConfig(system.settings().config().getString("pekko.cluster.use-dispatcher"));
     }
 
     /** An actor that wraps each message and passes it to {@code target}. Unlike a message adapter, it can have a name. */

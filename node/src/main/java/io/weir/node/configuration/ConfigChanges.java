@@ -48,6 +48,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
 /**
@@ -92,6 +93,10 @@ public final class ConfigChanges {
                 .thenCompose(usage -> enqueue(new Waiting(change, usage, System.nanoTime(), new CompletableFuture<>())))
                 .thenCompose(applied -> ports.cluster()
                         .cutOff()
+                        .thenApply(cutOff -> Stream.concat(cutOff.stream(), applied.accepted().missing().stream())
+                                .distinct()
+                                .sorted()
+                                .toList())
                         .thenApplyAsync(missing -> response(call, change.options(), applied, missing), blocking));
     }
 

@@ -268,7 +268,13 @@ public final class ConfigControl implements ConfigService {
 
     private static Outcome outcome(Decided decided, String hash, Live before) {
         return switch (decided.verdict()) {
-            case ACCEPTED -> new Outcome.Accepted(decided.revision(), hash);
+            case ACCEPTED ->
+                new Outcome.Accepted(
+                        decided.revision(),
+                        hash,
+                        decided.reason().isEmpty()
+                                ? List.of()
+                                : List.of(decided.reason().split(" ")));
             case STALE -> new Outcome.Stale(decided.revision());
             case REFUSED -> new Outcome.Refused(decided.node(), decided.reason());
             case UNAVAILABLE ->

@@ -79,7 +79,7 @@ record ConfigRound(
         return phase == Phase.DECIDING && member.equals(decider) ? unavailable(name(member), reason) : stay();
     }
 
-    /** The member is not part of the cluster any more. */
+    /** The member is not part of the cluster any more, or is an edge node that the round does not wait for. */
     Step removed(String member) {
         if (phase == Phase.ENDED || member.equals(decider)) {
             return stay();

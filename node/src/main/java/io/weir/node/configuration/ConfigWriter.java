@@ -17,12 +17,15 @@ import io.weir.protocol.cluster.ConfigWriterMessage.Report;
 import io.weir.protocol.cluster.ConfigWriterMessage.Verdict;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.LongFunction;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
@@ -43,6 +46,9 @@ final class ConfigWriter extends AbstractBehavior<WriterCommand> {
     private static final long COLLECT_NANOS = Duration.ofSeconds(5).toNanos();
     private static final long STAGE_NANOS = Duration.ofSeconds(30).toNanos();
 
+    /** A new writer waits this long for the reports of edge nodes. Those that report later are still starting. */
+    private static final long COLLECT_EDGES_NANOS = Duration.ofMillis(1500).toNanos();
+
     private final WriterView view;
     private final RecentMembers recent;
     private final ActorRef<ConfigWriterMessage> self;
@@ -56,7 +62,13 @@ final class ConfigWriter extends AbstractBehavior<WriterCommand> {
     /** Deadline for all members to stage the candidate. */
     private long roundEnds;
 
-    /** The number of members that must commit in the running round. */
+    /** From then on the running round no longer waits for edge nodes. */
+    private long edgesEnd;
+
+    /** Edge nodes that have an agent, and so may be serving. */
+    private final Set<String> startedEdges = new HashSet<>();
+
+    /** The number of core nodes that must commit in the running round. */
     private int requiredCopies;
 
     /** @param hashes of the ancestors of this node's live revision */
@@ -130,7 +142,11 @@ final class ConfigWriter extends AbstractBehavior<WriterCommand> {
         if (message instanceof ConfigWriterMessage.Staged it && isOfRound(it.epoch(), it.round())) {
             applyStep(running.orElseThrow().staged(it.member()));
         } else if (message instanceof ConfigWriterMessage.NotStaged it && isOfRound(it.epoch(), it.round())) {
-            applyStep(running.orElseThrow().notStaged(it.member(), it.reason(), it.refused()));
+            ConfigRound round = running.orElseThrow();
+            applyStep(
+                    view.isEdge(it.member()) && !it.refused()
+                            ? round.removed(it.member())
+                            : round.notStaged(it.member(), it.reason(), it.refused()));
         } else if (message instanceof ConfigWriterMessage.Committed it && isOfRound(it.epoch(), it.round())) {
             applyStep(running.orElseThrow().committed(it.member()));
         } else if (message instanceof ConfigWriterMessage.NotCommitted it && isOfRound(it.epoch(), it.round())) {
@@ -146,6 +162,9 @@ final class ConfigWriter extends AbstractBehavior<WriterCommand> {
         view.refresh();
         if (!view.leads() || !view.members().containsKey(report.member())) {
             return;
+        }
+        if (view.isEdge(report.member())) {
+            startedEdges.add(report.member());
         }
         if (report.epoch() != view.epoch()) {
             report.agent().tell(new ConfigAgentMessage.Lead(view.epoch()));
@@ -175,7 +194,7 @@ final class ConfigWriter extends AbstractBehavior<WriterCommand> {
     }
 
     private void recoverIfAllReported() {
-        boolean all = ledger.hasReportsFrom(view.members().keySet());
+        boolean all = ledger.hasReportsFrom(view.cores());
         if (!ledger.reports().isEmpty() && (all || System.nanoTime() - begun >= COLLECT_NANOS)) {
             ledger.recover();
             ledger.reports().forEach(this::advise);
@@ -183,7 +202,7 @@ final class ConfigWriter extends AbstractBehavior<WriterCommand> {
     }
 
     private void advise(Report report) {
-        ledger.advise(report, view.epoch(), view::reachable)
+        ledger.advise(report, view.epoch(), view::reachable, view.cores())
                 .ifPresent(advice -> report.agent().tell(advice));
     }
 
@@ -195,15 +214,18 @@ final class ConfigWriter extends AbstractBehavior<WriterCommand> {
                     ? Optional.of(ProposalQueue.unavailable(ledger.live(), "", timeoutReason()))
                     : ProposalQueue.withoutRound(first.propose(), ledger.live()).or(() -> blocker(first));
             if (atOnce.isPresent()) {
-                if (atOnce.get().verdict() == Verdict.ACCEPTED && ledger.liveCopies() < recent.requiredCopies()) {
+                if (atOnce.get().verdict() == Verdict.ACCEPTED
+                        && ledger.liveCopies(view.cores()) < recent.requiredCopies()) {
                     return; // already live here, but the others have yet to catch up
                 }
-                proposals.replyToFirst(atOnce.get());
+                proposals.replyToFirst(naming(atOnce.get(), ledger::isUpToDate));
                 if (atOnce.get().verdict() == Verdict.STALE && first.propose().retries()) {
                     proposals.reserveTurn(first.propose().source(), System.nanoTime());
                 }
-            } else if (!isMinority() && ledger.hasReportsFrom(view.members().keySet())) {
-                roundEnds = Math.min(first.endNanos(), System.nanoTime() + STAGE_NANOS);
+            } else if (!isMinority() && ledger.hasReportsFrom(view.cores()) && hasCollectedEdges()) {
+                long now = System.nanoTime();
+                roundEnds = Math.min(first.endNanos(), now + STAGE_NANOS);
+                edgesEnd = now + (roundEnds - now) * 3 / 4;
                 begin(proposals.begin());
             } else {
                 return;
@@ -211,8 +233,31 @@ final class ConfigWriter extends AbstractBehavior<WriterCommand> {
         }
     }
 
+    private boolean hasCollectedEdges() {
+        return System.nanoTime() - begun >= COLLECT_EDGES_NANOS
+                || view.members().keySet().stream().allMatch(this::hasReportedOrIsUnreachable);
+    }
+
+    private boolean hasReportedOrIsUnreachable(String member) {
+        return ledger.report(member).isPresent() || !view.reachable(member);
+    }
+
+    /** Names the edge nodes that may serve without an accepted change, in place of a reason. */
+    private Decided naming(Decided decided, Predicate<String> hasChange) {
+        if (decided.verdict() != Verdict.ACCEPTED) {
+            return decided;
+        }
+        String missing = view.members().keySet().stream()
+                .filter(member -> view.isEdge(member) && !hasChange.test(member))
+                .filter(edge -> startedEdges.contains(edge) || !view.reachable(edge))
+                .map(this::nameOf)
+                .sorted()
+                .collect(Collectors.joining(" "));
+        return new Decided(Verdict.ACCEPTED, decided.revision(), decided.base(), decided.node(), missing);
+    }
+
     private boolean isMinority() {
-        return view.members().size() < recent.requiredCopies();
+        return view.cores().size() < recent.requiredCopies();
     }
 
     private String timeoutReason() {
@@ -224,13 +269,12 @@ final class ConfigWriter extends AbstractBehavior<WriterCommand> {
     /** The reason, if any, why a round cannot start now or soon. */
     private Optional<Decided> blocker(Waiting waiting) {
         boolean late = System.nanoTime() - waiting.sinceNanos() > STAGE_NANOS;
-        for (Map.Entry<String, String> member : view.members().entrySet()) {
-            if (!view.reachable(member.getKey())) {
-                return Optional.of(
-                        ProposalQueue.unavailable(ledger.live(), nameOf(member.getKey()), "cannot be reached"));
+        for (String core : view.cores()) {
+            if (!view.reachable(core)) {
+                return Optional.of(ProposalQueue.unavailable(ledger.live(), nameOf(core), "cannot be reached"));
             }
-            if (late && ledger.report(member.getKey()).isEmpty()) {
-                return Optional.of(ProposalQueue.unavailable(ledger.live(), member.getValue(), "has not reported yet"));
+            if (late && ledger.report(core).isEmpty()) {
+                return Optional.of(ProposalQueue.unavailable(ledger.live(), nameOf(core), "has not reported yet"));
             }
         }
         return Optional.empty();
@@ -239,9 +283,12 @@ final class ConfigWriter extends AbstractBehavior<WriterCommand> {
     private void begin(Propose propose) {
         ConfigMark mark = ledger.next(propose, System.currentTimeMillis());
         rounds++;
-        requiredCopies = Math.min(view.members().size(), recent.requiredCopies());
+        requiredCopies = Math.min(view.cores().size(), recent.requiredCopies());
         Map<String, String> members = new TreeMap<>();
-        view.members().keySet().forEach(member -> members.put(member, nameOf(member)));
+        view.members().keySet().stream()
+                .filter(member ->
+                        view.reachable(member) && ledger.report(member).isPresent())
+                .forEach(member -> members.put(member, nameOf(member)));
         applyStep(ConfigRound.start(mark, propose.dryRun(), view.self(), Map.copyOf(members)));
     }
 
@@ -274,11 +321,14 @@ final class ConfigWriter extends AbstractBehavior<WriterCommand> {
             if (committed) {
                 ledger.accepted(round.mark(), proposals.underWay().initial());
             }
+            long copies = round.members().keySet().stream()
+                    .filter(member -> !view.isEdge(member))
+                    .count();
             proposals.replyToRunning(
-                    committed && round.members().size() < requiredCopies
+                    committed && copies < requiredCopies
                             ? ProposalQueue.unknown(
                                     ledger.live(), "most nodes failed before they had stored the change")
-                            : it.decided());
+                            : naming(it.decided(), round.members()::containsKey));
         }
     }
 
@@ -292,6 +342,7 @@ final class ConfigWriter extends AbstractBehavior<WriterCommand> {
     private void checkProgress() {
         view.refresh();
         ledger.keepOnly(view.members().keySet());
+        startedEdges.retainAll(view.members().keySet());
         requestReports();
         if (!ledger.recovered()) {
             recoverIfAllReported();
@@ -304,7 +355,9 @@ final class ConfigWriter extends AbstractBehavior<WriterCommand> {
     }
 
     private void checkMember(String member) {
-        if (!view.members().containsKey(member)) {
+        boolean late = System.nanoTime() - edgesEnd > 0
+                && running.filter(round -> round.waiting().containsKey(member)).isPresent();
+        if (!view.members().containsKey(member) || view.isEdge(member) && (late || !view.reachable(member))) {
             running.ifPresent(round -> applyStep(round.removed(member)));
         } else if (!view.reachable(member)) {
             running.ifPresent(round -> applyStep(round.unreachable(member)));
@@ -318,6 +371,7 @@ final class ConfigWriter extends AbstractBehavior<WriterCommand> {
         private final long restarts;
         private Map<String, String> members = Map.of();
         private Set<String> reachable = Set.of();
+        private Set<String> cores = Set.of();
 
         /** @param restarts incremented each time the writer restarts on this node */
         WriterView(ActorSystem<?> system, long restarts) {
@@ -333,6 +387,18 @@ final class ConfigWriter extends AbstractBehavior<WriterCommand> {
             view.all().stream().filter(view::isSelf).forEach(member -> up.put(Members.id(member), name(member)));
             members = Map.copyOf(up);
             reachable = Members.ids(view.reachable());
+            cores = Members.ids(view.cores());
+            cores.retainAll(members.keySet());
+        }
+
+        /** The core nodes among {@link #members}. A change needs all of them. */
+        Set<String> cores() {
+            return cores;
+        }
+
+        /** Also true for a node that is no longer a member. */
+        boolean isEdge(String member) {
+            return !cores.contains(member);
         }
 
         /** Whether the epoch is known: this node is up. */

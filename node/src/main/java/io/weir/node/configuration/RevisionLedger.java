@@ -75,10 +75,11 @@ final class RevisionLedger {
         return live;
     }
 
-    /** The number of members that have reported the live revision. */
-    long liveCopies() {
+    /** How many of these members have reported the live revision. */
+    long liveCopies(Set<String> members) {
         return reports.values().stream()
-                .filter(report -> report.live().same(live))
+                .filter(report ->
+                        members.contains(report.member()) && report.live().same(live))
                 .count();
     }
 
@@ -110,14 +111,14 @@ final class RevisionLedger {
     }
 
     /** The command for a member between rounds; empty if no reachable node can supply the configuration. */
-    Optional<ConfigAgentMessage> advise(Report report, long epoch, Predicate<String> reachable) {
+    Optional<ConfigAgentMessage> advise(Report report, long epoch, Predicate<String> reachable, Set<String> cores) {
         if (ofAnotherWriter(report)) {
             highest = Math.max(highest, Recovery.highest(report));
         }
         return switch (Recovery.advise(
                 live, fresh, report.live(), hashes.apply(report.live().number()))) {
             case KEEP -> Optional.of(keep(report, epoch));
-            case CATCH_UP -> catchUp(epoch, reachable);
+            case CATCH_UP -> catchUp(epoch, reachable, cores);
             case ADOPT -> {
                 LOG.warn("Adopting revision {} from node {}", report.live().number(), report.node());
                 live = report.live();
@@ -136,7 +137,7 @@ final class RevisionLedger {
                             live.number(),
                             report.node());
                 }
-                yield catchUp(epoch, reachable);
+                yield catchUp(epoch, reachable, cores);
             }
         };
     }
@@ -152,10 +153,11 @@ final class RevisionLedger {
         return report.candidate() == 0 || report.candidate() > lastNumber;
     }
 
-    private Optional<ConfigAgentMessage> catchUp(long epoch, Predicate<String> reachable) {
+    /** Prefers a core node as the source: edge nodes come and go. */
+    private Optional<ConfigAgentMessage> catchUp(long epoch, Predicate<String> reachable, Set<String> cores) {
         return reports.values().stream()
                 .filter(other -> other.live().same(live) && reachable.test(other.member()))
-                .findFirst()
+                .max(Comparator.comparing(other -> cores.contains(other.member())))
                 .map(source -> new ConfigAgentMessage.CatchUp(epoch, live, source.agent()));
     }
 

@@ -266,7 +266,7 @@ public final class ClusterDns implements HostResolver {
         }
         if (!next.equals(before)) {
             use(name, next);
-            entries.put(name, next.text());
+            entries.publish(name, next.text());
         }
     }
 

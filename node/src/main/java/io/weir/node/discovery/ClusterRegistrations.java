@@ -2,6 +2,7 @@ package io.weir.node.discovery;
 
 import io.weir.config.model.Endpoint;
 import io.weir.config.model.HostPort;
+import io.weir.node.cluster.Members;
 import io.weir.node.cluster.Periodic;
 import io.weir.node.cluster.SharedEntries;
 import io.weir.node.state.Snapshots;
@@ -39,12 +40,14 @@ public final class ClusterRegistrations implements RegistrationService {
     private final Snapshots snapshots;
     private final InstantSource clock;
 
+    private final ActorSystem<?> system;
     private final SharedEntries entries;
     private final OnDemandTask timer;
     private volatile Map<String, List<Endpoint>> live = Map.of();
 
     /** Call before the node joins. */
     public ClusterRegistrations(ActorSystem<?> system, Snapshots snapshots, InstantSource clock) {
+        this.system = system;
         this.snapshots = snapshots;
         this.clock = clock;
         timer = Periodic.onDemand(system, "registrations", TICK, this::tick);
@@ -97,7 +100,7 @@ public final class ClusterRegistrations implements RegistrationService {
     }
 
     private void forgetOld() {
-        if (!caughtUp()) {
+        if (!caughtUp() || !Members.of(system).isCore()) {
             return;
         }
         Instant old = clock.instant().minus(KEPT);

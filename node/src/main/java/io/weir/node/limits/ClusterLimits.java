@@ -3,6 +3,7 @@ package io.weir.node.limits;
 import io.weir.config.model.Policy;
 import io.weir.node.cluster.Members;
 import io.weir.node.cluster.PartitionExtractor;
+import io.weir.node.cluster.Placement;
 import io.weir.node.cluster.SystemActors;
 import io.weir.node.limits.LimitAgentCommand.Own;
 import io.weir.node.limits.LimitNodeContext.OwnedPartitions;
@@ -44,8 +45,6 @@ import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
-import org.apache.pekko.cluster.ddata.typed.javadsl.DistributedData;
-import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
 import org.apache.pekko.cluster.sharding.typed.javadsl.Entity;
 import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
 import org.jspecify.annotations.Nullable;
@@ -89,10 +88,9 @@ public final class ClusterLimits implements Limiters, LimitQuery {
                 new OwnedPartitions(),
                 new ConcurrentHashMap<>(),
                 this::pingSoon);
-        // Majorities need a replicator on every node, not only on those that host a partition.
-        DistributedData.get(system);
-        this.region = ClusterSharding.get(system)
-                .init(Entity.of(TYPE, context -> LimitPartition.create(Integer.parseInt(context.getEntityId()), node))
+        this.region = Placement.sharded(
+                system,
+                Entity.of(TYPE, context -> LimitPartition.create(Integer.parseInt(context.getEntityId()), node))
                         .withStopMessage(LimitPartitionCommand.Own.STOP)
                         .withMessageExtractor(new PartitionExtractor<>(
                                 LimitEnvelope::partition,

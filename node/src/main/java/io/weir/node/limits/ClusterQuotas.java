@@ -4,12 +4,14 @@ import io.weir.config.model.Policy;
 import io.weir.node.cluster.Members;
 import io.weir.node.cluster.Periodic;
 import io.weir.node.cluster.ReplicatedValue;
+import io.weir.node.cluster.SystemActors;
 import io.weir.node.limits.decide.QuotaCell;
 import io.weir.node.limits.decide.QuotaLedger;
 import io.weir.node.limits.decide.QuotaSheet;
 import io.weir.node.state.Limiter;
 import io.weir.node.state.Limiter.Admission;
 import io.weir.node.state.Limiter.LimitStatus;
+import io.weir.node.support.OnDemandTask;
 import io.weir.protocol.admin.LimitView;
 import io.weir.protocol.hash.Rendezvous;
 import io.weir.protocol.hash.Sha256;
@@ -38,10 +40,7 @@ import org.apache.pekko.Done;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.Props;
-import org.apache.pekko.actor.typed.SupervisorStrategy;
-import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.cluster.ddata.LWWMap;
 import org.apache.pekko.cluster.ddata.LWWMapKey;
 import org.jspecify.annotations.Nullable;
@@ -67,6 +66,8 @@ final class ClusterQuotas {
     private final InstantSource clock;
     private final String self;
     private final ActorRef<Runnable> actor;
+    private final OnDemandTask ticks;
+    private final OnDemandTask sweeps;
     private final Map<Policy.RateLimit, QuotaLimiter> limiters = new ConcurrentHashMap<>();
     private final Map<Integer, Partition> partitions = new HashMap<>();
     private final AtomicBoolean started = new AtomicBoolean();
@@ -79,18 +80,20 @@ final class ClusterQuotas {
         this.system = system;
         this.clock = clock;
         this.self = Members.of(system).self().address().hostPort();
-        Behavior<Runnable> tasks = Behaviors.receiveMessage(task -> {
-            task.run();
-            return Behaviors.same();
-        });
-        this.actor = system.systemActorOf(
-                Behaviors.supervise(tasks).onFailure(SupervisorStrategy.resume()), "weir-quotas", Props.empty());
+        this.actor = SystemActors.tasks(system, "weir-quotas", Props.empty());
+        this.ticks = Periodic.onDemand(system, "quota-claims", TICK, () -> runOnce(this::tick));
+        this.sweeps = Periodic.onDemand(system, "quota-sweep", SWEEP, () -> runOnce(this::sweep));
+    }
+
+    /** The task itself requests its next run. */
+    private boolean runOnce(Runnable task) {
+        actor.tell(task);
+        return false;
     }
 
     Limiter limiter(Policy.RateLimit policy) {
         if (!started.getAndSet(true)) {
-            Periodic.start(system, "quota-claims", TICK, () -> actor.tell(this::tick));
-            Periodic.start(system, "quota-sweep", SWEEP, () -> actor.tell(this::sweep));
+
             CoordinatedShutdown.get(system.classicSystem())
                     .addTask(CoordinatedShutdown.PhaseBeforeClusterShutdown(), "weir-quota-return", this::stop);
         }
@@ -170,6 +173,10 @@ final class ClusterQuotas {
             }
             partition.ledger.tick(System.nanoTime());
             partition.startRoundIfDue();
+            if (partition.busy || !partition.ledger.isIdle(System.nanoTime())) {
+                ticks.wake();
+                sweeps.wake();
+            }
         }
         if (stopping && partitions.values().stream().noneMatch(partition -> partition.busy)) {
             stopped.complete(Done.getInstance());
@@ -239,6 +246,7 @@ final class ClusterQuotas {
                 return;
             }
             busy = true;
+            ticks.wake();
             Optional<QuotaSheet> sheet = ledger.plan(System.nanoTime(), clock.millis());
             CompletionStage<?> written = sheet.isPresent()
                     ? write(sheet.get().encode())
@@ -262,7 +270,7 @@ final class ClusterQuotas {
                 return map.put(store.self(), self, sheet).resetDelta();
             };
             // Any node may be the first to start again.
-            return stopping ? store.update(change) : store.updateMajority(change);
+            return stopping ? store.updateCores(change) : store.updateMajority(change);
         }
 
         /** @param sheets null if the round failed */
@@ -377,9 +385,11 @@ final class ClusterQuotas {
             Instant end = quota.periodEnd(clock.instant());
             long id = id(name, quota, end, key);
             Partition partition = partitions.computeIfAbsent(Math.floorMod(id, PARTITIONS), Partition::new);
+            ticks.wake();
             QuotaCell cell = partition.ledger.cell(id, terms, end.toEpochMilli(), System.nanoTime());
             if (cell == null) {
                 partition.full = true;
+                sweeps.wake();
                 uncounted++;
                 return null;
             }

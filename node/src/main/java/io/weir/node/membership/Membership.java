@@ -10,6 +10,7 @@ import io.weir.node.cluster.ClusterMembers;
 import io.weir.node.cluster.ClusterMembers.MembersLog;
 import io.weir.node.cluster.ClusterView;
 import io.weir.node.cluster.DurableDataAge;
+import io.weir.node.cluster.EdgeRoster;
 import io.weir.node.cluster.Members;
 import io.weir.node.cluster.Periodic;
 import io.weir.node.cluster.ReplicatedValue;
@@ -65,7 +66,8 @@ public final class Membership {
             "period-burst",
             "copies-buckets",
             "decrypts-cookies",
-            Members.QUIET_ROLE);
+            Members.QUIET_ROLE,
+            EdgeRoster.CAPABILITY);
 
     private final ActorSystem<Void> system;
     private final ClusterMembers members;
@@ -75,7 +77,12 @@ public final class Membership {
     private Membership(ActorSystem<Void> system, NodeSettings settings) {
         this.system = system;
         NodeSettings.Cluster wanted = settings.cluster();
-        this.forming = settings.profile() == Profile.KUBERNETES
+        boolean isCore = settings.role() == NodeSettings.Role.CORE;
+        if (isCore) {
+            EdgeRoster.start(system);
+        }
+        this.forming = !isCore
+                        || settings.profile() == Profile.KUBERNETES
                         || wanted.seeds().isEmpty()
                 ? Optional.empty()
                 : Optional.of(SeedBootstrap.start(
@@ -103,7 +110,9 @@ public final class Membership {
                 .withFallback(plain);
         Downing downing = new Downing(pekko, settings.isolated());
         ActorSystem<Void> system = create(downing.config().withFallback(withOwn(settings, durable, pekko)));
-        downing.start((ExtendedActorSystem) system.classicSystem());
+        if (settings.role() == NodeSettings.Role.CORE) {
+            downing.start((ExtendedActorSystem) system.classicSystem());
+        }
         if (settings.cluster().tls().isEmpty() && settings.profile() != Profile.LOCAL) {
             LOG.warn(
                     "cluster traffic is not encrypted (weir.cluster.tls.allow-plaintext): anyone who can connect to {}"
@@ -133,7 +142,7 @@ public final class Membership {
         roles.add(Members.NAME_ROLE + settings.name());
         roles.add(Members.ZONE_ROLE + settings.zone());
         roles.addAll(CAPABILITIES);
-        roles.add(durable.role());
+        roles.add(settings.role() == NodeSettings.Role.CORE ? durable.role() : Members.EDGE_ROLE);
         Duration drainBound = settings.shutdownGrace().plusSeconds(1);
         return ConfigFactory.parseMap(
                         Map.of(
@@ -149,7 +158,9 @@ public final class Membership {
     public void join(NodeSettings settings) {
         Cluster cluster = Cluster.get(system);
         NodeSettings.Cluster wanted = settings.cluster();
-        if (settings.profile() == Profile.KUBERNETES) {
+        if (settings.role() == NodeSettings.Role.EDGE) {
+            EdgeMembership.join(system, settings, selfPort());
+        } else if (settings.profile() == Profile.KUBERNETES) {
             String service = wanted.discoveryService().orElseThrow();
             DnsDiscovery discovery = new DnsDiscovery(
                     new HostPort(wanted.address().host(), selfPort()),
@@ -180,12 +191,13 @@ public final class Membership {
         return members;
     }
 
-    /** Completes when this node is a full member; {@link #view} follows within milliseconds. */
+    /** Completes when this node is a full member. */
     public CompletionStage<Done> whenUp() {
         CompletableFuture<Done> up = new CompletableFuture<>();
-        org.apache.pekko.cluster.Cluster.get(system.classicSystem()).registerOnMemberUp(() -> {
-            warnOfDuplicateNames();
-            up.complete(Done.getInstance());
+        Members.onChange(system, () -> {
+            if (Members.of(system).isServing() && up.complete(Done.getInstance())) {
+                warnOfDuplicateNames();
+            }
         });
         return up;
     }

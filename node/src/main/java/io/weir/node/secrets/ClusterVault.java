@@ -23,7 +23,6 @@ import org.apache.pekko.cluster.ddata.LWWRegisterKey;
 import org.apache.pekko.cluster.ddata.ORSet;
 import org.apache.pekko.cluster.ddata.ORSetKey;
 import org.apache.pekko.cluster.ddata.SelfUniqueAddress;
-import org.apache.pekko.cluster.ddata.typed.javadsl.DistributedData;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -66,7 +65,7 @@ public final class ClusterVault implements Vault {
         this.system = system;
         this.sealing = sealing;
         this.recent = RecentMembers.get(system);
-        this.self = DistributedData.get(system).selfUniqueAddress();
+        this.self = ReplicatedValue.self(system);
         this.index = new ReplicatedValue<>(system, ORSetKey.create(PREFIX + "index"), ORSet.create());
     }
 

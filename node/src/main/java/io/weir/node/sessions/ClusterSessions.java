@@ -1,9 +1,11 @@
 package io.weir.node.sessions;
 
 import io.weir.config.model.Upstream.Sticky;
+import io.weir.node.cluster.Members;
 import io.weir.node.cluster.PartitionExtractor;
 import io.weir.node.cluster.Periodic;
 import io.weir.node.cluster.Placement;
+import io.weir.node.cluster.Services;
 import io.weir.node.control.session.PartitionEnvelope;
 import io.weir.node.sessions.SessionAgent.OwnedSessions;
 import io.weir.node.sessions.SessionPartition.SessionPartitionCommand;
@@ -21,17 +23,20 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
+import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
-import org.apache.pekko.actor.typed.receptionist.Receptionist;
+import org.apache.pekko.cluster.Member;
 import org.apache.pekko.cluster.sharding.typed.javadsl.Entity;
 import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
 import org.jspecify.annotations.Nullable;
@@ -55,6 +60,7 @@ public final class ClusterSessions implements SessionService, SessionQuery {
     private final OnDemandTask expiring;
     private final ActorRef<PartitionEnvelope> region;
     private final SessionFile file;
+    private volatile Set<ActorRef<SessionDeskMessage>> agents = Set.of();
 
     private ClusterSessions(ActorSystem<?> system, ToLongFunction<String> idleMillis, SessionFile file) {
         this.file = file;
@@ -67,9 +73,13 @@ public final class ClusterSessions implements SessionService, SessionQuery {
         expiring = Periodic.onDemand(system, "session-expiry", EXPIRE, this::expire);
         cache = new SessionCache(MAX_CACHED, Periodic.onDemand(system, "session-use", REPORT_USE, this::onUse)::wake);
         owned = new OwnedSessions(expiring::wake);
+        Services.subscribe(system, SessionAgent.KEY, found -> agents = found);
         this.region = Placement.sharded(
                 system,
-                Entity.of(TYPE, context -> SessionPartition.create(Integer.parseInt(context.getEntityId()), owned))
+                Entity.of(
+                                TYPE,
+                                context -> SessionPartition.create(
+                                        Integer.parseInt(context.getEntityId()), owned, () -> agents))
                         .withStopMessage(SessionPartition.STOP)
                         .withMessageExtractor(new PartitionExtractor<>(
                                 PartitionEnvelope::partition,
@@ -170,12 +180,7 @@ public final class ClusterSessions implements SessionService, SessionQuery {
 
     @Override
     public CompletionStage<SessionsView> sessions(String upstream, int max) {
-        CompletionStage<Receptionist.Listing> desks = AskPattern.ask(
-                system.receptionist(),
-                (ActorRef<Receptionist.Listing> replyTo) -> Receptionist.find(SessionAgent.KEY, replyTo),
-                OWNER_BOUND,
-                system.scheduler());
-        return desks.thenCompose(listing -> gather(upstream, max, listing));
+        return gather(upstream, max);
     }
 
     public void registerMetrics(Metrics metrics) {
@@ -183,9 +188,14 @@ public final class ClusterSessions implements SessionService, SessionQuery {
         metrics.gauge("weir.sessions.cached", "Learned sessions cached on this node", cache::size);
     }
 
-    private CompletionStage<SessionsView> gather(String upstream, int max, Receptionist.Listing listing) {
+    private CompletionStage<SessionsView> gather(String upstream, int max) {
+        Set<Address> edges =
+                Members.of(system).edges().stream().map(Member::address).collect(Collectors.toSet());
         CompletionStage<SessionsView> sum = CompletableFuture.completedFuture(new SessionsView(upstream, 0, List.of()));
-        for (ActorRef<SessionDeskMessage> sessionAgent : listing.getServiceInstances(SessionAgent.KEY)) {
+        for (ActorRef<SessionDeskMessage> sessionAgent : agents) {
+            if (edges.contains(sessionAgent.path().address())) {
+                continue; // it owns none
+            }
             CompletionStage<SessionDeskMessage.Owned> part = AskPattern.ask(
                     sessionAgent,
                     (ActorRef<SessionDeskMessage.Owned> replyTo) ->

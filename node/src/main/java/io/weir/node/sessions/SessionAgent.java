@@ -1,6 +1,7 @@
 package io.weir.node.sessions;
 
 import io.weir.node.cluster.MessageParts;
+import io.weir.node.cluster.Services;
 import io.weir.node.sessions.decide.SessionTable;
 import io.weir.node.sessions.decide.SessionTable.SessionKey;
 import io.weir.protocol.cluster.SessionDeskMessage;
@@ -14,7 +15,6 @@ import java.util.function.BiConsumer;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
-import org.apache.pekko.actor.typed.receptionist.Receptionist;
 import org.apache.pekko.actor.typed.receptionist.ServiceKey;
 
 /** The actor for this node's session cache: reports usage to owners, replies to recalls and caches the owners' decisions. */
@@ -36,8 +36,7 @@ final class SessionAgent {
             SessionCache cache, OwnedSessions owned, BiConsumer<Integer, SessionMessage> owners) {
         return Behaviors.setup(context -> {
             ActorRef<SessionDeskMessage> self = context.messageAdapter(SessionDeskMessage.class, Wire::new);
-            context.getSystem().receptionist().tell(Receptionist.register(KEY, self));
-
+            Services.register(context.getSystem(), KEY, self);
             return Behaviors.receive(Command.class)
                     .onMessage(Wire.class, wire -> onMessage(self, wire.message(), cache, owned))
                     .onMessageEquals(Own.TELL_USED, () -> {

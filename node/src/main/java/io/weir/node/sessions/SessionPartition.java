@@ -13,6 +13,7 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.PostStop;
@@ -20,7 +21,6 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.StashBuffer;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
-import org.apache.pekko.actor.typed.receptionist.Receptionist;
 
 /**
  * The owner of one session partition. A new owner first collects the nodes' cached sessions, with a timeout, so that
@@ -38,20 +38,20 @@ final class SessionPartition {
 
     private final int partition;
     private final OwnedSessions owned;
+    private final Supplier<Set<ActorRef<SessionDeskMessage>>> agents;
     private final SessionTable table = new SessionTable(MAX_SESSIONS);
-    private final ActorContext<SessionPartitionCommand> context;
+
     private final StashBuffer<SessionPartitionCommand> waiting;
     private final TimerScheduler<SessionPartitionCommand> timers;
     private final ActorRef<SessionMessage> self;
     private final Set<ActorRef<SessionDeskMessage>> recalling = new HashSet<>();
     private final Map<Long, PendingReply> pendingReplies = new HashMap<>();
     private long sequence;
-    private Set<ActorRef<SessionDeskMessage>> agents = Set.of();
-    private boolean asked;
 
     private SessionPartition(
             int partition,
             OwnedSessions owned,
+            Supplier<Set<ActorRef<SessionDeskMessage>>> agents,
             ActorContext<SessionPartitionCommand> context,
             TimerScheduler<SessionPartitionCommand> timers,
             StashBuffer<SessionPartitionCommand> waiting) {
@@ -59,22 +59,24 @@ final class SessionPartition {
         this.self = context.messageAdapter(SessionMessage.class, SessionPartitionCommand.Wire::new);
         this.partition = partition;
         this.owned = owned;
-        this.context = context;
+        this.agents = agents;
+
         this.waiting = waiting;
     }
 
-    static Behavior<SessionPartitionCommand> create(int partition, OwnedSessions owned) {
+    /** @param agents supplies the session agents of all nodes */
+    static Behavior<SessionPartitionCommand> create(
+            int partition, OwnedSessions owned, Supplier<Set<ActorRef<SessionDeskMessage>>> agents) {
         return Behaviors.withStash(
                 MAX_WAITING,
                 stash -> Behaviors.setup(context -> Behaviors.withTimers(
-                        timers -> new SessionPartition(partition, owned, context, timers, stash).start())));
+                        timers -> new SessionPartition(partition, owned, agents, context, timers, stash).start())));
     }
 
     private Behavior<SessionPartitionCommand> start() {
         owned.add(partition, table);
-        ActorRef<Receptionist.Listing> listings =
-                context.messageAdapter(Receptionist.Listing.class, SessionPartitionCommand.Agents::new);
-        context.getSystem().receptionist().tell(Receptionist.subscribe(SessionAgent.KEY, listings));
+        recalling.addAll(agents.get());
+        recalling.forEach(agent -> agent.tell(new SessionDeskMessage.Recall(partition, self)));
         timers.startSingleTimer(Own.RECALL_OVER, RECALL_BOUND);
 
         return recalling();
@@ -82,7 +84,6 @@ final class SessionPartition {
 
     private Behavior<SessionPartitionCommand> recalling() {
         return Behaviors.receive(SessionPartitionCommand.class)
-                .onMessage(SessionPartitionCommand.Agents.class, this::recall)
                 .onMessage(SessionPartitionCommand.Wire.class, this::whileRecalling)
                 .onMessageEquals(Own.RECALL_OVER, this::serve)
                 .onMessage(SessionPartitionCommand.NotRemembered.class, late -> reply(late.number()))
@@ -91,21 +92,10 @@ final class SessionPartition {
                 .build();
     }
 
-    private Behavior<SessionPartitionCommand> recall(SessionPartitionCommand.Agents found) {
-        agents = found.listing().getServiceInstances(SessionAgent.KEY);
-        if (asked || agents.isEmpty()) {
-            return Behaviors.same();
-        }
-        asked = true;
-        recalling.addAll(agents);
-        agents.forEach(sessionAgent -> sessionAgent.tell(new SessionDeskMessage.Recall(partition, self)));
-        return Behaviors.same();
-    }
-
     private Behavior<SessionPartitionCommand> whileRecalling(SessionPartitionCommand.Wire wire) {
         if (wire.message() instanceof SessionMessage.Recalled recalled) {
             adopt(recalled);
-            return asked && recalling.isEmpty() ? serve() : Behaviors.same();
+            return recalling.isEmpty() ? serve() : Behaviors.same();
         }
         if (!waiting.isFull()) {
             waiting.stash(wire);
@@ -120,10 +110,6 @@ final class SessionPartition {
     private Behavior<SessionPartitionCommand> serving() {
         return Behaviors.receive(SessionPartitionCommand.class)
                 .onMessage(SessionPartitionCommand.Wire.class, this::whileServing)
-                .onMessage(SessionPartitionCommand.Agents.class, found -> {
-                    agents = found.listing().getServiceInstances(SessionAgent.KEY);
-                    return Behaviors.same();
-                })
                 .onMessage(SessionPartitionCommand.NotRemembered.class, late -> reply(late.number()))
                 .onMessageEquals(Own.RECALL_OVER, Behaviors::same)
                 .onMessageEquals(Own.STOP, Behaviors::stopped)
@@ -173,7 +159,7 @@ final class SessionPartition {
     private int replicate(SessionMessage.Session session) {
         sequence++;
         int others = 0;
-        for (ActorRef<SessionDeskMessage> sessionAgent : agents) {
+        for (ActorRef<SessionDeskMessage> sessionAgent : agents.get()) {
             // A reference within this node has no host.
             if (sessionAgent.path().address().hasGlobalScope()) {
                 sessionAgent.tell(new SessionDeskMessage.Remember(session, sequence, self));
@@ -225,9 +211,6 @@ final class SessionPartition {
     sealed interface SessionPartitionCommand {
         /** A message from a node. */
         record Wire(SessionMessage message) implements SessionPartitionCommand {}
-
-        /** The session agents of all nodes. */
-        record Agents(Receptionist.Listing listing) implements SessionPartitionCommand {}
 
         /** No other node confirmed its copy in time. */
         record NotRemembered(long number) implements SessionPartitionCommand {}

@@ -108,6 +108,7 @@ public final class ClusterResource implements AdminExtension {
         return new ClusterReport.Member(
                 node.name(),
                 node.address(),
+                node.core() ? "core" : "edge",
                 node.status(),
                 node.reachable(),
                 node.self(),

@@ -82,7 +82,7 @@ final class Findings {
             if (member.self() && cluster.isolated()) {
                 found.add(ofNode(CRITICAL, name, "isolated: it cannot reach a majority and rejects changes"));
             } else if (!member.reachable()) {
-                found.add(ofNode(CRITICAL, name, "unreachable"));
+                found.add(ofNode("edge".equals(member.role()) ? WARNING : CRITICAL, name, "unreachable"));
             } else if (!member.status().equals("up")) {
                 found.add(ofNode(WARNING, name, member.status()));
             } else if (revision != null && revision < newest) {

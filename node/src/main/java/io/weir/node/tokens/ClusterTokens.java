@@ -71,7 +71,7 @@ public final class ClusterTokens implements AdminTokens {
                 NodeTokens.ANNOUNCED_EVERY,
                 () -> {
                     Instant now = Instant.now();
-                    entries.put(NODE_ID + node, NodeTokens.text(digest, salt, started, now));
+                    entries.publish(NODE_ID + node, NodeTokens.text(digest, salt, started, now));
                     entries.forget(ofNodes.ended(now));
                 },
                 system.executionContext());

@@ -37,7 +37,7 @@ final class MembersLogTest {
             "gateway-1", cluster, lost, line -> lines.add("INFO " + line), line -> lines.add("WARN " + line));
 
     private static ClusterView.Node node(String name, String address, String status, boolean reachable, boolean self) {
-        return new ClusterView.Node(name, address, status, reachable, self, false);
+        return new ClusterView.Node(name, address, status, reachable, self, false, true);
     }
 
     private List<String> after(boolean alone, ClusterView.Node... others) {

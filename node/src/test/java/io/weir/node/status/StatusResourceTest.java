@@ -126,11 +126,11 @@ class StatusResourceTest {
                 false,
                 true,
                 List.of(
-                        new ClusterReport.Member("a", "", "up", true, true, true, 2L, null),
-                        new ClusterReport.Member("b", "", "up", false, false, false, null, null),
-                        new ClusterReport.Member("c", "", "up", true, false, false, 1L, null),
-                        new ClusterReport.Member("d", "", "up", true, false, false, 2L, null),
-                        new ClusterReport.Member("g", "", "up", true, false, false, null, null)),
+                        new ClusterReport.Member("a", "", "core", "up", true, true, true, 2L, null),
+                        new ClusterReport.Member("b", "", "core", "up", false, false, false, null, null),
+                        new ClusterReport.Member("c", "", "core", "up", true, false, false, 1L, null),
+                        new ClusterReport.Member("d", "", "core", "up", true, false, false, 2L, null),
+                        new ClusterReport.Member("g", "", "core", "up", true, false, false, null, null)),
                 List.of("e"));
         assertThat(Findings.ofCluster(cluster, Map.of("e", NOW, "f", NOW)))
                 .map(finding -> finding.name() + " " + finding.text().split(":", 2)[0])

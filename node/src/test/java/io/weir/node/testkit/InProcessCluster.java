@@ -7,14 +7,19 @@ import io.weir.config.formation.NodeSettings;
 import io.weir.config.formation.NodeSettings.Profile;
 import io.weir.config.formation.NodeSettings.Transport;
 import io.weir.config.model.HostPort;
+import io.weir.node.cluster.EdgeLink;
+import io.weir.node.cluster.EdgeRoster;
+import io.weir.node.cluster.Members;
 import io.weir.node.membership.Membership;
 import io.weir.policy.api.testkit.Await;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -54,6 +59,7 @@ public final class InProcessCluster implements AutoCloseable {
     private final Path directory;
     private final List<ActorSystem<Void>> systems = new ArrayList<>();
 
+    private final List<ActorSystem<Void>> edges = new ArrayList<>();
     private final Consumer<ActorSystem<Void>> beforeJoining;
 
     private InProcessCluster(Path directory, Consumer<ActorSystem<Void>> beforeJoining) {
@@ -118,6 +124,22 @@ public final class InProcessCluster implements AutoCloseable {
         return systems.get(systems.size() - 1);
     }
 
+    /** Starts an edge node with these core nodes as seeds, and does not wait. It is not counted by the other methods. */
+    public ActorSystem<Void> startEdge(int... seeds) {
+        List<String> roles = new ArrayList<>(Membership.CAPABILITIES);
+        roles.addAll(List.of(Members.EDGE_ROLE, Members.NAME_ROLE + "edge-" + edges.size()));
+        Config config = ConfigFactory.parseMap(Map.of("pekko.cluster.roles", roles))
+                .withFallback(config(100 + edges.size(), ""));
+        ActorSystem<Void> edge = ActorSystem.create(Behaviors.empty(), ControlPlaneConfig.SYSTEM_NAME, config);
+        edges.add(edge);
+        beforeJoining.accept(edge);
+        List<Address> cores = Arrays.stream(seeds)
+                .mapToObj(seed -> systems.get(seed).address())
+                .toList();
+        EdgeLink.join(edge, () -> CompletableFuture.completedFuture(cores));
+        return edge;
+    }
+
     private void join(int index, String settings) {
         ActorSystem<Void> system =
                 ActorSystem.create(Behaviors.empty(), ControlPlaneConfig.SYSTEM_NAME, config(index, settings));
@@ -127,6 +149,9 @@ public final class InProcessCluster implements AutoCloseable {
         system.getWhenTerminated().thenRun(() -> ScriptedFailureDetector.ended(address, NOTICED_AFTER));
         // As on a node: a replicator that starts later does not know at first whom else to ask.
         DistributedData.get(system);
+        if (Members.of(system).self().hasRole(EdgeRoster.CAPABILITY)) {
+            EdgeRoster.start(system);
+        }
         beforeJoining.accept(system);
         Cluster.get(system)
                 .manager()
@@ -171,6 +196,7 @@ public final class InProcessCluster implements AutoCloseable {
 
     @Override
     public void close() {
+        systems.addAll(edges);
         systems.forEach(ActorSystem::terminate);
         systems.forEach(system ->
                 Await.until(() -> "a system ends", () -> system.whenTerminated().isCompleted()));

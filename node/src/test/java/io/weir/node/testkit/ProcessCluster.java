@@ -155,7 +155,10 @@ public final class ProcessCluster implements AutoCloseable {
 
     private JvmChild startNode(int node) {
         List<String> arguments = new ArrayList<>(List.of("node"));
-        String seeds = clusterPorts.stream().map(port -> "127.0.0.1:" + port).collect(Collectors.joining(","));
+        String seeds = IntStream.range(0, clusterPorts.size())
+                .filter(seed -> !more.contains(seed + ":weir.node.role=edge"))
+                .mapToObj(seed -> "127.0.0.1:" + clusterPorts.get(seed))
+                .collect(Collectors.joining(","));
         List<String> settings = new ArrayList<>(List.of(
                 "weir.node.name=node-" + node,
                 "weir.node.data-dir=" + folder.resolve("node-" + node),

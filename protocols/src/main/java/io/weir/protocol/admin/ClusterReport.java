@@ -26,6 +26,7 @@ public record ClusterReport(
     }
 
     /**
+     * @param role {@code core} or {@code edge}
      * @param status {@code joining}, {@code up}, {@code leaving}, {@code exiting} or {@code down}
      * @param revision its live revision; absent if it did not reply
      * @param healthView a 16-digit hex hash of its endpoint health; absent if not reported
@@ -34,6 +35,7 @@ public record ClusterReport(
     public record Member(
             String name,
             String address,
+            String role,
             String status,
             boolean reachable,
             boolean self,

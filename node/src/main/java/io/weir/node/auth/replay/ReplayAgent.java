@@ -5,7 +5,7 @@ import io.weir.node.auth.signature.decide.ReplayCache;
 import io.weir.node.auth.signature.decide.ReplayCache.ReplayVote;
 import io.weir.node.cluster.Members;
 import io.weir.node.cluster.Periodic;
-import io.weir.node.cluster.SystemActors;
+import io.weir.node.cluster.Services;
 import io.weir.node.support.OnDemandTask;
 import io.weir.protocol.cluster.ReplayMessage;
 import java.time.Duration;
@@ -23,12 +23,11 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
-import org.apache.pekko.actor.typed.receptionist.Receptionist;
 import org.apache.pekko.actor.typed.receptionist.ServiceKey;
 import org.apache.pekko.cluster.Member;
 
 /**
- * The per-node actor that stores replay marks and checks new ones with the other nodes. There is no owner to lose:
+ * The per-node actor that stores replay marks and checks new ones with the core nodes. There is no owner to lose:
  * anything a dead node had is also known to a majority.
  */
 final class ReplayAgent {
@@ -71,11 +70,9 @@ final class ReplayAgent {
     static Behavior<ReplayCommand> create(Duration longestWait, AtomicInteger remembered) {
         return Behaviors.setup(context -> {
             ReplayAgent replayAgent = new ReplayAgent(context, longestWait, remembered);
-            context.getSystem().receptionist().tell(Receptionist.register(KEY, replayAgent.self));
-            // A separate actor, because the receptionist cannot watch one as both service and subscriber.
-            ActorRef<Receptionist.Listing> listings =
-                    context.spawn(SystemActors.forwarding(context.getSelf(), ReplayCommand.Agents::new), "listings");
-            context.getSystem().receptionist().tell(Receptionist.subscribe(KEY, listings));
+            Services.register(context.getSystem(), KEY, replayAgent.self);
+            ActorRef<ReplayCommand> own = context.getSelf();
+            Services.subscribe(context.getSystem(), KEY, found -> own.tell(new ReplayCommand.Agents(found)));
             return replayAgent.serving();
         });
     }
@@ -85,7 +82,7 @@ final class ReplayAgent {
                 .onMessage(ReplayCommand.Show.class, this::ask)
                 .onMessage(ReplayCommand.Wire.class, this::onMessage)
                 .onMessage(ReplayCommand.Agents.class, found -> {
-                    agents = byAddress(found.listing().getServiceInstances(KEY));
+                    agents = byAddress(found.agents());
                     return Behaviors.same();
                 })
                 .onMessageEquals(ReplayCommand.Own.LOOK_AT_TIME, this::endLate)
@@ -131,12 +128,17 @@ final class ReplayAgent {
                 number,
                 self);
         Members members = Members.of(system);
-        ReplayVote ballot = new ReplayVote(members.count(), askOthers(members, question) + 1);
+        ReplayVote ballot =
+                new ReplayVote(members.cores().size(), askOthers(members, question) + (members.isCore() ? 1 : 0));
         Open open = new Open(number, ballot, System.nanoTime(), show);
         ballots.put(number, open);
         byAge.add(open);
         voteTimer.wake();
-        take(open, vote(question));
+        if (members.isCore()) {
+            take(open, vote(question));
+        } else if (ballot.result() != ReplayVote.Result.OPEN) {
+            end(open, ballot.result());
+        }
         return Behaviors.same();
     }
 
@@ -236,7 +238,7 @@ final class ReplayAgent {
         record Wire(ReplayMessage message) implements ReplayCommand {}
 
         /** The replay agents of all nodes. */
-        record Agents(Receptionist.Listing listing) implements ReplayCommand {}
+        record Agents(Set<ActorRef<ReplayMessage>> agents) implements ReplayCommand {}
 
         /** Messages to self. */
         enum Own implements ReplayCommand {

@@ -89,6 +89,11 @@ public final class QuotaLedger {
         return unwritten || failures > 0 || !loaded;
     }
 
+    /** Whether {@link #tick} has nothing to do until the next request. */
+    public boolean isIdle(long nowNanos) {
+        return cells.isEmpty() && !isDue(nowNanos);
+    }
+
     /** Starts a round. Returns the sheet to write before the read; empty if the stored one is current. */
     public Optional<QuotaSheet> plan(long nowNanos, long nowMillis) {
         plannedNanos = nowNanos;

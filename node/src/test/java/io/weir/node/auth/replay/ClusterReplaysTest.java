@@ -43,6 +43,20 @@ final class ClusterReplaysTest {
     }
 
     @Test
+    void edgeNodeUsesTheVotesOfTheCoreNodes(@TempDir Path directory) {
+        List<ClusterReplays> nodes = new ArrayList<>();
+        try (InProcessCluster cluster = InProcessCluster.of(1, directory, start(nodes))) {
+            awaitVotes(nodes);
+            cluster.startEdge(0);
+            awaitVotes(nodes);
+            assertThat(show(nodes.get(1), mark(1))).isEqualTo(Seen.FIRST);
+            assertThat(show(nodes.get(0), mark(1))).isEqualTo(Seen.AGAIN);
+            assertThat(show(nodes.get(0), mark(2))).isEqualTo(Seen.FIRST);
+            assertThat(show(nodes.get(1), mark(2))).isEqualTo(Seen.AGAIN);
+        }
+    }
+
+    @Test
     void ofManyWhoShowTheSameAtTheSameTimeAtMostOneIsTheFirst(@TempDir Path directory) {
         List<ClusterReplays> nodes = new ArrayList<>();
         try (InProcessCluster cluster = InProcessCluster.of(3, directory, start(nodes))) {

@@ -8,7 +8,7 @@ const state = (member) => (member.reachable
   : html`<${Badge} tone="critical">Unreachable<//>`);
 
 const MEMBERS = [
-  { title: 'Node', cell: (member) => html`<b>${member.name}</b><small>${[member.self && 'this node', member.leader && 'leader'].filter(Boolean).join(', ')}</small>` },
+  { title: 'Node', cell: (member) => html`<b>${member.name}</b><small>${[member.self && 'this node', member.leader && 'leader', member.role === 'edge' && 'edge'].filter(Boolean).join(', ')}</small>` },
   { title: 'Cluster address', wide: true, cell: (member) => member.address },
   { title: 'State', cell: state },
   { title: 'Revision', number: true, cell: (member) => member.revision ?? format.NONE },

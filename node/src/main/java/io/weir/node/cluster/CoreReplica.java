@@ -1,0 +1,80 @@
+package io.weir.node.cluster;
+
+import io.weir.protocol.cluster.ReplicaMessage.Outcome;
+import io.weir.protocol.cluster.ReplicaMessage.Quorum;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.Props;
+import org.apache.pekko.actor.typed.javadsl.AskPattern;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.cluster.ddata.Key;
+import org.apache.pekko.cluster.ddata.ReplicatedData;
+import org.apache.pekko.cluster.ddata.typed.javadsl.DistributedData;
+import org.apache.pekko.cluster.ddata.typed.javadsl.Replicator;
+
+/** The replicator of a core node. */
+record CoreReplica(ActorSystem<?> system) implements Replica {
+    /** The replicator has its own timeout; this one covers an actor system that is shutting down. */
+    private static final Duration ASK_TIMEOUT = Duration.ofSeconds(10);
+
+    @Override
+    public <D extends ReplicatedData> CompletionStage<Outcome> write(
+            Key<D> key, D initial, Quorum quorum, Duration timeout, UnaryOperator<D> change) {
+        Replicator.WriteConsistency consistency =
+                switch (quorum) {
+                    case ONE -> Replicator.writeLocal();
+                    case MAJORITY -> new Replicator.WriteMajority(timeout);
+                    case ALL -> new Replicator.WriteAll(timeout);
+                };
+        CompletionStage<Replicator.UpdateResponse<D>> response = AskPattern.ask(
+                replicator(),
+                replyTo -> new Replicator.Update<>(key, initial, consistency, replyTo, change),
+                ASK_TIMEOUT,
+                system.scheduler());
+        return response.thenApply(it -> it instanceof Replicator.UpdateSuccess<D>
+                ? Outcome.CONFIRMED
+                : it instanceof Replicator.UpdateTimeout<D> ? Outcome.TIMED_OUT : Outcome.FAILED);
+    }
+
+    @Override
+    public <D extends ReplicatedData> CompletionStage<Found<D>> read(Key<D> key, Quorum quorum, Duration timeout) {
+        Replicator.ReadConsistency consistency =
+                switch (quorum) {
+                    case ONE -> Replicator.readLocal();
+                    case MAJORITY -> new Replicator.ReadMajority(timeout);
+                    case ALL -> new Replicator.ReadAll(timeout);
+                };
+        CompletionStage<Replicator.GetResponse<D>> response = AskPattern.ask(
+                replicator(),
+                replyTo -> new Replicator.Get<>(key, consistency, replyTo),
+                ASK_TIMEOUT,
+                system.scheduler());
+        return response.thenApply(it -> it instanceof Replicator.GetSuccess<D> found
+                ? new Found<>(Outcome.CONFIRMED, Optional.of(found.get(key)))
+                : new Found<>(
+                        it instanceof Replicator.NotFound<D> ? Outcome.CONFIRMED : Outcome.TIMED_OUT,
+                        Optional.empty()));
+    }
+
+    @Override
+    public <D extends ReplicatedData> void subscribe(Key<D> key, Consumer<D> listener) {
+        Behavior<Replicator.SubscribeResponse<D>> behavior = Behaviors.receiveMessage(response -> {
+            if (response instanceof Replicator.Changed<D> changed) {
+                listener.accept(changed.get(key));
+            }
+            return Behaviors.same();
+        });
+        String name = "weir-follow-" + Integer.toHexString(key.id().hashCode()) + "-" + System.nanoTime();
+        replicator().tell(new Replicator.Subscribe<>(key, system.systemActorOf(behavior, name, Props.empty())));
+    }
+
+    private ActorRef<Replicator.Command> replicator() {
+        return DistributedData.get(system).replicator();
+    }
+}

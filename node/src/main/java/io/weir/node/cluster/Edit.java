@@ -1,0 +1,117 @@
+package io.weir.node.cluster;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.apache.pekko.cluster.ddata.LWWMap;
+import org.apache.pekko.cluster.ddata.LWWRegister;
+import org.apache.pekko.cluster.ddata.ORSet;
+import org.apache.pekko.cluster.ddata.ReplicatedData;
+import org.apache.pekko.cluster.ddata.SelfUniqueAddress;
+
+/**
+ * A change of distributed data without its author. An edge node cannot write in its own name: the replicators take each writer
+ * that is not among them for a removed node, and after some minutes discard what it writes. Pure.
+ *
+ * @param added a value of the same type with only what is new
+ * @param removed elements of a set, or keys of a map with the timestamps of the removed entries
+ */
+@SuppressWarnings("unchecked") // elements and keys are strings
+record Edit(ReplicatedData added, Map<String, Long> removed) {
+
+    static Edit between(ReplicatedData before, ReplicatedData after, SelfUniqueAddress self) {
+        if (after instanceof LWWMap<?, ?>) {
+            return ofMaps(registers(before), registers(after), self);
+        }
+        if (after instanceof ORSet<?>) {
+            return ofSets(((ORSet<String>) before).getElements(), ((ORSet<String>) after).getElements(), self);
+        }
+        if (after instanceof LWWRegister<?>) {
+            return new Edit(after, Map.of());
+        }
+        throw new IllegalArgumentException(
+                "an edge node cannot change a " + after.getClass().getSimpleName());
+    }
+
+    private static Edit ofMaps(
+            Map<String, LWWRegister<Object>> before, Map<String, LWWRegister<Object>> after, SelfUniqueAddress self) {
+        LWWMap<String, Object> added = LWWMap.create();
+        for (Map.Entry<String, LWWRegister<Object>> entry : after.entrySet()) {
+            if (!entry.getValue().equals(before.get(entry.getKey()))) {
+                added = put(added, self, entry);
+            }
+        }
+        Map<String, Long> removed = new HashMap<>();
+        before.forEach((key, register) -> {
+            if (!after.containsKey(key)) {
+                removed.put(key, register.timestamp());
+            }
+        });
+        return new Edit(added, removed);
+    }
+
+    private static Edit ofSets(Set<String> before, Set<String> after, SelfUniqueAddress self) {
+        ORSet<String> added = ORSet.create();
+        for (String element : after) {
+            added = before.contains(element) ? added : added.add(self, element);
+        }
+        return new Edit(
+                added,
+                before.stream()
+                        .filter(element -> !after.contains(element))
+                        .collect(Collectors.toMap(element -> element, element -> 0L)));
+    }
+
+    /** The value to apply this to if there is none yet. */
+    ReplicatedData initial() {
+        return added instanceof LWWMap<?, ?> ? LWWMap.create() : added instanceof ORSet<?> ? ORSet.create() : added;
+    }
+
+    /** Entries keep their timestamps, so an edit that arrives late does not undo a newer one. */
+    ReplicatedData applyTo(ReplicatedData current, SelfUniqueAddress self) {
+        if (current instanceof LWWMap<?, ?>) {
+            return applyToMap((LWWMap<String, Object>) current, self);
+        }
+        if (current instanceof ORSet<?>) {
+            ORSet<String> set = (ORSet<String>) current;
+            for (String element : removed.keySet()) {
+                set = set.remove(self, element);
+            }
+            for (String element : ((ORSet<String>) added).getElements()) {
+                set = set.add(self, element);
+            }
+            return set;
+        }
+        return ((LWWRegister<Object>) current).merge((LWWRegister<Object>) added);
+    }
+
+    private LWWMap<String, Object> applyToMap(LWWMap<String, Object> current, SelfUniqueAddress self) {
+        Map<String, LWWRegister<Object>> known = registers(current);
+        LWWMap<String, Object> map = current;
+        for (Map.Entry<String, Long> entry : removed.entrySet()) {
+            LWWRegister<Object> there = known.get(entry.getKey());
+            if (there != null && there.timestamp() <= entry.getValue()) {
+                map = map.remove(self, entry.getKey());
+            }
+        }
+        for (Map.Entry<String, LWWRegister<Object>> entry : registers(added).entrySet()) {
+            LWWRegister<Object> there = known.get(entry.getKey());
+            if (there == null || there.timestamp() < entry.getValue().timestamp()) {
+                map = put(map, self, entry);
+            }
+        }
+        // Deltas of many keys would be sent in one message, which could exceed a frame.
+        return map.resetDelta();
+    }
+
+    private static LWWMap<String, Object> put(
+            LWWMap<String, Object> map, SelfUniqueAddress self, Map.Entry<String, LWWRegister<Object>> entry) {
+        LWWRegister<Object> register = entry.getValue();
+        return map.put(self, entry.getKey(), register.getValue(), (previous, value) -> register.timestamp());
+    }
+
+    private static Map<String, LWWRegister<Object>> registers(ReplicatedData map) {
+        return ((LWWMap<String, Object>) map).underlying().getEntries();
+    }
+}

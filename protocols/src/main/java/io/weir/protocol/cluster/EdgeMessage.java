@@ -1,0 +1,54 @@
+package io.weir.protocol.cluster;
+
+import com.fasterxml.jackson.annotation.JsonSubTypes;
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The membership of edge nodes. Addresses are those of actor systems. */
+@JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "is")
+@JsonSubTypes({
+    @JsonSubTypes.Type(value = EdgeMessage.Find.class, name = "find"),
+    @JsonSubTypes.Type(value = EdgeMessage.Offer.class, name = "offer"),
+    @JsonSubTypes.Type(value = EdgeMessage.Rejected.class, name = "rejected"),
+    @JsonSubTypes.Type(value = EdgeMessage.Heartbeat.class, name = "heartbeat"),
+    @JsonSubTypes.Type(value = EdgeMessage.View.class, name = "view"),
+    @JsonSubTypes.Type(value = EdgeMessage.Orphaned.class, name = "orphaned"),
+    @JsonSubTypes.Type(value = EdgeMessage.Leave.class, name = "leave"),
+    @JsonSubTypes.Type(value = EdgeMessage.Left.class, name = "left")
+})
+public sealed interface EdgeMessage extends ClusterMessage {
+
+    /** @param status as Pekko spells it */
+    record Node(String address, long uid, List<String> roles, String status, boolean reachable) {}
+
+    /** An edge node looks for a home. The reply is {@link Offer} or {@link Rejected}. */
+    record Find(String edge) implements EdgeMessage {}
+
+    record Offer(String core) implements EdgeMessage {}
+
+    record Rejected(String core, String reason) implements EdgeMessage {}
+
+    /**
+     * Makes or keeps the recipient the home of the sender. The reply is {@link View} or {@link Rejected}.
+     *
+     * @param version of the sender's list of members
+     */
+    record Heartbeat(Node edge, long version) implements EdgeMessage {}
+
+    /**
+     * Also sent when the members change.
+     *
+     * @param registration changes whenever the recipient may have missed messages
+     * @param members null if the recipient has this version
+     */
+    record View(String core, long registration, long version, @Nullable List<Node> members, @Nullable String leader)
+            implements EdgeMessage {}
+
+    /** From the leader: the home of this registration is gone. */
+    record Orphaned(long registration) implements EdgeMessage {}
+
+    record Leave(Node edge) implements EdgeMessage {}
+
+    record Left(String core) implements EdgeMessage {}
+}
