@@ -42,7 +42,7 @@ public record AdminServices(
      * @param startedNanos {@link System#nanoTime} at startup
      * @param listeners those currently bound
      * @param listening whether all configured listeners are bound
-     * @param limitsPlaced whether all configured rate limits have owners
+     *
      */
     public record NodeInfo(
             String name,
@@ -52,6 +52,5 @@ public record AdminServices(
             String tls,
             long startedNanos,
             Supplier<List<NodeReport.Listener>> listeners,
-            BooleanSupplier listening,
-            BooleanSupplier limitsPlaced) {}
+            BooleanSupplier listening) {}
 }

@@ -134,9 +134,7 @@ final class HealthResource {
         if (!opened.node().listening().getAsBoolean()) {
             missing.add("listeners");
         }
-        if (!opened.node().limitsPlaced().getAsBoolean()) {
-            missing.add("owners of the rate limits: a new cluster assigns them in its first seconds");
-        }
+
         return missing;
     }
 

@@ -126,7 +126,7 @@ final class ControlWiring {
             Optional<Configuration> document,
             long startedNanos)
             throws IOException {
-        limits.follow(snapshots);
+
         ConfigControl config = ConfigControl.start(
                 system, settings.name(), settings.dataDir(), alerts.checkingReceivers(stager), document);
         config.watch(calls, usage);
@@ -150,8 +150,7 @@ final class ControlWiring {
                 startedNanos,
                 () -> listeners(dataPlane),
                 () -> dataPlane.listening().size()
-                        == snapshots.current().listeners().size(),
-                limits::isPlaced);
+                        == snapshots.current().listeners().size());
         AdminResources resources = new AdminResources(
                 calls,
                 health,

@@ -4,25 +4,19 @@ import io.weir.config.model.Policy;
 import io.weir.node.cluster.Members;
 import io.weir.node.cluster.PartitionExtractor;
 import io.weir.node.cluster.Placement;
-import io.weir.node.cluster.SystemActors;
 import io.weir.node.limits.LimitAgentCommand.Own;
-import io.weir.node.limits.LimitNodeContext.OwnedPartitions;
 import io.weir.node.limits.decide.BucketKey;
 import io.weir.node.limits.decide.LimitCell;
 import io.weir.node.limits.decide.LimitCellTable;
 import io.weir.node.limits.decide.LimitSpec;
 import io.weir.node.limits.decide.LimitTimes;
-import io.weir.node.limits.decide.MemberHeartbeats;
 import io.weir.node.limits.decide.NodeCounts;
 import io.weir.node.limits.decide.NodeLeases;
 import io.weir.node.state.Limiter;
 import io.weir.node.state.Limiter.LimitStatus;
 import io.weir.node.state.Limiter.Limiters;
-import io.weir.node.state.Snapshots;
 import io.weir.node.support.Metrics;
-import io.weir.node.support.PeriodicWork;
 import io.weir.protocol.admin.LimitView;
-import io.weir.protocol.cluster.LimitDeskMessage;
 import io.weir.protocol.cluster.LimitEnvelope;
 import io.weir.protocol.cluster.LimitMessage;
 import java.time.Duration;
@@ -36,12 +30,12 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
@@ -51,50 +45,46 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Exact cluster-wide limits ({@code docs/limits.md}): leases on this node, buckets at sharded owners. The decision
- * logic is in {@code decide.limit}. Thread-safe.
+ * logic is in {@code decide}. Thread-safe.
  */
 public final class ClusterLimits implements Limiters, LimitQuery {
-    private static final Duration OWNER_TIMEOUT = Duration.ofSeconds(1);
-    private static final Duration PLACEMENT_TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration OWNER_TIMEOUT = Duration.ofSeconds(3);
+
     private static final LimitMessage.Bucket NO_BUCKET = new LimitMessage.Bucket(0, 0, "", List.of());
-    private static final EntityTypeKey<LimitPartitionCommand> TYPE =
-            EntityTypeKey.create(LimitPartitionCommand.class, "weir-limit");
+    private static final EntityTypeKey<LimitPartition.Command> TYPE =
+            EntityTypeKey.create(LimitPartition.Command.class, "weir-limit");
 
     private final ActorSystem<?> system;
     private final NodeLeases nodeLeases;
-    private final LimitNodeContext node;
-    private final LeaseWaitQueue room;
+
+    private final LeaseWaitQueue waiting;
     private final ClusterQuotas quotas;
     private final Map<String, LongAdder> shadowDenials = new ConcurrentHashMap<>();
     private final ActorRef<LimitEnvelope> region;
     private final AtomicBoolean called = new AtomicBoolean();
-    private final AtomicBoolean pingWanted = new AtomicBoolean();
-    private final AtomicBoolean configured = new AtomicBoolean();
-    private final AtomicBoolean placing = new AtomicBoolean();
-    private volatile long placeUntilNanos;
-    private volatile boolean placed = true;
-    private volatile @Nullable ActorRef<LimitAgentCommand> agent;
+    private final AtomicInteger owned = new AtomicInteger();
+    private final ActorRef<Object> agent;
 
-    private ClusterLimits(ActorSystem<?> system, LimitTimes times, InstantSource clock) {
+    private ClusterLimits(ActorSystem<?> system, InstantSource clock) {
         this.system = system;
         this.quotas = new ClusterQuotas(system, clock);
-        String self = Members.id(Members.of(system).self());
-        this.nodeLeases = new NodeLeases(self, times, this::wakeAgent);
-        this.room = new LeaseWaitQueue(nodeLeases);
-        this.node = new LimitNodeContext(
-                self,
-                times,
-                new MemberHeartbeats(self, times, System.nanoTime()),
-                new OwnedPartitions(),
-                new ConcurrentHashMap<>(),
-                this::pingSoon);
+        this.nodeLeases = new NodeLeases(Members.id(Members.of(system).self()), LimitTimes.DEFAULT, this::wakeAgent);
+        this.waiting = new LeaseWaitQueue(nodeLeases);
+        // The agent and the partitions refer to each other, and other nodes can start a partition as soon as the region
+        // exists.
+        CompletableFuture<ActorRef<Object>> started = new CompletableFuture<>();
         this.region = Placement.sharded(
                 system,
-                Entity.of(TYPE, context -> LimitPartition.create(Integer.parseInt(context.getEntityId()), node))
-                        .withStopMessage(LimitPartitionCommand.Own.STOP)
+                Entity.of(TYPE, entity -> LimitPartition.create(Integer.parseInt(entity.getEntityId()), started.join()))
+                        .withStopMessage(LimitPartition.STOP)
                         .withMessageExtractor(new PartitionExtractor<>(
-                                LimitEnvelope::partition,
-                                envelope -> new LimitPartitionCommand.Wire(envelope.message()))));
+                                LimitEnvelope::partition, envelope -> new LimitPartition.Routed(envelope.message()))));
+        this.agent = system.systemActorOf(
+                Behaviors.setup(
+                        context -> new LimitAgent(context, nodeLeases, waiting, called, owned, region).behavior()),
+                LimitAgent.NAME,
+                Props.empty());
+        started.complete(agent);
     }
 
     /** Usable at once. Until the node is a member, waiting requests are decided as if the owner were unavailable. */
@@ -104,12 +94,10 @@ public final class ClusterLimits implements Limiters, LimitQuery {
 
     /** @param clock determines the periods of quotas */
     static ClusterLimits start(ActorSystem<?> system, InstantSource clock) {
-        ClusterLimits limits = new ClusterLimits(system, LimitTimes.DEFAULT, clock);
-        ActorRef<LimitAgentCommand> limitAgent = system.systemActorOf(limits.agent(), "weir-limit-desk", Props.empty());
-        limits.agent = limitAgent;
+        ClusterLimits limits = new ClusterLimits(system, clock);
         CoordinatedShutdown.get(system.classicSystem())
                 .addTask(CoordinatedShutdown.PhaseBeforeClusterShutdown(), "weir-limit-rest", () -> {
-                    limitAgent.tell(Own.REST);
+                    limits.agent.tell(Own.LEAVE);
                     return CompletableFuture.completedFuture(Done.getInstance());
                 });
         return limits;
@@ -137,85 +125,15 @@ public final class ClusterLimits implements Limiters, LimitQuery {
         metrics.gauge("weir.limit.partitions.owned", "Partitions of limits that this node owns", this::partitionsOwned);
     }
 
-    /** Call before the first configuration goes live. */
-    public void follow(Snapshots snapshots) {
-        snapshots.onActivate(snapshot -> {
-            if (snapshot.revision() > 0) {
-                live(snapshot.document().policies().stream().anyMatch(Policy.RateLimit.class::isInstance));
-            }
-        });
-    }
-
-    private Behavior<LimitAgentCommand> agent() {
-        return Behaviors.setup(context -> Behaviors.withTimers(timers -> {
-            ActorRef<LimitAgentCommand> self = context.getSelf();
-            // A well-known path, so that other nodes need no lookup.
-            ActorRef<LimitDeskMessage> wire = system.systemActorOf(
-                    SystemActors.forwarding(self, LimitAgentCommand.Wire::new), LimitPinger.WIRE, Props.empty());
-            timers.startTimerAtFixedRate(Own.TICK, PeriodicWork.register("limit-leases", LimitAgent.TICK));
-            timers.startTimerAtFixedRate(
-                    Own.PING,
-                    PeriodicWork.register(
-                            "limit-pings", Duration.ofNanos(node.times().ping())));
-            timers.startTimerAtFixedRate(Own.SWEEP, PeriodicWork.register("limit-keys", LimitAgent.SWEEP));
-            self.tell(Own.PING);
-            return new LimitAgent(
-                    context,
-                    nodeLeases,
-                    room,
-                    new LimitPinger(system, nodeLeases, node, pingWanted),
-                    called,
-                    region,
-                    wire,
-                    node);
-        }));
-    }
-
     private void wakeAgent() {
-        ActorRef<LimitAgentCommand> known = agent;
-        if (known != null && !called.getAndSet(true)) {
-            known.tell(Own.ATTEND);
+        if (!called.get() && !called.getAndSet(true)) {
+            agent.tell(Own.ATTEND);
         }
-    }
-
-    private void pingSoon() {
-        ActorRef<LimitAgentCommand> known = agent;
-        if (known != null && !pingWanted.getAndSet(true)) {
-            known.tell(Own.PING_SOON);
-        }
-    }
-
-    /**
-     * Called when a configuration goes live. The first one with rate limits places all partitions, in small batches, so
-     * that first requests need not wait for placement. Any thread.
-     */
-    public void live(boolean hasLimits) {
-        ActorRef<LimitAgentCommand> known = agent;
-        boolean first = !configured.getAndSet(true);
-        if (hasLimits && known != null && !placing.getAndSet(true)) {
-            if (first) {
-                // Later the node is taking traffic, and a change must not make it unready.
-                placeUntilNanos = System.nanoTime() + PLACEMENT_TIMEOUT.toNanos();
-                placed = false;
-            }
-            known.tell(Own.PLACE);
-        }
-    }
-
-    /** Whether the limits have owners. Becomes true after {@link #PLACEMENT_TIMEOUT} at the latest, and stays true. */
-    public boolean isPlaced() {
-        if (!placed) {
-            placed = System.nanoTime() - placeUntilNanos >= 0
-                    || nodeLeases
-                            .unheard(PartitionExtractor.PARTITIONS_PER_SHARD, 1)
-                            .isEmpty();
-        }
-        return placed;
     }
 
     @Override
     public Limiter of(Policy.RateLimit policy) {
-        return new ClusterLimiter(nodeLeases, nodeLeases.table(LimitSpec.of(policy)), room, this::wakeAgent);
+        return new ClusterLimiter(nodeLeases, nodeLeases.table(LimitSpec.of(policy)), waiting, this::wakeAgent);
     }
 
     @Override
@@ -286,25 +204,25 @@ public final class ClusterLimits implements Limiters, LimitQuery {
     }
 
     long sharesAwake() {
-        return nodeLeases.lost(node.times().wake(), System.nanoTime()).size();
+        return nodeLeases.lost(System.nanoTime());
     }
 
     public long partitionsOwned() {
-        return node.owned().size();
+        return owned.get();
     }
 
     /** One limit on this node. Admission is a lookup and a compare-and-set; only {@link #await} involves the limit agent. */
     static final class ClusterLimiter implements Limiter {
         private final NodeLeases nodeLeases;
         private final LimitCellTable table;
-        private final LeaseWaitQueue room;
+        private final LeaseWaitQueue waiting;
         private final Runnable wakeAgent;
 
-        ClusterLimiter(NodeLeases nodeLeases, LimitCellTable table, LeaseWaitQueue room, Runnable callDesk) {
+        ClusterLimiter(NodeLeases nodeLeases, LimitCellTable table, LeaseWaitQueue waiting, Runnable wakeAgent) {
             this.nodeLeases = nodeLeases;
             this.table = table;
-            this.room = room;
-            this.wakeAgent = callDesk;
+            this.waiting = waiting;
+            this.wakeAgent = wakeAgent;
         }
 
         @Override
@@ -328,13 +246,13 @@ public final class ClusterLimits implements Limiters, LimitQuery {
 
         @Override
         public void await(byte[] key, int start, int end, Executor loop, Waiter waiter) {
-            room.enter(table, Arrays.copyOfRange(key, start, end), loop, waiter, System.nanoTime());
+            waiting.enter(table, Arrays.copyOfRange(key, start, end), loop, waiter, System.nanoTime());
             wakeAgent.run();
         }
 
         @Override
         public long extraWaitNanos() {
-            return table.limit().isSlow() ? LimitCell.MAX_SLOW_WAIT_NANOS : 0;
+            return LimitCell.MAX_FAILOVER_WAIT_NANOS;
         }
 
         @Override

@@ -51,7 +51,7 @@ final class LeaseWaitQueue {
                 tell(one.waiting(), Admission.DENIED, 0, LOOK_AGAIN_NANOS);
                 continue;
             }
-            ArrayDeque<Waiting> queue = waiting.computeIfAbsent(cell, unknown -> new ArrayDeque<>());
+            ArrayDeque<Waiting> queue = waiting.computeIfAbsent(cell, unknown -> new ArrayDeque<>(1));
             queue.add(one.waiting());
             nodeLeases.await(cell, 1);
             decide(cell, nowNanos);
@@ -92,6 +92,10 @@ final class LeaseWaitQueue {
                     0,
                     admission == LimitCell.WAIT ? LOOK_AGAIN_NANOS : LimitCell.resetNanos(admission));
         }
+    }
+
+    boolean isEmpty() {
+        return waiting.isEmpty();
     }
 
     /** Re-evaluates waiting requests for lost owners and timeouts. */

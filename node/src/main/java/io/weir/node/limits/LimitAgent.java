@@ -1,228 +1,218 @@
 package io.weir.node.limits;
 
+import io.weir.node.cluster.Members;
+import io.weir.node.cluster.Periodic;
 import io.weir.node.limits.LimitAgentCommand.Own;
 import io.weir.node.limits.decide.BucketKey;
-import io.weir.node.limits.decide.CopyMessage;
 import io.weir.node.limits.decide.LeaseMessage;
-import io.weir.node.limits.decide.LimitSpec;
+import io.weir.node.limits.decide.LimitMembers;
+import io.weir.node.limits.decide.LimitNode;
+import io.weir.node.limits.decide.MemberMessage;
 import io.weir.node.limits.decide.NodeLeases;
-import io.weir.node.limits.decide.WitnessCopies;
+import io.weir.node.limits.decide.OwnerState;
+import io.weir.node.support.OnDemandTask;
 import io.weir.protocol.cluster.LimitDeskMessage;
 import io.weir.protocol.cluster.LimitEnvelope;
 import io.weir.protocol.cluster.LimitMessage;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
-import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
-import org.apache.pekko.actor.typed.javadsl.Receive;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * This node's rate limit agent. Requests leases from owners in per-partition batches, decides waiting requests, sends
- * pings for local partitions and replies to other nodes' pings. It is the only writer of the {@link NodeLeases}.
+ * The actor that runs this node's {@link LimitNode} and decides the waiting requests. It receives batches as arrays of bytes,
+ * {@link LimitDeskMessage}s and {@link LimitAgentCommand}s.
  */
-final class LimitAgent extends AbstractBehavior<LimitAgentCommand> {
-    static final Duration TICK = Duration.ofMillis(20);
-    static final Duration SWEEP = Duration.ofSeconds(1);
+final class LimitAgent {
 
-    private final NodeLeases nodeLeases;
-    private final LeaseWaitQueue room;
-    private final LimitPinger pinging;
+    /** The same on all nodes, so that they need no lookup. */
+    static final String NAME = "weir-limit-wire";
+
+    private static final Logger LOG = LoggerFactory.getLogger(LimitAgent.class);
+
+    /** A missing majority is logged when it has lasted this long, so that late replies do not fill the log. */
+    private static final long REPORT_AFTER_NANOS = 1_500_000_000;
+
+    private final ActorSystem<?> system;
+    private final String self;
+    private final LeaseWaitQueue waiting;
     private final AtomicBoolean called;
-    private final ActorRef<LimitEnvelope> region;
-    private final ActorRef<LimitDeskMessage> wire;
-    private final LimitNodeContext node;
-    private final WitnessCopies copies = new WitnessCopies();
-    private boolean leaving;
+    private final AtomicInteger owned;
+    private final LimitOutbox outbox;
+    private final LimitNode node;
+    private final OnDemandTask timer;
 
-    /** @param called set by the sender of {@link Own#ATTEND} */
+    /** The time of the current step. */
+    private long now = System.nanoTime();
+
+    private boolean ticking;
+    private long tickNanos;
+    private boolean paused;
+
+    /**
+     * @param called set by the sender of {@link Own#ATTEND}
+     * @param owned receives the number of partitions on this node
+     */
     LimitAgent(
-            ActorContext<LimitAgentCommand> context,
-            NodeLeases nodeLeases,
-            LeaseWaitQueue room,
-            LimitPinger pinging,
+            ActorContext<Object> context,
+            NodeLeases leases,
+            LeaseWaitQueue waiting,
             AtomicBoolean called,
-            ActorRef<LimitEnvelope> region,
-            ActorRef<LimitDeskMessage> wire,
-            LimitNodeContext node) {
-        super(context);
-        this.nodeLeases = nodeLeases;
-        this.room = room;
-        this.pinging = pinging;
+            AtomicInteger owned,
+            ActorRef<LimitEnvelope> region) {
+        ActorRef<Object> agent = context.getSelf();
+        this.system = context.getSystem();
+        this.self = Members.id(Members.of(system).self());
+        this.waiting = waiting;
         this.called = called;
-        this.region = region;
-        this.wire = wire;
-        this.node = node;
+        this.owned = owned;
+        this.outbox = new LimitOutbox(system, self, agent.narrow(), region);
+        this.node = new LimitNode(leases, outbox, cell -> waiting.decide(cell, now), now);
+        this.timer = Periodic.onDemand(context, "limits", Duration.ofNanos(LimitNode.BUSY_NANOS), Own.TICK);
+        setMembers();
+        Members.onChange(system, () -> agent.tell(Own.MEMBERS));
     }
 
-    @Override
-    public Receive<LimitAgentCommand> createReceive() {
-        return newReceiveBuilder()
-                .onMessage(LimitAgentCommand.Wire.class, heard -> then(() -> onMessage(heard.message())))
-                .onMessageEquals(Own.ATTEND, () -> then(this::drainQueues))
-                .onMessageEquals(Own.TICK, () -> then(this::tick))
-                .onMessageEquals(Own.PING, () -> then(this::ping))
-                .onMessageEquals(Own.PING_SOON, () -> then(this::pingSoon))
-                .onMessageEquals(Own.SWEEP, () -> then(this::sweep))
-                .onMessageEquals(Own.PLACE, () -> then(pinging::place))
-                .onMessageEquals(Own.REST, () -> then(() -> leaving = true))
-                .build();
+    Behavior<Object> behavior() {
+        return Behaviors.receiveMessage(message -> {
+            try {
+                now = System.nanoTime();
+                handle(message);
+                send(message == Own.TICK);
+            } catch (RuntimeException e) {
+                // Like a lost message. A new agent would have forgotten the leases and owners of this node.
+                LOG.error("a message of the rate limits could not be handled", e);
+            }
+            schedule();
+            return Behaviors.same();
+        });
     }
 
-    private Behavior<LimitAgentCommand> then(Runnable effect) {
-        effect.run();
-        return this;
+    private void handle(Object message) {
+        if (message instanceof byte[] batch) {
+            receive(new BatchReader(batch));
+        } else if (message instanceof Own own) {
+            onOwn(own);
+        } else if (message instanceof LimitDeskMessage single) {
+            UnbatchedMessages.read(single, this::receive);
+        } else if (message instanceof LimitAgentCommand.Routed routed) {
+            onRouted(routed.message());
+        } else if (message instanceof LimitAgentCommand.Acquire one) {
+            setMembers();
+            node.own(node.successor(one.partition(), one.incarnation(), one.carry(), one.begunNanos(), now), now);
+            owned.set(node.owned());
+        } else if (message instanceof LimitAgentCommand.Release one) {
+            one.released().accept(node.release(one.partition(), one.incarnation(), now));
+            owned.set(node.owned());
+        }
     }
 
-    private void drainQueues() {
-        // Reset before draining the queues, so that later arrivals signal again.
-        called.set(false);
-        long now = System.nanoTime();
-        room.admitNewcomers(now);
-        send(nodeLeases.process(now));
-        room.deliver();
+    private void onOwn(Own command) {
+        switch (command) {
+            // Before the queues are drained, so that later arrivals signal again.
+            case ATTEND -> called.set(false);
+            case TICK -> tick();
+            case MEMBERS -> setMembers();
+            case LEAVE -> outbox.leave();
+        }
+    }
+
+    private void onRouted(LimitMessage message) {
+        if (message instanceof LimitMessage.Asks asks) {
+            UnbatchedMessages.read(asks, (member, routed) -> node.receiveRouted(member, routed, now));
+        } else if (message instanceof LimitMessage.Inspect inspect) {
+            BucketKey key = BucketKey.of(LimitWire.limit(inspect.terms()), inspect.key());
+            node.inspect(key, inspect.reset(), view -> inspect.replyTo().tell(bucket(view)), now);
+        }
+    }
+
+    private void receive(BatchReader batch) {
+        boolean hadAsks = false;
+        while (batch.hasNext()) {
+            MemberMessage message = batch.next();
+            hadAsks |= message instanceof LeaseMessage.Ask;
+            receive(batch.sender(), message);
+        }
+        outbox.received(batch.sender(), hadAsks);
+    }
+
+    private void receive(String member, MemberMessage message) {
+        node.receive(member, message, now);
     }
 
     private void tick() {
-        long now = System.nanoTime();
-        nodeLeases.tick(now);
-        room.recheck(now);
-        send(nodeLeases.process(now));
-        room.deliver();
-    }
-
-    private void onMessage(LimitDeskMessage message) {
-        if (message instanceof LimitDeskMessage.Grants grants) {
-            granted(grants);
-        } else if (message instanceof LimitDeskMessage.Pings pings) {
-            pings.desk().tell(pinging.reply(pings));
-        } else if (message instanceof LimitDeskMessage.Pongs pongs) {
-            pinging.onPongs(pongs);
-        } else if (message instanceof LimitDeskMessage.Store store) {
-            var request = new CopyMessage.Store(
-                    store.partition(), store.incarnation(), store.whole(), LimitWire.copy(store.copy()));
-            copies.store(request, System.nanoTime()).ifPresent(reply -> node.send(store.node(), reply));
-        } else if (message instanceof LimitDeskMessage.Fetch fetch) {
-            copies.fetch(new CopyMessage.Fetch(fetch.partition(), fetch.incarnation()), System.nanoTime())
-                    .ifPresent(reply -> node.send(fetch.node(), reply));
-        } else if (message instanceof LimitDeskMessage.Stored stored) {
-            tellOwner(
-                    stored.node(), new CopyMessage.Stored(stored.partition(), stored.incarnation(), stored.version()));
-        } else if (message instanceof LimitDeskMessage.Fetched fetched) {
-            tellOwner(
-                    fetched.node(),
-                    new CopyMessage.Fetched(
-                            fetched.partition(), fetched.incarnation(), LimitWire.copy(fetched.copy())));
+        ticking = false;
+        node.tick(now);
+        waiting.recheck(now);
+        long pausedFor = node.pausedFor(now);
+        if (!paused && pausedFor >= REPORT_AFTER_NANOS) {
+            paused = true;
+            LOG.warn(
+                    "No majority of the nodes is reachable: the rate limits owned by this node pause, and nodes use their shares");
+        } else if (paused && pausedFor == 0) {
+            paused = false;
+            LOG.info("A majority of the nodes is reachable again: the rate limits owned by this node resume");
         }
     }
 
-    private void tellOwner(String witness, CopyMessage reply) {
-        var owned = node.owned().get(reply.partition());
-        if (owned != null) {
-            owned.owner.tell(new LimitPartitionCommand.CopyReply(witness, reply));
-        }
-    }
-
-    private void sweep() {
-        long now = System.nanoTime();
-        nodeLeases.forgetIdle(now);
-        copies.forgetIdle(now);
-    }
-
-    private void granted(LimitDeskMessage.Grants grants) {
-        long now = System.nanoTime();
-        List<LimitSpec> limits = LimitWire.limits(grants.terms());
-        for (LimitDeskMessage.Grant grant : grants.grants()) {
-            var cell = nodeLeases.granted(
-                    new LeaseMessage.Grant(
-                            BucketKey.of(limits.get(grant.terms()), grant.key()),
-                            grants.incarnation(),
-                            grant.lease(),
-                            grant.tokens(),
-                            grant.lifeNanos(),
-                            grant.pauseNanos(),
-                            grant.askSent(),
-                            grant.rest()),
-                    now);
-            if (cell != null) {
-                room.decide(cell, now);
+    /** Keys with a local owner are decided within the step. */
+    private void send(boolean all) {
+        Queue<MemberMessage> local = outbox.local();
+        now = System.nanoTime();
+        waiting.admitNewcomers(now);
+        node.send(now);
+        while (!local.isEmpty()) {
+            now = System.nanoTime();
+            for (int left = local.size(); left > 0; left--) {
+                receive(self, local.remove());
             }
+            node.send(now);
         }
-        send(nodeLeases.process(now));
-        room.deliver();
+        outbox.flush(all, now);
+        waiting.deliver();
     }
 
-    private void ping() {
-        pinging.refreshMembers();
-        pinging.ping(wire);
-        wakePartitions(pinging.missing());
-        wakePartitions(pinging.unplaced());
-    }
-
-    private void pingSoon() {
-        pinging.ping(wire);
-        wakePartitions(pinging.unplaced());
-    }
-
-    private void wakePartitions(List<Integer> partitions) {
-        partitions.forEach(partition -> tell(partition, new LimitMessage.Rouse()));
-    }
-
-    /** One message for each partition. */
-    private void send(List<LeaseMessage> messages) {
-        Map<Integer, AskBatch> batches = new HashMap<>();
-        for (LeaseMessage message : messages) {
-            BucketKey key;
-            if (message instanceof LeaseMessage.Ask ask) {
-                key = ask.key();
-            } else if (message instanceof LeaseMessage.Return back) {
-                key = back.key();
-            } else {
-                continue;
-            }
-            batches.computeIfAbsent(key.partition(), partition -> new AskBatch())
-                    .add(message);
-        }
-        batches.forEach((partition, batch) -> tell(partition, batch.message(node.self(), wire)));
-    }
-
-    /** Sends nothing while leaving: a stopping region buffers undeliverable messages and waits for them. */
-    private void tell(int partition, LimitMessage message) {
-        if (!leaving) {
-            region.tell(new LimitEnvelope(partition, message));
+    private void schedule() {
+        long delay = outbox.isEmpty() && waiting.isEmpty() ? node.nextTick(now) : LimitNode.BUSY_NANOS;
+        if (delay != LimitNode.NEVER && (!ticking || tickNanos - (now + delay) > 0)) {
+            ticking = true;
+            tickNanos = now + delay;
+            timer.wakeAfter(Duration.ofNanos(delay));
         }
     }
 
-    /** The pending messages for one partition. */
-    private static final class AskBatch {
-        private final LimitWire.Terms terms = new LimitWire.Terms();
-        private final List<LimitMessage.Ask> asks = new ArrayList<>();
-        private final List<LimitMessage.Back> returns = new ArrayList<>();
+    private void setMembers() {
+        Members view = Members.of(system);
+        outbox.members(view);
+        node.members(
+                new LimitMembers(
+                        Members.ids(view.all()),
+                        Members.ids(view.joined()),
+                        Members.ids(view.serving()),
+                        Members.ids(view.edges()),
+                        Members.ids(view.all().stream()
+                                .filter(member -> !member.hasRole(Members.QUIET_ROLE))
+                                .toList()),
+                        Set.of(),
+                        view.isDeparting()),
+                now);
+    }
 
-        void add(LeaseMessage message) {
-            if (message instanceof LeaseMessage.Ask ask) {
-                asks.add(new LimitMessage.Ask(
-                        terms.index(ask.key().limit()),
-                        ask.key().bytes(),
-                        ask.wanted(),
-                        ask.waiting(),
-                        ask.leaseId(),
-                        ask.left(),
-                        ask.askSent(),
-                        ask.charge()));
-            } else if (message instanceof LeaseMessage.Return back) {
-                returns.add(new LimitMessage.Back(
-                        terms.index(back.key().limit()), back.key().bytes(), back.leaseId(), back.tokens()));
-            }
-        }
-
-        LimitMessage.Asks message(String node, ActorRef<LimitDeskMessage> limitAgent) {
-            return new LimitMessage.Asks(node, limitAgent, terms.list(), asks, returns);
-        }
+    private LimitMessage.Bucket bucket(OwnerState.View view) {
+        List<LimitMessage.BucketLease> leases = view.leases().stream()
+                .map(lease -> new LimitMessage.BucketLease(
+                        lease.node(), lease.tokens(), TimeUnit.NANOSECONDS.toMillis(lease.endsInNanos())))
+                .toList();
+        return new LimitMessage.Bucket(view.tokens(), view.leased(), self, leases);
     }
 }

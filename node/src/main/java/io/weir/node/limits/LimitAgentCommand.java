@@ -1,24 +1,35 @@
 package io.weir.node.limits;
 
-import io.weir.protocol.cluster.LimitDeskMessage;
+import io.weir.node.limits.decide.HandoverState;
+import io.weir.protocol.cluster.LimitMessage;
+import java.util.Optional;
+import java.util.function.Consumer;
 
-/** The protocol of a node's limit agent. */
+/** What the limit agent gets from its own node. */
 sealed interface LimitAgentCommand {
-    /** A message from an owner or another agent. */
-    record Wire(LimitDeskMessage message) implements LimitAgentCommand {}
+
+    /**
+     * Sharding has placed a partition here.
+     *
+     * @param carry what an earlier owner has handed over
+     * @param begunNanos the previous owner had stopped by then, if it stopped in order
+     */
+    record Acquire(int partition, long incarnation, Optional<HandoverState> carry, long begunNanos)
+            implements LimitAgentCommand {}
+
+    /** @param released receives what the next owner may continue with */
+    record Release(int partition, long incarnation, Consumer<Optional<HandoverState>> released)
+            implements LimitAgentCommand {}
+
+    /** A message that has come through sharding. */
+    record Routed(LimitMessage message) implements LimitAgentCommand {}
 
     enum Own implements LimitAgentCommand {
         /** Event loops have queued work. */
         ATTEND,
-        /** Resends lease requests and re-evaluates waiting requests. */
         TICK,
-        PING,
-        /** A new owner has started. */
-        PING_SOON,
-        SWEEP,
-        /** Places partitions before they are needed. */
-        PLACE,
-        /** The node is leaving and stops sending to owners. */
-        REST
+        MEMBERS,
+        /** The node is leaving and stops sending through sharding. */
+        LEAVE
     }
 }

@@ -1,19 +1,19 @@
 package io.weir.node.limits;
 
-import io.weir.node.limits.LimitNodeContext.OwnedPartitions;
-import io.weir.node.limits.LimitPartitionCommand.Own;
 import io.weir.node.limits.decide.HandoverState;
-import io.weir.node.limits.decide.OwnerState;
 import io.weir.protocol.cluster.LimitCarry;
 import io.weir.protocol.cluster.LimitMessage;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
-import org.apache.pekko.actor.typed.javadsl.StashBuffer;
-import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.apache.pekko.cluster.ddata.GCounter;
 import org.apache.pekko.cluster.ddata.GCounterKey;
 import org.apache.pekko.cluster.ddata.Key;
@@ -22,169 +22,182 @@ import org.apache.pekko.cluster.ddata.LWWRegisterKey;
 import org.apache.pekko.cluster.ddata.SelfUniqueAddress;
 import org.apache.pekko.cluster.ddata.typed.javadsl.DistributedData;
 import org.apache.pekko.cluster.ddata.typed.javadsl.Replicator;
-import org.apache.pekko.cluster.ddata.typed.javadsl.ReplicatorMessageAdapter;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Starts a limit partition on this node: writes the next incarnation number to a majority and reads any state handed
- * over by its predecessor. Then continues as {@link PartitionOwner}.
+ * The sharded entity that places a partition of the limits on a node. It writes the next incarnation number to a majority,
+ * reads what the previous owner has handed over, and lets the {@link LimitAgent} run the owner until sharding stops it.
  */
 final class LimitPartition {
+
     private static final int MAX_WAITING = 1_000;
-    private static final Duration BOUND = Duration.ofSeconds(1);
-    private static final Duration RETRY = Duration.ofMillis(200);
+    private static final Duration TIMEOUT = Duration.ofSeconds(2);
+    private static final Duration FIRST_RETRY = Duration.ofMillis(100);
+    private static final Duration LAST_RETRY = Duration.ofMillis(1_600);
+
+    sealed interface Command {}
+
+    /** A message from a node. */
+    record Routed(LimitMessage message) implements Command {}
+
+    /** The next step of starting or stopping. */
+    private record Step(Function<LimitPartition, Behavior<Command>> action) implements Command {}
+
+    /** Sent by sharding. */
+    static final Command STOP = new Step(LimitPartition::stop);
+
+    /** The newest incarnation wins, regardless of wall clocks. */
+    private static final class ByIncarnation implements LWWRegister.Clock<LimitCarry> {
+        @Override
+        public long apply(long currentTimestamp, LimitCarry value) {
+            return value.incarnation();
+        }
+    }
 
     private final int partition;
-    private final LimitNodeContext node;
-    private final ActorContext<LimitPartitionCommand> context;
-    private final TimerScheduler<LimitPartitionCommand> timers;
-    private final StashBuffer<LimitPartitionCommand> waiting;
-    private final ReplicatorMessageAdapter<LimitPartitionCommand, GCounter> counters;
-    private final ReplicatorMessageAdapter<LimitPartitionCommand, LWWRegister<LimitCarry>> carries;
+    private final ActorRef<Object> agent;
+    private final ActorContext<Command> context;
+    private final DistributedData data;
     private final Key<GCounter> counterKey;
-    private long incarnation;
-    private Optional<LimitCarry> inherited = Optional.empty();
-    private boolean looked;
-    private boolean incremented;
-    /** The previous owner had stopped by this time, if it stopped gracefully. */
+    private final Key<LWWRegister<LimitCarry>> carryKey;
+    private final List<LimitMessage> waiting = new ArrayList<>();
+    /** The previous owner had stopped by this time, if it stopped in order. */
     private final long begunNanos = System.nanoTime();
 
-    private LimitPartition(
-            int partition,
-            LimitNodeContext node,
-            ActorContext<LimitPartitionCommand> context,
-            TimerScheduler<LimitPartitionCommand> timers,
-            StashBuffer<LimitPartitionCommand> waiting,
-            ReplicatorMessageAdapter<LimitPartitionCommand, GCounter> counters,
-            ReplicatorMessageAdapter<LimitPartitionCommand, LWWRegister<LimitCarry>> carries) {
+    private Duration retry = FIRST_RETRY;
+    /** 0 while the agent does not run the owner. */
+    private long incarnation;
+
+    private LimitPartition(int partition, ActorRef<Object> agent, ActorContext<Command> context) {
         this.partition = partition;
-        this.node = node;
+        this.agent = agent;
         this.context = context;
-        this.timers = timers;
-        this.waiting = waiting;
-        this.counters = counters;
-        this.carries = carries;
+        this.data = DistributedData.get(context.getSystem());
         this.counterKey = GCounterKey.create("weir-limit-incarnation-" + partition);
+        this.carryKey = LWWRegisterKey.create("weir-limit-carry-" + partition);
     }
 
-    static Behavior<LimitPartitionCommand> create(int partition, LimitNodeContext node) {
-        return Behaviors.withStash(
-                MAX_WAITING,
-                stash -> Behaviors.setup(
-                        context -> Behaviors.withTimers(timers -> DistributedData.withReplicatorMessageAdapter(
-                                (ReplicatorMessageAdapter<LimitPartitionCommand, GCounter> counters) ->
-                                        DistributedData.withReplicatorMessageAdapter(
-                                                (ReplicatorMessageAdapter<
-                                                                        LimitPartitionCommand, LWWRegister<LimitCarry>>
-                                                                carries) -> new LimitPartition(
-                                                                partition, node, context, timers, stash, counters,
-                                                                carries)
-                                                        .load())))));
+    static Behavior<Command> create(int partition, ActorRef<Object> agent) {
+        return Behaviors.setup(context -> {
+            LimitPartition entity = new LimitPartition(partition, agent, context);
+            entity.count(true);
+            return Behaviors.receive(Command.class)
+                    .onMessage(Routed.class, routed -> entity.forward(routed.message()))
+                    .onMessage(Step.class, step -> step.action().apply(entity))
+                    .onSignal(PostStop.class, stopped -> entity.release())
+                    .build();
+        });
     }
 
-    static Key<LWWRegister<LimitCarry>> carryKey(int partition) {
-        return LWWRegisterKey.create("weir-limit-carry-" + partition);
-    }
-
-    private Behavior<LimitPartitionCommand> load() {
-        count();
-        inherit();
-        return Behaviors.receive(LimitPartitionCommand.class)
-                .onMessage(LimitPartitionCommand.Counted.class, this::counted)
-                .onMessage(LimitPartitionCommand.Numbered.class, this::numbered)
-                .onMessage(LimitPartitionCommand.Inherited.class, this::inherited)
-                .onMessage(LimitPartitionCommand.Wire.class, this::stash)
-                .onMessageEquals(Own.RETRY, () -> {
-                    count();
-                    return Behaviors.same();
-                })
-                .onMessageEquals(Own.STOP, Behaviors::stopped)
-                .build();
-    }
-
-    private void count() {
-        SelfUniqueAddress self = DistributedData.get(context.getSystem()).selfUniqueAddress();
-        // An update that timed out was applied locally. Skipping a number would discard the predecessor's buckets.
-        boolean retry = incremented;
-        incremented = true;
-        counters.askUpdate(
+    /** An update that timed out was applied locally. Skipping a number would discard the predecessor's buckets. */
+    private Behavior<Command> count(boolean increment) {
+        SelfUniqueAddress self = data.selfUniqueAddress();
+        return ask(
                 (ActorRef<Replicator.UpdateResponse<GCounter>> replyTo) -> new Replicator.Update<>(
                         counterKey,
                         GCounter.create(),
-                        new Replicator.WriteMajority(BOUND),
+                        new Replicator.WriteMajority(TIMEOUT),
                         replyTo,
-                        counter -> retry ? counter : counter.increment(self, 1)),
-                LimitPartitionCommand.Counted::new);
+                        counter -> increment ? counter.increment(self, 1) : counter),
+                reply -> reply instanceof Replicator.UpdateSuccess<GCounter> ? readCount() : countAgain());
     }
 
-    private Behavior<LimitPartitionCommand> counted(LimitPartitionCommand.Counted counted) {
-        if (!(counted.response() instanceof Replicator.UpdateSuccess<GCounter>)) {
-            timers.startSingleTimer(Own.RETRY, RETRY);
-            return Behaviors.same();
-        }
-        counters.askGet(
+    private Behavior<Command> readCount() {
+        return ask(
                 (ActorRef<Replicator.GetResponse<GCounter>> replyTo) ->
-                        new Replicator.Get<>(counterKey, new Replicator.ReadMajority(BOUND), replyTo),
-                LimitPartitionCommand.Numbered::new);
+                        new Replicator.Get<>(counterKey, new Replicator.ReadMajority(TIMEOUT), replyTo),
+                reply -> reply instanceof Replicator.GetSuccess<GCounter> found
+                        ? inherit(found.get(counterKey).getValue().longValueExact())
+                        : countAgain());
+    }
+
+    private Behavior<Command> countAgain() {
+        context.scheduleOnce(retry, context.getSelf(), new Step(entity -> count(false)));
+        retry = retry.compareTo(LAST_RETRY) < 0 ? retry.multipliedBy(2) : retry;
         return Behaviors.same();
     }
 
-    private Behavior<LimitPartitionCommand> numbered(LimitPartitionCommand.Numbered numbered) {
-        if (numbered.response() instanceof Replicator.GetSuccess<GCounter> success) {
-            incarnation = success.get(counterKey).getValue().longValueExact();
-            return beginWhenReady();
+    /** State that cannot be read counts as absent, as after a crash. */
+    private Behavior<Command> inherit(long number) {
+        if (number == 1) {
+            return begin(number, Optional.empty());
         }
-        timers.startSingleTimer(Own.RETRY, RETRY);
-        return Behaviors.same();
-    }
-
-    private void inherit() {
-        carries.askGet(
+        return ask(
                 (ActorRef<Replicator.GetResponse<LWWRegister<LimitCarry>>> replyTo) ->
-                        new Replicator.Get<>(carryKey(partition), new Replicator.ReadMajority(BOUND), replyTo),
-                LimitPartitionCommand.Inherited::new);
+                        new Replicator.Get<>(carryKey, new Replicator.ReadMajority(TIMEOUT), replyTo),
+                reply -> begin(
+                        number,
+                        reply instanceof Replicator.GetSuccess<LWWRegister<LimitCarry>> found
+                                ? Optional.of(
+                                        LimitWire.carry(found.get(carryKey).getValue()))
+                                : Optional.empty()));
     }
 
-    /** Unreadable handover state counts as absent, so buckets start empty. */
-    private Behavior<LimitPartitionCommand> inherited(LimitPartitionCommand.Inherited found) {
-        looked = true;
-        inherited = found.response() instanceof Replicator.GetSuccess<LWWRegister<LimitCarry>> success
-                ? Optional.of(success.get(carryKey(partition)).getValue())
-                : Optional.empty();
-        return beginWhenReady();
+    private Behavior<Command> begin(long number, Optional<HandoverState> carry) {
+        incarnation = number;
+        agent.tell(new LimitAgentCommand.Acquire(partition, number, carry, begunNanos));
+        waiting.forEach(this::forward);
+        waiting.clear();
+        return Behaviors.same();
     }
 
-    private Behavior<LimitPartitionCommand> stash(LimitPartitionCommand.Wire wire) {
-        // A wake-up message only starts the partition and needs no handling.
-        if (!(wire.message() instanceof LimitMessage.Rouse) && !waiting.isFull()) {
-            waiting.stash(wire);
+    private Behavior<Command> forward(LimitMessage message) {
+        if (message instanceof LimitMessage.Rouse) {
+            return Behaviors.same(); // it has started this entity
+        }
+        if (incarnation > 0) {
+            agent.tell(new LimitAgentCommand.Routed(message));
+        } else if (waiting.size() < MAX_WAITING) {
+            waiting.add(message);
         }
         return Behaviors.same();
     }
 
-    private Behavior<LimitPartitionCommand> beginWhenReady() {
-        if (incarnation == 0 || !looked) {
-            return Behaviors.same();
+    private Behavior<Command> stop() {
+        if (incarnation == 0) {
+            return Behaviors.stopped();
         }
-        OwnedPartitions.Owned owned =
-                new OwnedPartitions.Owned(partition, incarnation, context.getSelf(), incarnation > 1);
-        OwnerState ownerState = book(inherited, System.nanoTime());
-        node.owned().add(owned);
-        // Read after registering, so that pings sent from now on cover this partition.
-        long since = System.nanoTime();
-        return new PartitionOwner(node, owned, ownerState, since, context, waiting, carries).start(timers);
+        ActorRef<Command> self = context.getSelf();
+        agent.tell(new LimitAgentCommand.Release(
+                partition, incarnation, carry -> self.tell(new Step(entity -> handOver(carry)))));
+        incarnation = 0;
+        return Behaviors.same();
     }
 
-    private OwnerState book(Optional<LimitCarry> left, long now) {
-        if (incarnation == 1) {
-            return OwnerState.first(
-                    partition, incarnation, node.self(), node.heartbeats().members(), node.times(), now);
+    private Behavior<Command> handOver(Optional<HandoverState> state) {
+        if (state.isEmpty() || !state.get().fitsInMessage()) {
+            return Behaviors.stopped();
         }
-        Optional<HandoverState> carry =
-                left.filter(one -> one.incarnation() == incarnation - 1).map(LimitWire::carry);
-        long stopped = node.owned().whenStopped(partition, incarnation - 1, begunNanos);
-        return carry.map(one -> OwnerState.resume(
-                        one, incarnation, node.self(), node.heartbeats().members(), node.times(), stopped, now))
-                .orElseGet(() -> OwnerState.recover(
-                        partition, incarnation, node.self(), node.heartbeats().members(), node.times(), now));
+        LimitCarry carry = LimitWire.carry(state.get());
+        SelfUniqueAddress self = data.selfUniqueAddress();
+        return ask(
+                (ActorRef<Replicator.UpdateResponse<LWWRegister<LimitCarry>>> replyTo) -> new Replicator.Update<>(
+                        carryKey,
+                        LWWRegister.create(self, carry, new ByIncarnation()),
+                        new Replicator.WriteMajority(TIMEOUT),
+                        replyTo,
+                        register -> register.withValue(self, carry, new ByIncarnation())),
+                reply -> Behaviors.stopped());
+    }
+
+    private Behavior<Command> release() {
+        if (incarnation > 0) {
+            agent.tell(new LimitAgentCommand.Release(partition, incarnation, carry -> {}));
+        }
+        return Behaviors.same();
+    }
+
+    /** @param next runs in this actor, with null if the replicator has not replied */
+    private <R> Behavior<Command> ask(
+            org.apache.pekko.japi.function.Function<ActorRef<R>, Replicator.Command> request,
+            Function<@Nullable R, Behavior<Command>> next) {
+        context.pipeToSelf(
+                AskPattern.ask(
+                        data.replicator(),
+                        request,
+                        TIMEOUT.multipliedBy(5),
+                        context.getSystem().scheduler()),
+                (reply, failure) -> new Step(entity -> next.apply(reply)));
+        return Behaviors.same();
     }
 }

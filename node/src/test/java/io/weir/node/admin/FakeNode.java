@@ -89,7 +89,7 @@ public final class FakeNode implements LimitQuery, ClusterView, ConfigService, H
     volatile boolean ready = true;
     volatile ReplicationResult drainSpread = new ReplicationResult(List.of("node-1", "node-2"), List.of(), true);
     volatile boolean listening = true;
-    volatile boolean limitsPlaced = true;
+
     volatile String failure = "";
     volatile String otherView = "00000000000000aa";
     public volatile CompletionStage<Outcome> outcome =
@@ -110,8 +110,7 @@ public final class FakeNode implements LimitQuery, ClusterView, ConfigService, H
                 "BoringSSL",
                 System.nanoTime(),
                 () -> List.of(new NodeReport.Listener("public", "127.0.0.1:8080")),
-                () -> listening,
-                () -> limitsPlaced);
+                () -> listening);
         AdminResources resources = new AdminResources(
                 logCalls,
                 this,

@@ -97,16 +97,6 @@ class HealthCheckTest {
     }
 
     @Test
-    void aNodeWhoseRateLimitsHaveNoOwnersYetIsNotReady() throws IOException {
-        start();
-        node.limitsPlaced = false;
-        assertThat(send(server.address(), "GET /health/ready HTTP/1.0"))
-                .startsWith("HTTP/1.1 503")
-                .contains("owners of the rate limits");
-        assertThat(send(server.address(), "GET /health/live HTTP/1.0")).startsWith("HTTP/1.1 200");
-    }
-
-    @Test
     void aRevisionThatCannotBeUsedIsNamedWithItsReason() throws IOException {
         start();
         node.failure = "revision 128 cannot be used on gateway-3: certificate site: /etc/site.pem does not exist";

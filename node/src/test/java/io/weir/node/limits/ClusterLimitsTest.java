@@ -7,8 +7,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.weir.config.model.Policy;
 import io.weir.config.model.Policy.WhenOwnerLost;
 import io.weir.config.model.RequestKey;
-import io.weir.node.cluster.PartitionExtractor;
-import io.weir.node.limits.decide.BucketKey;
 import io.weir.node.state.Limiter;
 import io.weir.node.state.Limiter.Admission;
 import io.weir.node.state.Limiter.LimitStatus;
@@ -53,25 +51,14 @@ class ClusterLimitsTest {
     }
 
     @Test
-    void placesAllPartitionsBeforeAnybodyAsksForThem(@TempDir Path directory) {
+    void placesOnlyThePartitionsThatAreUsed(@TempDir Path directory) {
         try (InProcessCluster cluster = InProcessCluster.of(3, directory)) {
             List<ClusterLimits> nodes = start(cluster, 3);
-            assertThat(nodes).allMatch(ClusterLimits::isPlaced, "there are no limits yet");
-            nodes.forEach(node -> node.live(true));
-            assertThat(nodes.get(0).isPlaced()).isFalse();
-            Await.until(() -> "owners", () -> nodes.stream().allMatch(ClusterLimits::isPlaced));
+            for (ClusterLimits node : nodes) {
+                assertThat(take(node.of(POLICY), bytes("k"))).isEqualTo(Admission.ADMITTED);
+            }
             assertThat(nodes.stream().mapToLong(ClusterLimits::partitionsOwned).sum())
-                    .isGreaterThanOrEqualTo(BucketKey.PARTITIONS / PartitionExtractor.PARTITIONS_PER_SHARD);
-        }
-    }
-
-    @Test
-    void aNodeStaysReadyWhenAChangeBringsTheFirstLimits(@TempDir Path directory) {
-        try (InProcessCluster cluster = InProcessCluster.of(1, directory)) {
-            ClusterLimits node = start(cluster, 1).get(0);
-            node.live(false);
-            node.live(true);
-            assertThat(node.isPlaced()).isTrue();
+                    .isOne();
         }
     }
 

@@ -21,7 +21,12 @@ public final class BucketKey {
     }
 
     public static BucketKey of(LimitSpec limit, byte[] bytes) {
-        return new BucketKey(limit, bytes, hash(seed(limit), bytes, 0, bytes.length));
+        return of(limit, seed(limit), bytes);
+    }
+
+    /** @param seed the limit's {@link #seed} */
+    public static BucketKey of(LimitSpec limit, long seed, byte[] bytes) {
+        return new BucketKey(limit, bytes, hash(seed, bytes, 0, bytes.length));
     }
 
     public static BucketKey of(LimitSpec limit, String text) {
@@ -29,7 +34,7 @@ public final class BucketKey {
     }
 
     /** The hash seed for a limit's keys; the same on every node. */
-    static long seed(LimitSpec limit) {
+    public static long seed(LimitSpec limit) {
         return Rendezvous.hash(limit.name() + '|' + limit.ratePerSecond() + '|' + limit.burst());
     }
 

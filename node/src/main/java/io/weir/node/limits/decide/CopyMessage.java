@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** The protocol between owners and the witnesses of their slow buckets. Messages may be lost, duplicated or reordered. */
-public sealed interface CopyMessage {
+public sealed interface CopyMessage extends MemberMessage {
     int partition();
 
     /** Of the owner that sends or receives the message. */

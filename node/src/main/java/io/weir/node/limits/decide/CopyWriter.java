@@ -84,6 +84,7 @@ final class CopyWriter {
             return;
         }
         boolean replaced = !members.equals(current) && chooseWitnesses(current, eligible);
+        members = current; // an equal set, so that the next comparison is by identity
         if (replaced || suspend != suspended) {
             suspended = suspend;
             startOver();
@@ -91,7 +92,6 @@ final class CopyWriter {
     }
 
     private boolean chooseWitnesses(Set<String> current, Predicate<String> eligible) {
-        members = current;
         boolean removed = witnesses.keySet().retainAll(current);
         List<String> added = current.stream()
                 .filter(member -> eligible.test(member) && !witnesses.containsKey(member))
@@ -132,6 +132,15 @@ final class CopyWriter {
         return confirmed < version && held.add(new HeldGrant(reply, version, untilNanos));
     }
 
+    boolean isUnconfirmed() {
+        for (Witness witness : witnesses.values()) {
+            if (witness.confirmed != version) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     boolean isHolding() {
         return !held.isEmpty();
     }
@@ -165,6 +174,9 @@ final class CopyWriter {
 
     /** The copies to send now. Changes are collected while a witness's previous copy is under way. */
     List<Addressed> copies(Source source, long nowNanos) {
+        if (!isUnconfirmed()) {
+            return List.of();
+        }
         List<Addressed> out = new ArrayList<>();
         for (Map.Entry<String, Witness> entry : witnesses.entrySet()) {
             Witness witness = entry.getValue();

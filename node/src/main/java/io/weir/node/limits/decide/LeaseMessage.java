@@ -6,7 +6,7 @@ import java.util.List;
  * The protocol between nodes and owners. Times named {@code …Sent} are on the sender's clock and are only echoed back
  * to it; all others are durations. Messages may be lost, delayed, duplicated or reordered.
  */
-public sealed interface LeaseMessage {
+public sealed interface LeaseMessage extends MemberMessage {
     /**
      * Node to owner: requests a lease and reports the current one's remainder.
      *
@@ -24,8 +24,16 @@ public sealed interface LeaseMessage {
         }
     }
 
-    /** Node to owner: the lease is over, {@code tokens} of it were not used and never will be. */
-    record Return(BucketKey key, String node, long leaseId, long tokens) implements LeaseMessage {}
+    /**
+     * Node to owner: the lease is over, {@code tokens} of it were not used and never will be.
+     *
+     * @param urgent false if it can wait for the next message to that owner
+     */
+    record Return(BucketKey key, String node, long leaseId, long tokens, boolean urgent) implements LeaseMessage {
+        public Return(BucketKey key, String node, long leaseId, long tokens) {
+            this(key, node, leaseId, tokens, true);
+        }
+    }
 
     /**
      * Owner to node.

@@ -24,7 +24,7 @@ public final class LimitCell {
     public static final long MAX_WAIT_NANOS = 3_000_000_000L;
 
     /** Long enough for a crashed owner to be replaced. */
-    public static final long MAX_SLOW_WAIT_NANOS = 15_000_000_000L;
+    public static final long MAX_FAILOVER_WAIT_NANOS = 15_000_000_000L;
 
     /** 73 years: a denial must not wrap around to an admission. */
     private static final long MAX_RESET_NANOS = Long.MAX_VALUE / 4;
@@ -145,18 +145,19 @@ public final class LimitCell {
     }
 
     /**
-     * How long the oldest waiting request may wait. One burst of a slow limit waits for the next owner. Requests beyond it
-     * are denied at once, since limits on failed logins block a client only after a denial. Control side only.
+     * How long the oldest waiting request may wait. One burst waits for the next owner. Requests of
+     * a slow limit beyond it are denied at once, since limits on failed logins block a client only after a denial. Control
+     * side only.
      */
     public long maxWaitNanos(long nowNanos) {
         LimitSpec limit = key.limit();
-        if (!limit.isSlow() || limit.whenOwnerLost() != Policy.WhenOwnerLost.SHARE) {
+        if (limit.whenOwnerLost() != Policy.WhenOwnerLost.SHARE) {
             return MAX_WAIT_NANOS;
         }
         if (demand.waiting <= limit.burst()) {
-            return MAX_SLOW_WAIT_NANOS;
+            return MAX_FAILOVER_WAIT_NANOS;
         }
-        return OwnerWatch.isLost(owner.heard, nodeLeases.times(), nowNanos) ? 0 : MAX_WAIT_NANOS;
+        return limit.isSlow() && OwnerWatch.isLost(owner.heard, nodeLeases.times(), nowNanos) ? 0 : MAX_WAIT_NANOS;
     }
 
     /**

@@ -44,7 +44,7 @@ public final class LimitCellTable {
 
     /** Control side only; takes ownership of {@code bytes}. */
     LimitCell add(byte[] bytes, long nowNanos) {
-        BucketKey key = BucketKey.of(limit, bytes);
+        BucketKey key = BucketKey.of(limit, seed, bytes);
         LimitCell cell = new LimitCell(key, nodeLeases.owner(key.partition()), nodeLeases, nowNanos);
         if (2 * (size + 1) > cells.length()) {
             cells = copy(cells.length() * 2, any -> true);

@@ -14,9 +14,18 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
  * @param fence F: an owner stops granting after this long without replies from a majority
  * @param confirmed how long a share continues after a majority confirmed its node's membership
  * @param askAgain the resend interval for lease requests
+ * @param rest pings and shares end when a member has not used an owner's keys for this long
  */
 public record LimitTimes(
-        long lease, long ping, long silent, long wake, long shareEnd, long fence, long confirmed, long askAgain) {
+        long lease,
+        long ping,
+        long silent,
+        long wake,
+        long shareEnd,
+        long fence,
+        long confirmed,
+        long askAgain,
+        long rest) {
     /**
      * A member cannot be removed earlier than 4 s after it was cut off (the failure detector's pause and the resolver's
      * {@code stable-after}, see {@code pekko.conf}), and no partition gets a new owner for one more second.
@@ -29,11 +38,17 @@ public record LimitTimes(
             MILLISECONDS.toNanos(4000),
             MILLISECONDS.toNanos(1000),
             MILLISECONDS.toNanos(500),
-            MILLISECONDS.toNanos(100));
+            MILLISECONDS.toNanos(100),
+            MILLISECONDS.toNanos(10_000));
 
     /** After this long without a reply a request is replaced, since its lease would be half over. */
     long askAnew() {
         return lease / 2;
+    }
+
+    /** After this long, a member either knows of a new edge node or has no share within the limit. */
+    long spread() {
+        return shareEnd + fence + lease;
     }
 
     /** The longest that {@code nanos} on another machine's clock can last on this one. */

@@ -10,12 +10,14 @@ import io.weir.node.limits.decide.LimitCell.Lease;
 import io.weir.node.limits.decide.LimitCell.LeaseDemand;
 import io.weir.node.limits.decide.OwnerTracker.MembershipState;
 import io.weir.node.limits.decide.OwnerTracker.OwnerWatch;
-import io.weir.node.limits.decide.OwnerTracker.OwnerWatch.LastPing;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
@@ -44,6 +46,9 @@ public final class NodeLeases {
     /** The longest a denial is cached, since tokens may be returned to the owner. */
     private static final long MAX_DENIAL_NANOS = 1_000_000_000;
 
+    /** A lease is small if it is at most this part of the bucket. */
+    private static final long SMALL_LEASE = 8;
+
     private final MembershipState membership;
     private final LimitTimes times;
     private final Runnable wakeUp;
@@ -55,6 +60,14 @@ public final class NodeLeases {
     private final NodeCounts counts = new NodeCounts();
     private List<LeaseMessage> outbox = new ArrayList<>();
     private int cells;
+    /** Whether a request has gone without a reply since the last {@link #watch}. */
+    private boolean unanswered;
+    /** A node that has never seen another member is not isolated from anything, and has no share. */
+    private boolean wasMember;
+    /** The live leases by partition, as of {@link #heldNanos}: one ping asks for those of many partitions. */
+    private @Nullable Map<Integer, List<Held>> held;
+
+    private long heldNanos;
     private final ConcurrentLinkedQueue<Cost> costs = new ConcurrentLinkedQueue<>();
     private final PendingCharges charges;
 
@@ -122,6 +135,9 @@ public final class NodeLeases {
         sendCharges(nowNanos);
         for (LimitCell cell = calls.poll(); cell != null; cell = calls.poll()) {
             process(cell, nowNanos);
+        }
+        if (outbox.isEmpty()) {
+            return List.of();
         }
         List<LeaseMessage> out = outbox;
         outbox = new ArrayList<>();
@@ -196,7 +212,11 @@ public final class NodeLeases {
         if (cell.demand.returnedLease != lease.id) {
             cell.demand.returnedLease = lease.id;
             cell.demand.returnedTokens = rest;
-            outbox.add(new Return(cell.key, membership.self, lease.id, rest));
+            // The owner only regains the lease's room for refill, which a large bucket does not miss for a while.
+            LimitSpec limit = cell.key.limit();
+            boolean urgent =
+                    rest > 0 || lease.tokens * SMALL_LEASE > limit.burst() || limit.fillNanos() < times.lease();
+            outbox.add(new Return(cell.key, membership.self, lease.id, rest, urgent));
         }
     }
 
@@ -209,8 +229,7 @@ public final class NodeLeases {
         LimitCellTable table = tables.get(grant.key().limit());
         byte[] bytes = grant.key().bytes();
         LimitCell cell = table == null ? null : table.find(bytes, 0, bytes.length);
-        LastPing heard = cell == null ? null : cell.owner.heard;
-        boolean outdated = heard != null && grant.incarnation() < heard.incarnation();
+        boolean outdated = cell != null && grant.incarnation() < cell.owner.incarnation;
         if (cell != null && !outdated && grant.isRecall()) {
             recalled(cell, grant.leaseId());
             return null;
@@ -280,6 +299,7 @@ public final class NodeLeases {
         }
         cell.demand.installed(fresh);
         installed.add(new Installed(cell, fresh));
+        held = null;
         counts.grants.increment();
         counts.tokens.add(fresh.tokens);
         return true;
@@ -304,9 +324,51 @@ public final class NodeLeases {
         }
         for (LimitCell cell : asking) {
             if (nowNanos - cell.demand.askedNanos >= times.askAgain()) {
+                unanswered = true;
                 calls.add(cell);
             }
         }
+    }
+
+    /** Repeats the open requests to these partitions, whose owners have just become known. */
+    void askAgain(BitSet partitions) {
+        for (LimitCell cell : asking) {
+            if (partitions.get(cell.key.partition())) {
+                cell.demand.asking = false;
+                calls.add(cell);
+            }
+        }
+    }
+
+    /** Whether {@link #tick} has something to do. */
+    boolean isBusy() {
+        return !installed.isEmpty() || !asking.isEmpty() || !costs.isEmpty() || charges.isPending();
+    }
+
+    boolean hasCells() {
+        return cells > 0;
+    }
+
+    /**
+     * Begins to seek a majority when an owner does not reply or ping, and ends that once all is well and a majority has
+     * confirmed this node. Returns whether this node has any share.
+     *
+     * @param needed whether to seek a majority in any case
+     */
+    boolean watch(boolean needed, long nowNanos) {
+        boolean failing = needed || unanswered || owners.silentFor(3 * times.ping(), nowNanos) > 0;
+        unanswered = false;
+        if (failing && !membership.inDoubt && wasMember) {
+            membership.doubtNanos = nowNanos;
+            membership.inDoubt = true;
+        } else if (!failing && membership.confirmed && nowNanos - membership.confirmedNanos < times.confirmed()) {
+            membership.inDoubt = false;
+        }
+        return owners.silentFor(Long.MIN_VALUE, nowNanos) > 0;
+    }
+
+    boolean isInDoubt() {
+        return membership.inDoubt;
     }
 
     /** Returns the remainder when a fifth of the lifetime is left, so that it arrives before expiry. */
@@ -336,31 +398,45 @@ public final class NodeLeases {
                 && nowNanos - demand.askedNanos > IDLE_NANOS
                 && nowNanos - cell.denyUntilNanos >= 0
                 && (lease == null || !lease.isLive(nowNanos))
+                && !membership.isIsolated(nowNanos)
                 && !OwnerWatch.isLost(cell.owner.heard, times, nowNanos);
     }
 
     /** Handles a ping, dropping the share before creating the pong. Empty if the owner is outdated. */
     public Optional<Pong> ping(Ping ping, long nowNanos) {
-        if (!owners.onPing(ping, nowNanos)) {
-            return Optional.empty();
-        }
-        List<Held> held = ping.report() && !ping.fenced() ? held(ping.partition(), nowNanos) : List.of();
-        return Optional.of(owners.pong(ping, held, nowNanos));
+        return ping(ping, false, nowNanos);
     }
 
-    private List<Held> held(int partition, long nowNanos) {
-        List<Held> found = new ArrayList<>();
+    /** @param rest see {@link MemberMessage.Pings#rest} */
+    Optional<Pong> ping(Ping ping, boolean rest, long nowNanos) {
+        if (!owners.onPing(ping, rest, nowNanos)) {
+            return Optional.empty();
+        }
+        boolean report = ping.report() && !ping.fenced();
+        List<Held> live = report ? held(nowNanos).getOrDefault(ping.partition(), List.of()) : List.of();
+        return Optional.of(owners.pong(ping, live, nowNanos));
+    }
+
+    private Map<Integer, List<Held>> held(long nowNanos) {
+        if (held != null && heldNanos == nowNanos) {
+            return held;
+        }
+        Map<Integer, List<Held>> found = new HashMap<>();
         for (Installed one : installed) {
             Lease lease = one.lease();
-            if (one.cell().key.partition() == partition && lease.isLive(nowNanos) && lease.left() > 0) {
-                found.add(new Held(one.cell().key, lease.id, lease.left(), lease.expiresNanos - nowNanos));
+            if (lease.isLive(nowNanos) && lease.left() > 0) {
+                found.computeIfAbsent(one.cell().key.partition(), partition -> new ArrayList<>())
+                        .add(new Held(one.cell().key, lease.id, lease.left(), lease.expiresNanos - nowNanos));
             }
         }
+        held = found;
+        heldNanos = nowNanos;
         return found;
     }
 
     /** Sets the members that this node sees, including joining ones. */
     public void members(Collection<String> members) {
+        wasMember |= members.size() > 1;
         owners.members(Set.copyOf(members));
     }
 
@@ -381,18 +457,9 @@ public final class NodeLeases {
         return membership.retired;
     }
 
-    /** Partitions whose owner has pinged before and is now missing. Any thread. */
-    public List<Integer> lost(long missingNanos, long nowNanos) {
-        return owners.lost(missingNanos, nowNanos);
-    }
-
-    /**
-     * One partition from each group that has never sent a ping, at most {@code max}. Any thread.
-     *
-     * @param group the number of consecutive partitions placed together
-     */
-    public List<Integer> unheard(int group, int max) {
-        return owners.unheard(group, max);
+    /** The number of partitions whose owner is missing, and in which this node uses its shares. Any thread. */
+    public int lost(long nowNanos) {
+        return owners.silentFor(times.wake(), nowNanos);
     }
 
     public NodeCounts counts() {

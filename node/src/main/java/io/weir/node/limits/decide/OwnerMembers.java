@@ -22,7 +22,21 @@ final class OwnerMembers {
     private final Map<String, MemberWatch> watches = new LinkedHashMap<>();
     private final Set<String> silent = new TreeSet<>();
     private Set<String> current;
+    /** Those of {@link #current} that are core nodes. */
+    private Set<String> voters;
+    /** Those of {@link #current} by which every member sizes its share. */
+    private Set<String> known;
+
     private long changedNanos;
+
+    /**
+     * The members as the owner's node sees them.
+     *
+     * @param since each with the earliest time, not in the future, at which this node may have pinged it
+     * @param voters the core nodes
+     * @param known all but {@linkplain MemberHeartbeats#isNew new} edge nodes
+     */
+    record Roster(Map<String, Long> since, Set<String> voters, Set<String> known) {}
 
     /** @param first no owner was there before, so no member can have a share yet */
     OwnerMembers(String self, Collection<String> members, LimitTimes times, long nowNanos, boolean first) {
@@ -32,6 +46,8 @@ final class OwnerMembers {
         this.begunNanos = nowNanos;
         this.changedNanos = nowNanos;
         this.current = Set.copyOf(members);
+        this.voters = current;
+        this.known = current;
         current.stream().sorted().forEach(member -> watches.put(member, watch(member, nowNanos)));
     }
 
@@ -65,6 +81,17 @@ final class OwnerMembers {
                 .forEach(member -> watches.put(member, watch(member, members.getOrDefault(member, nowNanos))));
     }
 
+    /** Call after {@link #set}. */
+    void setRoles(Roster roster) {
+        voters = roster.voters();
+        known = roster.known();
+        watches.values().stream().filter(watch -> !watch.isGone()).forEach(watch -> watch.membersChanged(known));
+    }
+
+    Set<String> voters() {
+        return voters;
+    }
+
     String self() {
         return self;
     }
@@ -96,7 +123,7 @@ final class OwnerMembers {
         MemberWatch watch = watches.get(member);
         if (watch != null && sentNanos - begunNanos >= 0 && watch.replied(sentNanos, awake, awakeNanos)) {
             if (sentNanos - changedNanos >= 0 && !watch.isGone()) {
-                watch.setKnownMembers(current);
+                watch.setKnownMembers(known);
             }
             silent.remove(member);
         }
@@ -124,15 +151,17 @@ final class OwnerMembers {
         return true;
     }
 
-    /** The age of the latest ping acknowledged by a majority, including this node. */
+    /** The age of the latest ping acknowledged by a majority of the core nodes, including this one. */
     long majorityAge(long nowNanos) {
-        MajorityContact majority = new MajorityContact(current.size(), nowNanos);
-        for (String member : current) {
+        MajorityContact majority = new MajorityContact(voters.size(), nowNanos);
+        for (String member : voters) {
             MemberWatch watch = watches.get(member);
             if (member.equals(self)) {
                 majority.add(nowNanos);
             } else if (watch != null && watch.isContacted()) {
                 majority.add(watch.contactSent());
+            } else {
+                majority.addUnheard();
             }
         }
         return majority.age();
@@ -211,13 +240,12 @@ final class OwnerMembers {
     /** Finds the latest time since which more than half of the members have been in contact. */
     static final class MajorityContact {
         private final long[] ages;
-        private final int needed;
         private final long nowNanos;
         private int count;
 
-        MajorityContact(int members, long nowNanos) {
-            this.ages = new long[members];
-            this.needed = members / 2 + 1;
+        /** @param max at least the number of members that will be added */
+        MajorityContact(int max, long nowNanos) {
+            this.ages = new long[max];
             this.nowNanos = nowNanos;
         }
 
@@ -226,13 +254,14 @@ final class OwnerMembers {
             ages[count++] = nowNanos - nanos;
         }
 
+        void addUnheard() {
+            ages[count++] = Long.MAX_VALUE;
+        }
+
         /** The time since majority contact; {@link Long#MAX_VALUE} if there was none. */
         long age() {
-            if (count < needed) {
-                return Long.MAX_VALUE;
-            }
             Arrays.sort(ages, 0, count);
-            return ages[needed - 1];
+            return count == 0 ? Long.MAX_VALUE : ages[count / 2];
         }
     }
 
@@ -292,7 +321,9 @@ final class OwnerMembers {
 
         /** Applies a membership change that this member may not have seen yet. */
         void membersChanged(Set<String> members) {
-            knownMembers = knownMembers.stream().filter(members::contains).collect(Collectors.toUnmodifiableSet());
+            if (!members.containsAll(knownMembers)) {
+                knownMembers = knownMembers.stream().filter(members::contains).collect(Collectors.toUnmodifiableSet());
+            }
         }
 
         void setKnownMembers(Set<String> members) {

@@ -64,6 +64,7 @@ public final class OwnerState {
 
     private boolean frozen;
     private long nextLease;
+    private OwnerMembers.@Nullable Roster roster;
 
     private OwnerState(
             int partition,
@@ -142,7 +143,7 @@ public final class OwnerState {
     public void members(Collection<String> current, long nowNanos) {
         Map<String, Long> since = new HashMap<>();
         current.forEach(member -> since.put(member, nowNanos));
-        if (changeMembers(since, nowNanos)) {
+        if (changeMembers(new OwnerMembers.Roster(since, since.keySet(), since.keySet()), nowNanos)) {
             membersChanged(nowNanos);
         }
     }
@@ -150,16 +151,20 @@ public final class OwnerState {
     /**
      * Returns whether membership changed. If so, apply the new members' existing replies, then call {@link
      * #membersChanged}.
-     *
-     * @param current each with the earliest time, not in the future, at which this node may have pinged it
      */
-    boolean changeMembers(Map<String, Long> current, long nowNanos) {
-        if (members.current().equals(current.keySet())) {
+    @SuppressWarnings("ReferenceEquality") // the same roster is passed until it changes
+    boolean changeMembers(OwnerMembers.Roster current, long nowNanos) {
+        if (current == roster) {
             return false;
         }
-        advance(nowNanos);
-        members.set(current, nowNanos);
-        return true;
+        roster = current;
+        boolean changed = !members.current().equals(current.since().keySet());
+        if (changed) {
+            advance(nowNanos);
+            members.set(current.since(), nowNanos);
+        }
+        members.setRoles(current);
+        return changed;
     }
 
     void membersChanged(long nowNanos) {
@@ -383,12 +388,12 @@ public final class OwnerState {
             return List.of();
         }
         if (restoring != null) {
-            return restoring.requests(members.current(), nowNanos);
+            return restoring.requests(members.voters(), nowNanos);
         }
         if (recovering) {
             return List.of();
         }
-        copies.update(members.current(), member -> !member.equals(members.self()), !slowTimeline.hasSilentMembers());
+        copies.update(members.voters(), member -> !member.equals(members.self()), !slowTimeline.hasSilentMembers());
         if (copies.isHolding()) {
             pendingMessages.addAll(copies.release());
         }
@@ -406,7 +411,7 @@ public final class OwnerState {
     }
 
     private void restore(CopyReader reader, long nowNanos) {
-        if (reader.isDone(members.current(), nowNanos)) {
+        if (reader.isDone(members.voters(), nowNanos)) {
             restoring = null;
             reader.state().ifPresent(state -> {
                 slowTimeline = SilenceTimeline.of(state.slowTimeline(), reader.receivedNanos());
@@ -574,6 +579,15 @@ public final class OwnerState {
 
     public boolean isRecovering() {
         return recovering;
+    }
+
+    /** Whether it waits for a witness. */
+    boolean isCopying() {
+        return restoring != null || copies.isUnconfirmed();
+    }
+
+    public int partition() {
+        return partition;
     }
 
     public long incarnation() {

@@ -4,7 +4,6 @@ import io.weir.node.limits.decide.LeaseMessage.Held;
 import io.weir.node.limits.decide.LeaseMessage.Ping;
 import io.weir.node.limits.decide.LeaseMessage.Pong;
 import io.weir.node.limits.decide.OwnerTracker.OwnerWatch.LastPing;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -12,13 +11,15 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks pings from all partition owners, which activate and deactivate this node's shares. Control side only, except
- * {@link #lost}.
+ * {@link #silentFor}.
  */
 final class OwnerTracker {
     private final MembershipState membership;
     private final LimitTimes times;
     private final OwnerWatch[] watches = new OwnerWatch[BucketKey.PARTITIONS];
     private Set<String> lastUnion = Set.of();
+    private List<String> lastReported = List.of();
+    private Set<String> lastSeen = Set.of();
 
     OwnerTracker(MembershipState standing, LimitTimes times) {
         this.membership = standing;
@@ -32,27 +33,37 @@ final class OwnerTracker {
         return watches[partition];
     }
 
-    /** Records a ping and drops the share. Returns false if the owner is outdated and gets no reply. */
-    boolean onPing(Ping ping, long nowNanos) {
+    /**
+     * Records a ping and drops the share. Returns false if the owner is outdated and gets no reply.
+     *
+     * @param rest no further pings will come, and the share stays inactive
+     */
+    boolean onPing(Ping ping, boolean rest, long nowNanos) {
         OwnerWatch owner = watches[ping.partition()];
-        LastPing before = owner.heard;
-        if (before != null && ping.incarnation() < before.incarnation()) {
+        if (ping.incarnation() < owner.incarnation) {
             return false;
         }
         if (!ping.fenced()) {
-            owner.onPing(heard(ping, nowNanos), times);
+            owner.incarnation = ping.incarnation();
+            owner.onPing(rest ? null : heard(ping, nowNanos), times, nowNanos);
         }
         return true;
     }
 
     private LastPing heard(Ping ping, long nowNanos) {
         long base = ping.echo() == Long.MIN_VALUE ? nowNanos - times.shareEnd() : ping.echo() - ping.lagNanos();
-        return new LastPing(ping.incarnation(), nowNanos, base, union(ping.members()));
+        return new LastPing(nowNanos, base, union(ping.members()));
     }
 
     /** Reuses one set for all partitions that report the same members. */
+    @SuppressWarnings("ReferenceEquality")
     private Set<String> union(List<String> reported) {
         Set<String> seen = membership.members;
+        if (reported == lastReported && seen == lastSeen) {
+            return lastUnion;
+        }
+        lastReported = reported;
+        lastSeen = seen;
         if (!lastUnion.containsAll(reported) || !lastUnion.containsAll(seen) || isTooLarge(reported, seen)) {
             Set<String> union = new TreeSet<>(reported);
             union.addAll(seen);
@@ -99,31 +110,16 @@ final class OwnerTracker {
         }
     }
 
-    /** See {@link NodeLeases#unheard}. */
-    List<Integer> unheard(int group, int max) {
-        List<Integer> found = new ArrayList<>();
-        for (int first = 0; first < watches.length && found.size() < max; first += group) {
-            boolean heard = false;
-            for (int i = first; i < first + group; i++) {
-                heard |= watches[i].heard != null;
-            }
-            if (!heard) {
-                found.add(first);
+    /** The number of partitions with a share whose last ping is at least this old. */
+    int silentFor(long nanos, long nowNanos) {
+        int count = 0;
+        for (OwnerWatch owner : watches) {
+            LastPing heard = owner.heard;
+            if (heard != null && nowNanos - heard.lastNanos() >= nanos) {
+                count++;
             }
         }
-        return found;
-    }
-
-    /** Partitions whose owner has pinged before and is now missing. */
-    List<Integer> lost(long missingNanos, long nowNanos) {
-        List<Integer> found = new ArrayList<>();
-        for (int i = 0; i < watches.length; i++) {
-            LastPing heard = watches[i].heard;
-            if (heard != null && nowNanos - heard.lastNanos() >= missingNanos) {
-                found.add(i);
-            }
-        }
-        return found;
+        return count;
     }
 
     /**
@@ -133,8 +129,11 @@ final class OwnerTracker {
      * it expired on resuming.
      */
     static final class OwnerWatch {
-        /** The last ping; null before the first. */
+        /** The last ping; null while this node has no share: before the first ping, and while it rests. */
         volatile @Nullable LastPing heard;
+
+        /** Of the newest owner that has pinged. Control side only. */
+        long incarnation;
 
         /** Whether a share was active and then dropped, last at {@link #droppedNanos}. */
         private boolean dropped;
@@ -149,22 +148,22 @@ final class OwnerTracker {
          * @param baseNanos the start of T3: the node's last majority contact through the owner
          * @param members all that may have a share, in the owner's or this node's view
          */
-        record LastPing(long incarnation, long lastNanos, long baseNanos, Set<String> members) {
+        record LastPing(long lastNanos, long baseNanos, Set<String> members) {
             LastPing seeing(Set<String> more) {
                 Set<String> all = new TreeSet<>(members);
                 all.addAll(more);
-                return new LastPing(incarnation, lastNanos, baseNanos, all);
+                return new LastPing(lastNanos, baseNanos, all);
             }
         }
 
         /** Control side. Records a ping and drops any active share. */
-        void onPing(LastPing next, LimitTimes times) {
+        void onPing(@Nullable LastPing next, LimitTimes times, long nowNanos) {
             LastPing before = heard;
-            if (before != null && isLost(before, times, next.lastNanos())) {
-                long earlier = wasAwakeLately(times, next.lastNanos()) ? awakeNanos : 0;
-                awakeNanos = earlier + next.lastNanos() - before.lastNanos() - times.wake() + 1;
+            if (before != null && isLost(before, times, nowNanos)) {
+                long earlier = wasAwakeLately(times, nowNanos) ? awakeNanos : 0;
+                awakeNanos = earlier + nowNanos - before.lastNanos() - times.wake() + 1;
                 dropped = true;
-                droppedNanos = next.lastNanos();
+                droppedNanos = nowNanos;
             }
             heard = next;
         }
@@ -201,6 +200,11 @@ final class OwnerTracker {
         /** False until a majority has confirmed membership. */
         volatile boolean confirmed;
 
+        /** Whether the node is asking the core nodes for confirmations, since {@link #doubtNanos}. It does only after a failure. */
+        volatile boolean inDoubt;
+
+        volatile long doubtNanos;
+
         /** The node is leaving and never activates a share again. */
         volatile boolean retired;
 
@@ -218,13 +222,14 @@ final class OwnerTracker {
                     || confirmed && nowNanos - (confirmedNanos + times.confirmed()) < 0;
         }
 
-        /** Whether majority contact, once established, has been lost for T3. */
+        /** Whether this node has sought a majority in vain for T3. */
         boolean isIsolated(long nowNanos) {
-            return confirmed && nowNanos - isolatedSince() >= 0;
+            return inDoubt && nowNanos - isolatedSince() >= 0;
         }
 
         long isolatedSince() {
-            return confirmedNanos + times.shareEnd();
+            long doubt = doubtNanos;
+            return (confirmed && confirmedNanos - doubt > 0 ? confirmedNanos : doubt) + times.shareEnd();
         }
     }
 }

@@ -46,6 +46,10 @@ final class PendingCharges {
         }
     }
 
+    boolean isPending() {
+        return !accounts.isEmpty();
+    }
+
     /** Adds the charges that are due to {@code outbox}. */
     void send(List<LeaseMessage> outbox, long nowNanos) {
         if (!accounts.isEmpty()) {

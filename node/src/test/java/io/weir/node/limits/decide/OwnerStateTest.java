@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.weir.node.limits.decide.LeaseMessage.Grant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class OwnerStateTest {
@@ -248,15 +249,15 @@ class OwnerStateTest {
     @Test
     void aNewMemberCostsNothingAlsoWhenTheOwnerWasIdle() {
         MemberHeartbeats pulse = new MemberHeartbeats("a", TIMES, 0);
-        pulse.members(ABC, 0);
+        pulse.members(ABC, Set.of(), 0);
         OwnerState owner = OwnerState.first(KEY.partition(), 1, "a", ABC, TIMES, 0);
         pulse.feed(owner, 0, 0);
         for (long at = 100; at <= 5_000; at += 100) {
             for (String member : ABC) {
-                pulse.onReply(new MemberHeartbeats.Reply(member, ms(at), at, false, true, false), ms(at + 1));
+                pulse.onReply(member, pongs(at, false), ms(at + 1));
             }
         }
-        pulse.members(List.of("a", "b", "c", "d"), ms(5_001));
+        pulse.members(List.of("a", "b", "c", "d"), Set.of(), ms(5_001));
         pulse.feed(owner, 0, ms(5_002));
         assertThat(owner.view(KEY, ms(5_002)).tokens()).isEqualTo(30);
     }
@@ -264,15 +265,14 @@ class OwnerStateTest {
     @Test
     void aMemberThatHasLeftInPeaceIsNotDeducted() {
         MemberHeartbeats pulse = new MemberHeartbeats("a", TIMES, 0);
-        pulse.members(ABC, 0);
+        pulse.members(ABC, Set.of(), 0);
         OwnerState owner = OwnerState.first(KEY.partition(), 1, "a", ABC, TIMES, 0);
         for (long at = 0; at <= 3_000; at += 100) {
             for (String member : at <= 1_000 ? ABC : List.of("a", "b")) {
-                pulse.onReply(
-                        new MemberHeartbeats.Reply(member, ms(at), at, false, true, member.equals("c")), ms(at + 1));
+                pulse.onReply(member, pongs(at, member.equals("c")), ms(at + 1));
             }
             if (at == 1_000) {
-                pulse.members(List.of("a", "b"), ms(at + 2));
+                pulse.members(List.of("a", "b"), Set.of(), ms(at + 2));
             }
         }
         pulse.feed(owner, 0, ms(3_002));
@@ -285,6 +285,25 @@ class OwnerStateTest {
         owner.members(ABC, ms(300));
         ping(owner, ms(310), a, b, c);
         assertThat(owner.view(KEY, ms(320)).tokens()).isEqualTo(30);
+    }
+
+    @Test
+    void edgeNodesMakeNoMajority() {
+        List<String> all = List.of("a", "b", "c", "d", "e");
+        MemberHeartbeats heartbeats = new MemberHeartbeats("a", TIMES, 0);
+        heartbeats.members(all, Set.of("d", "e"), 0);
+        OwnerState owner = OwnerState.first(KEY.partition(), 1, "a", all, TIMES, 0);
+        List.of("a", "d", "e").forEach(member -> heartbeats.onReply(member, pongs(1, false), ms(2)));
+        heartbeats.feed(owner, 0, ms(2));
+        assertThat(owner.serves(ms(2))).isFalse();
+
+        heartbeats.onReply("b", pongs(1, false), ms(3));
+        heartbeats.feed(owner, 0, ms(3));
+        assertThat(owner.serves(ms(3))).isTrue();
+    }
+
+    private static MemberMessage.Pongs pongs(long millis, boolean retired) {
+        return new MemberMessage.Pongs(false, false, ms(millis), 1, true, retired, millis, List.of(), List.of());
     }
 
     private static org.assertj.core.data.Offset<Double> offset() {

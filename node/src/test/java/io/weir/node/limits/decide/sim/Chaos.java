@@ -5,6 +5,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Makes happen what a schedule has planned. */
@@ -41,8 +42,14 @@ final class Chaos {
             case LINKS -> breakLinks(able, length);
             case HANDOVER -> world.placement().handOver();
             case OWNER_LOST -> world.placement().lose();
-            case JOIN -> world.newcomer();
-            case LEAVE -> leave(any, able);
+            case JOIN -> world.newcomer(false);
+            case EDGES_JOIN -> IntStream.range(0, world.edges()).forEach(i -> world.newcomer(true));
+            case EDGES_END ->
+                able.stream().filter(SimNode::isEdge).forEach(edge -> {
+                    edge.end();
+                    noticeEnd(edge);
+                });
+            case LEAVE -> leave(any, world.cluster().ableCores());
             case STORM -> world.wire().storm(length);
             default -> throw new AssertionError(planned.fault());
         }
@@ -53,13 +60,21 @@ final class Chaos {
         return owner == null ? otherwise : owner;
     }
 
-    /** Half of them come back, as another member. */
+    private void noticeEnd(SimNode node) {
+        world.scheduler().after(random.nextLong(Setting.MS, 500 * Setting.MS), () -> world.cluster()
+                .ended(node));
+    }
+
+    /** Half of them come back, as another member. Of a third, only the process has ended, which the others notice. */
     private void crash(SimNode node, long until) {
         node.end();
+        if (random.nextInt(3) == 0) {
+            noticeEnd(node);
+        }
         if (random.nextBoolean()) {
             world.scheduler().after(until, () -> {
                 world.cluster().replaced(node);
-                world.newcomer();
+                world.newcomer(node.isEdge());
             });
         }
     }
@@ -67,7 +82,7 @@ final class Chaos {
     private Set<SimNode> side(SimNode any, List<SimNode> able) {
         Set<SimNode> side = new HashSet<>(Set.of(any));
         for (SimNode node : able) {
-            if (random.nextInt(3) == 0) {
+            if (random.nextInt(3) < (node.isEdge() ? 2 : 1)) {
                 side.add(node);
             }
         }

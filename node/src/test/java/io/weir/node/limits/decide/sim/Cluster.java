@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Who is a member: a leader's decisions on the side that has a majority, gossip that takes its time, and a split-brain
  * resolver. As in the cluster: nobody is removed earlier than 4.5 s after its last sign of life, nor before all others
- * that can be reached have seen it down; nobody comes up while someone is missing.
+ * that can be reached have seen it down; no core node comes up while another is missing. Edge nodes come up at once,
+ * and nobody waits for them. A process that is known to have ended is downed at once.
  */
 final class Cluster {
     private static final long LEADER = 100 * Setting.MS;
@@ -28,6 +29,7 @@ final class Cluster {
     private final SplittableRandom random;
     private final Map<String, SimNode> nodes = new HashMap<>();
     private final Map<String, Status> truth = new TreeMap<>();
+    private final Set<String> ended = new HashSet<>();
     private final Set<String> exiting = new HashSet<>();
     private final Map<String, Trouble> troubles = new HashMap<>();
 
@@ -53,7 +55,7 @@ final class Cluster {
     void join(SimNode node) {
         truth.forEach((name, status) -> node.view().learn(name, status));
         nodes.put(node.name(), node);
-        set(node.name(), Status.JOINING);
+        set(node.name(), node.isEdge() ? Status.UP : Status.JOINING);
         node.start();
     }
 
@@ -68,6 +70,23 @@ final class Cluster {
         if (!hasLeft(node)) {
             set(node.name(), Status.DOWN);
         }
+    }
+
+    /** Its connections have closed. */
+    void ended(SimNode node) {
+        if (!hasLeft(node) && majorityIsThere()) {
+            ended.add(node.name());
+            set(node.name(), Status.DOWN);
+        }
+    }
+
+    boolean hasEnded(String name) {
+        return ended.contains(name);
+    }
+
+    boolean isEdge(String name) {
+        SimNode node = nodes.get(name);
+        return node != null && node.isEdge();
     }
 
     private boolean hasLeft(SimNode node) {
@@ -138,7 +157,9 @@ final class Cluster {
         @Nullable SimNode lowest = null;
         for (Map.Entry<String, Status> member : truth.entrySet()) {
             SimNode other = nodes.get(member.getKey());
-            if (other != null && (member.getValue() == Status.UP || member.getValue() == Status.LEAVING)) {
+            if (other != null
+                    && !other.isEdge()
+                    && (member.getValue() == Status.UP || member.getValue() == Status.LEAVING)) {
                 boolean same = world.wire().sameSide(node, other);
                 with += same ? 1 : 0;
                 without += same ? 0 : 1;
@@ -175,7 +196,7 @@ final class Cluster {
         int all = 0;
         int missing = 0;
         for (Map.Entry<String, Status> member : truth.entrySet()) {
-            if (member.getValue() == Status.UP || member.getValue() == Status.LEAVING) {
+            if (!isEdge(member.getKey()) && (member.getValue() == Status.UP || member.getValue() == Status.LEAVING)) {
                 all++;
                 missing += troubles.containsKey(member.getKey()) ? 1 : 0;
             }
@@ -209,7 +230,7 @@ final class Cluster {
     }
 
     private boolean nobodyIsMissing() {
-        return truth.keySet().stream().noneMatch(name -> isMember(name) && troubles.containsKey(name));
+        return truth.keySet().stream().noneMatch(name -> !isEdge(name) && isMember(name) && troubles.containsKey(name));
     }
 
     /** By all that can be reached. */
@@ -219,7 +240,7 @@ final class Cluster {
             Trouble trouble = troubles.get(other);
             boolean unreachable = trouble != null && now - trouble.since() >= UNREACHABLE;
             SimNode node = nodes.get(other);
-            if (isMember(other) && !unreachable && node != null && !other.equals(name)) {
+            if (isMember(other) && !unreachable && node != null && !node.isEdge() && !other.equals(name)) {
                 Status seen = node.view().of(name);
                 if (seen == null || seen.compareTo(status) < 0) {
                     return false;
@@ -251,6 +272,10 @@ final class Cluster {
             }
         }
         return found;
+    }
+
+    List<SimNode> ableCores() {
+        return able().stream().filter(node -> !node.isEdge()).toList();
     }
 
     /** Up, and in touch with the majority. */

@@ -24,6 +24,10 @@ enum Fault {
     OWNER_LOST,
     JOIN,
     LEAVE,
+    /** As many edge nodes as the cluster began with join at once. */
+    EDGES_JOIN,
+    /** The processes of all edge nodes end at once. */
+    EDGES_END,
     /** Messages are slow and many are lost for a while. */
     STORM,
     // Not planned but counted: what the network does to single messages.

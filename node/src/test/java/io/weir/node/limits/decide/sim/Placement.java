@@ -2,11 +2,9 @@ package io.weir.node.limits.decide.sim;
 
 import io.weir.node.limits.decide.HandoverState;
 import io.weir.node.limits.decide.LeaseMessage;
-import io.weir.node.limits.decide.LimitTimes;
 import io.weir.node.limits.decide.OwnerState;
 import io.weir.node.limits.decide.sim.View.Status;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
@@ -25,6 +23,9 @@ final class Placement {
     private @Nullable OwnerSeat seat;
     private Optional<HandoverState> left = Optional.empty();
     private long incarnations;
+    /** Sharding starts an owner only when a message for it arrives. */
+    private boolean wanted;
+
     private @Nullable SimNode chosen;
     private final List<Held> held = new ArrayList<>();
 
@@ -71,7 +72,7 @@ final class Placement {
             return;
         }
         world.trace(old.node(), "hands over");
-        Optional<HandoverState> carry = old.handOver();
+        Optional<HandoverState> carry = old.stop();
         if (world.isPrompt() || random.nextInt(8) != 0) {
             left = carry.or(() -> left);
         }
@@ -100,6 +101,11 @@ final class Placement {
         if (seat == null) {
             held.add(new Held(message, from));
         }
+        want();
+    }
+
+    void want() {
+        wanted |= seat == null;
     }
 
     private void placeAfter(long delay) {
@@ -107,12 +113,12 @@ final class Placement {
     }
 
     private void place() {
-        List<SimNode> able = world.cluster().able();
+        List<SimNode> able = world.cluster().ableCores();
         if (seat != null || chosen != null) {
             return;
         }
-        if (able.isEmpty()) {
-            placeAfter(300 * Setting.MS);
+        if (able.isEmpty() || !wanted) {
+            placeAfter(50 * Setting.MS);
             return;
         }
         SimNode there = able.get(random.nextInt(able.size()));
@@ -136,27 +142,22 @@ final class Placement {
 
     private void start(SimNode node) {
         long incarnation = ++incarnations;
-        OwnerState book = book(node, incarnation);
-        world.trace(node, "owns, incarnation " + incarnation + (book.isRecovering() ? "" : ", at once"));
+        wanted = false;
+        node.start();
+        OwnerState state = state(node, incarnation);
+        world.trace(node, "owns, incarnation " + incarnation + (state.isRecovering() ? "" : ", at once"));
         world.tally().owners.increment();
-        seat = new OwnerSeat(world, node, book);
+        seat = new OwnerSeat(world, node, state);
         seat.start();
         List<Held> late = List.copyOf(held);
         held.clear();
-        late.forEach(one -> node.hear(one.message(), one.from()));
+        late.forEach(one -> node.hearRouted(one.message(), one.from()));
     }
 
-    private OwnerState book(SimNode node, long incarnation) {
-        String self = node.name();
-        Collection<String> members = node.desk().pulse().members();
-        LimitTimes times = LimitTimes.DEFAULT;
+    private OwnerState state(SimNode node, long incarnation) {
         long now = node.now();
-        if (incarnation == 1) {
-            return OwnerState.first(partition, incarnation, self, members, times, now);
-        }
-        return left.filter(carry -> carry.incarnation() == incarnation - 1)
-                .map(carry -> OwnerState.resume(
-                        carry, incarnation, self, members, times, node.desk().stopped(incarnation - 1, now), now))
-                .orElseGet(() -> world.slip().recovered(partition, incarnation, self, members, times, now));
+        Optional<HandoverState> carry = left.filter(one -> one.incarnation() == incarnation - 1)
+                .or(() -> world.slip().afterCrash(partition, incarnation - 1));
+        return node.limits().successor(partition, incarnation, carry, now, now);
     }
 }

@@ -2,51 +2,55 @@ package io.weir.node.limits.decide.sim;
 
 import io.weir.node.limits.decide.BucketKey;
 import io.weir.node.limits.decide.LeaseMessage;
-import io.weir.node.limits.decide.LeaseMessage.Ask;
 import io.weir.node.limits.decide.LeaseMessage.Grant;
 import io.weir.node.limits.decide.LeaseMessage.Return;
-import io.weir.node.limits.decide.LimitTimes;
+import io.weir.node.limits.decide.LimitNode;
+import io.weir.node.limits.decide.MemberMessage;
 import io.weir.node.limits.decide.NodeLeases;
-import io.weir.node.limits.decide.WitnessCopies;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** One process of Weir: its clock, its book, its traffic, its view of the members, and the owner if it lives here. */
-final class SimNode {
-    private static final long TICK = 20 * Setting.MS;
-    private static final long SWEEP = Setting.SECOND;
+/** One process of Weir: its clock, its {@link LimitNode}, its traffic, and its view of the members. */
+final class SimNode implements LimitNode.Network {
 
     private final World world;
     private final String name;
+    private final boolean edge;
     private final Clock clock;
-    private final NodeLeases book;
+    private final NodeLeases leases;
+    private final LimitNode limits;
     private final SplittableRandom random;
     private final View view;
-    private final Desk desk;
-    private final WitnessCopies copies = new WitnessCopies();
     private final List<Traffic> traffic = new ArrayList<>();
     private @Nullable OwnerSeat seat;
     private long pausedUntil;
     private long apart;
     private boolean alive = true;
     private boolean attending;
+    /** In true time. */
+    private long tickAt = Long.MAX_VALUE;
 
-    SimNode(World world, String name, Clock clock, SplittableRandom random) {
+    SimNode(World world, String name, boolean edge, Clock clock, SplittableRandom random) {
         this.world = world;
         this.name = name;
+        this.edge = edge;
         this.clock = clock;
         this.random = random;
-        this.book = new NodeLeases(name, LimitTimes.DEFAULT, this::attendSoon);
+        this.leases = new NodeLeases(name, world.times(), this::attendSoon);
+        this.limits = new LimitNode(leases, this, cell -> traffic.forEach(Traffic::decide), now());
         this.view = new View(world, this);
-        this.desk = new Desk(world, this);
     }
 
     void start() {
-        world.scheduler().after(random.nextLong(TICK), this, this::tick);
-        world.scheduler().after(random.nextLong(SWEEP), this, this::sweep);
-        desk.start(random);
+        step(now -> limits.members(view.snapshot(), now));
+    }
+
+    /** The limits learn of it a little later than the view. */
+    void membersChanged() {
+        world.scheduler().after(random.nextLong(20 * Setting.MS), this, this::start);
     }
 
     void serve(List<Traffic> begun) {
@@ -71,17 +75,30 @@ final class SimNode {
         traffic.forEach(Traffic::stop);
     }
 
-    private void tick() {
-        book.tick(now());
-        traffic.forEach(Traffic::decide);
-        attend();
-        world.scheduler().after(late(TICK), this, this::tick);
+    /** What the limit agent does with each of its messages. */
+    void step(LongConsumer action) {
+        if (seat != null) {
+            world.slip().fed(seat.state(), view.members(), now());
+        }
+        action.accept(now());
+        limits.send(now());
+        long delay = traffic.stream().anyMatch(Traffic::isWaiting) ? LimitNode.BUSY_NANOS : limits.nextTick(now());
+        if (delay != LimitNode.NEVER && world.scheduler().now() + clock.trueNanos(delay) < tickAt) {
+            long due = world.scheduler().now() + clock.trueNanos(delay);
+            tickAt = due;
+            world.scheduler().after(late(delay), this, () -> tick(due));
+        }
     }
 
-    private void sweep() {
-        book.forgetIdle(now());
-        copies.forgetIdle(now());
-        world.scheduler().after(late(SWEEP), this, this::sweep);
+    private void tick(long due) {
+        if (due == tickAt) {
+            tickAt = Long.MAX_VALUE;
+            world.tally().steps.increment();
+            step(now -> {
+                limits.tick(now);
+                traffic.forEach(Traffic::decide);
+            });
+        }
     }
 
     /** A timer of this node; now and then it is rather late. */
@@ -99,52 +116,61 @@ final class SimNode {
 
     private void attend() {
         attending = false;
-        for (LeaseMessage message : book.process(now())) {
-            for (LeaseMessage said : world.slip().saying(message)) {
-                say(said);
+        step(now -> {});
+    }
+
+    @Override
+    public void send(String member, MemberMessage message) {
+        world.tally().steps.increment();
+        OwnerSeat owner = seat;
+        if (message instanceof Grant grant && owner != null) {
+            world.slip().granted(owner, member, grant);
+        }
+        for (SimNode to : world.cluster().nodes(List.of(member))) {
+            if (message instanceof Return back && !back.urgent()) {
+                world.scheduler().after(random.nextLong(LimitNode.BUSY_NANOS), this, () -> transmit(to, message));
+            } else {
+                transmit(to, message);
             }
         }
     }
 
-    private void say(LeaseMessage message) {
-        SimNode to = route();
-        if (to != null) {
-            world.trace(this, to, message);
-            world.wire().send(this, to, () -> to.hear(message, this));
+    private void transmit(SimNode to, MemberMessage message) {
+        for (MemberMessage said : world.slip().saying(message)) {
+            world.trace(this, to, said);
+            world.wire().send(this, to, () -> to.hear(said, this));
         }
     }
 
-    /** Where it believes the owner to be; sometimes another place where one still is. */
-    private @Nullable SimNode route() {
-        SimNode lastOwner = desk.lastOwner();
-        return lastOwner == null || random.nextInt(20) == 0 ? world.placement().ownerOr(lastOwner) : lastOwner;
+    @Override
+    public void route(int partition, LeaseMessage message) {
+        SimNode host = world.placement().ownerOr(null);
+        if (host == null) {
+            world.placement().hold(message, this);
+        } else {
+            world.wire().send(this, host, () -> host.hearRouted(message, this));
+        }
     }
 
-    void hear(LeaseMessage message, SimNode from) {
-        OwnerSeat owner = seat;
-        if (owner == null) {
-            world.placement().hold(message, from);
-            return;
-        }
-        if (message instanceof Ask ask) {
-            owner.ask(ask, from);
-        } else if (message instanceof Return back) {
-            owner.returned(back);
-        }
+    @Override
+    public void start(int partition) {
+        world.tally().steps.increment();
+        world.placement().want();
+    }
+
+    void hearRouted(MemberMessage message, SimNode from) {
+        step(now -> limits.receiveRouted(from.name, message, now));
+    }
+
+    void hear(MemberMessage message, SimNode from) {
+        step(now -> limits.receive(from.name, world.slip().arriving(message, now), now));
     }
 
     /** Whether the last admission was from a share that the others may not have counted with. */
     boolean hasAdmittedApart() {
         long before = apart;
-        apart = book.counts().isolated();
+        apart = leases.counts().isolated();
         return apart > before;
-    }
-
-    void granted(Grant grant) {
-        world.trace(this, this, grant);
-        book.granted(world.slip().arriving(grant, now()), now());
-        traffic.forEach(Traffic::decide);
-        attend();
     }
 
     boolean listensTo(SimNode from) {
@@ -167,12 +193,12 @@ final class SimNode {
         if (alive) {
             world.trace(this, "ends");
             alive = false;
-            world.tally().byShare.add(book.counts().byShare());
+            world.tally().byShare.add(leases.counts().byShare());
         }
     }
 
-    boolean isRetired() {
-        return book.isRetired();
+    boolean isEdge() {
+        return edge;
     }
 
     boolean isAlive() {
@@ -197,20 +223,16 @@ final class SimNode {
         return clock.trueNanos(nanos);
     }
 
-    WitnessCopies copies() {
-        return copies;
-    }
-
-    Desk desk() {
-        return desk;
+    LimitNode limits() {
+        return limits;
     }
 
     View view() {
         return view;
     }
 
-    NodeLeases book() {
-        return book;
+    NodeLeases leases() {
+        return leases;
     }
 
     String name() {

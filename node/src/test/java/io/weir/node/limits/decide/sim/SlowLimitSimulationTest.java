@@ -141,7 +141,7 @@ final class SlowLimitSimulationTest {
         run.pass(SECOND);
         assertThat(run.admitted).isEqualTo(6_000);
         assertThat(run.world.cluster().able().stream()
-                        .mapToLong(node -> node.book().counts().asks())
+                        .mapToLong(node -> node.leases().counts().asks())
                         .sum())
                 .isLessThan(600);
     }

@@ -9,6 +9,9 @@ import java.util.concurrent.atomic.LongAdder;
 final class Tally {
     final LongAdder schedules = new LongAdder();
     final LongAdder events = new LongAdder();
+    /** Messages and timer runs of the nodes. */
+    final LongAdder steps = new LongAdder();
+
     final LongAdder admissions = new LongAdder();
     final LongAdder byShare = new LongAdder();
     /** From shares of isolated nodes, beside the limit. */

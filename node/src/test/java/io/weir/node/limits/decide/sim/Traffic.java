@@ -63,6 +63,10 @@ final class Traffic {
         return key;
     }
 
+    boolean isWaiting() {
+        return !waiting.isEmpty();
+    }
+
     boolean isStopped() {
         return stopped;
     }
@@ -101,7 +105,7 @@ final class Traffic {
             long reply = waiting.isEmpty() ? cell.admit(now) : LimitCell.WAIT;
             if (reply == LimitCell.WAIT) {
                 long rest = count - i;
-                node.book().await(cell, rest);
+                node.leases().await(cell, rest);
                 for (long j = 0; j < rest; j++) {
                     waiting.add(now);
                 }
@@ -118,7 +122,7 @@ final class Traffic {
     }
 
     private LimitCell cell(long now) {
-        LimitCell cell = node.book().cell(node.book().table(key.limit()), key.bytes(), now);
+        LimitCell cell = node.leases().cell(node.leases().table(key.limit()), key.bytes(), now);
         if (cell == null) {
             throw new AssertionError("the table is full");
         }
@@ -135,14 +139,14 @@ final class Traffic {
             return;
         }
         long now = node.now();
-        @Nullable LimitCell cell = node.book().table(key.limit()).find(key.bytes(), 0, key.bytes().length);
+        @Nullable LimitCell cell = node.leases().table(key.limit()).find(key.bytes(), 0, key.bytes().length);
         while (cell != null && !waiting.isEmpty()) {
             long reply = cell.admit(now);
             if (reply == LimitCell.WAIT && now - waiting.element() < cell.maxWaitNanos(now)) {
-                node.book().await(cell, 0);
+                node.leases().await(cell, 0);
                 return;
             }
-            node.book().decided(cell, 1);
+            node.leases().decided(cell, 1);
             waiting.remove();
             if (reply >= 0) {
                 admitted();

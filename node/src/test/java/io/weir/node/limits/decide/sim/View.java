@@ -1,12 +1,15 @@
 package io.weir.node.limits.decide.sim;
 
+import io.weir.node.limits.decide.LimitMembers;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** The members as the cluster's own part of a node sees them; the node's desk looks there now and then. */
+/** The members as the cluster's own part of a node sees them. */
 final class View {
     /** In this order, and never back. */
     enum Status {
@@ -46,6 +49,7 @@ final class View {
         });
         all = seeing;
         members = owning;
+        self.membersChanged();
         if (member.equals(self.name())) {
             world.cluster().learnedAboutItself(self, status);
         }
@@ -55,9 +59,15 @@ final class View {
         return world.slip().ignoresRemoval() && member.equals(self.name()) && status.compareTo(Status.LEAVING) > 0;
     }
 
-    /** Those that are only joining among them. */
-    Set<String> all() {
-        return all;
+    LimitMembers snapshot() {
+        Cluster cluster = world.cluster();
+        Set<String> edges = where(cluster::isEdge);
+        Set<String> ended = where(name -> cluster.hasEnded(name) && !serves(name));
+        return new LimitMembers(all, members, where(this::serves), edges, Set.of(), ended, isLeaving());
+    }
+
+    private Set<String> where(Predicate<String> test) {
+        return statuses.keySet().stream().filter(test).collect(Collectors.toSet());
     }
 
     /** Those that are only joining left out. */

@@ -2,6 +2,7 @@ package io.weir.node.limits.decide.sim;
 
 import io.weir.node.limits.decide.BucketKey;
 import io.weir.node.limits.decide.LimitSpec;
+import io.weir.node.limits.decide.LimitTimes;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -13,6 +14,9 @@ import java.util.function.BiConsumer;
 /** One schedule: nodes, the wire between them, the cluster that they form, and what must hold all the time. */
 final class World {
     private static final int MAX_TRACED = 4_000;
+
+    /** Short ones, so that pings end and begin again within a schedule. */
+    private static final long[] RESTS = {30 * Setting.MS, 200 * Setting.MS, Setting.SECOND, LimitTimes.DEFAULT.rest()};
 
     private final Setting setting;
     private final Slip slip;
@@ -29,6 +33,8 @@ final class World {
     private final List<SimNode> all = new ArrayList<>();
     private final boolean tracing;
     private final List<String> trace = new ArrayList<>();
+    private final LimitTimes times;
+    private int edges;
     private long placedAfter;
     private long cost = 1;
     private Runnable onAdmission = () -> {};
@@ -49,11 +55,28 @@ final class World {
         this.tally = tally;
         this.tracing = tracing;
         this.random = new SplittableRandom(setting.seed() ^ 0x5DEECE66DL);
+        boolean drawn = setting.demand() == Traffic.Demand.DRAWN;
+        this.times = drawn ? restingAfter(RESTS[random.nextInt(RESTS.length)]) : LimitTimes.DEFAULT;
+        this.edges = drawn && random.nextInt(3) == 0 ? random.nextInt(1, 7) : 0;
         this.wire = new Wire(scheduler, random.split(), tally, setting.wire());
         this.cluster = new Cluster(this, random.split());
         this.placement =
                 new Placement(this, random.split(), setting.keys().get(0).partition());
         setting.keys().forEach(key -> promises.put(key, promise(key)));
+    }
+
+    private static LimitTimes restingAfter(long rest) {
+        LimitTimes usual = LimitTimes.DEFAULT;
+        return new LimitTimes(
+                usual.lease(),
+                usual.ping(),
+                usual.silent(),
+                usual.wake(),
+                usual.shareEnd(),
+                usual.fence(),
+                usual.confirmed(),
+                usual.askAgain(),
+                rest);
     }
 
     private static Promise promise(BucketKey key) {
@@ -68,11 +91,11 @@ final class World {
     }
 
     void begin() {
-        for (int i = 0; i < setting.nodes(); i++) {
-            node();
+        for (int i = 0; i < setting.nodes() + edges; i++) {
+            node(i >= setting.nodes());
         }
         cluster.begin(List.copyOf(all));
-        SimNode owner = all.get(random.nextInt(all.size()));
+        SimNode owner = all.get(random.nextInt(setting.nodes()));
         if (placedAfter == 0) {
             placement.begin(owner);
         } else {
@@ -91,15 +114,28 @@ final class World {
         promises.values().forEach(promise -> tally.admissions.add(promise.admitted()));
     }
 
-    private SimNode node() {
-        SimNode node = new SimNode(this, "node" + all.size(), Clock.draw(random), random.split());
+    private SimNode node(boolean edge) {
+        SimNode node = new SimNode(this, "node" + all.size(), edge, Clock.draw(random), random.split());
         all.add(node);
         return node;
     }
 
     /** A new node joins. */
-    void newcomer() {
-        cluster.join(node());
+    void newcomer(boolean edge) {
+        cluster.join(node(edge));
+    }
+
+    /** The cluster begins with so many edge nodes. */
+    void edges(int count) {
+        edges = count;
+    }
+
+    int edges() {
+        return edges;
+    }
+
+    LimitTimes times() {
+        return times;
     }
 
     /** It is a member now, and takes traffic. */
@@ -129,8 +165,8 @@ final class World {
         }
         onAdmission.run();
         if (cost > 1) {
-            scheduler.after(Setting.MS, node, () -> node.book()
-                    .charge(node.book().table(key.limit()), key.bytes(), cost - 1, node.now()));
+            scheduler.after(Setting.MS, node, () -> node.leases()
+                    .charge(node.leases().table(key.limit()), key.bytes(), cost - 1, node.now()));
         }
     }
 

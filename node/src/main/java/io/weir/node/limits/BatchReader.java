@@ -1,0 +1,163 @@
+package io.weir.node.limits;
+
+import io.weir.config.model.Policy.WhenOwnerLost;
+import io.weir.node.limits.decide.BucketKey;
+import io.weir.node.limits.decide.CopyMessage;
+import io.weir.node.limits.decide.HandoverState;
+import io.weir.node.limits.decide.LeaseMessage;
+import io.weir.node.limits.decide.LimitSpec;
+import io.weir.node.limits.decide.MemberMessage;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/** Decodes what {@link BatchWriter} has written. A malformed batch causes a {@link RuntimeException}. Not thread-safe. */
+final class BatchReader {
+
+    private static final BatchWriter.Kind[] KINDS = BatchWriter.Kind.values();
+
+    private final byte[] bytes;
+    private final String sender;
+    private final List<Seeded> limits = new ArrayList<>();
+    private int at;
+
+    private record Seeded(LimitSpec limit, long seed) {}
+
+    BatchReader(byte[] bytes) {
+        this.bytes = bytes;
+        long format = number();
+        if (format != BatchWriter.FORMAT) {
+            throw new IllegalArgumentException(
+                    "a batch of limit messages has format " + format + ", expected " + BatchWriter.FORMAT);
+        }
+        this.sender = text();
+    }
+
+    String sender() {
+        return sender;
+    }
+
+    boolean hasNext() {
+        return at < bytes.length;
+    }
+
+    /** Relies on the left-to-right evaluation of arguments. */
+    MemberMessage next() {
+        return switch (KINDS[count()]) {
+            case ASK -> new LeaseMessage.Ask(key(), sender, number(), number(), number(), number(), number(), number());
+            case RETURN -> new LeaseMessage.Return(key(), sender, number(), number());
+            case GRANT ->
+                new LeaseMessage.Grant(key(), number(), number(), number(), number(), number(), number(), number());
+            case PINGS ->
+                new MemberMessage.Pings(
+                        flag(), flag(), flag(), number(), number(), number(), number(), flag() ? claim() : null);
+            case PONGS -> pongs();
+            case STORE -> new CopyMessage.Store(count(), number(), flag(), copy());
+            case STORED -> new CopyMessage.Stored(count(), number(), number());
+            case FETCH -> new CopyMessage.Fetch(count(), number());
+            case FETCHED -> new CopyMessage.Fetched(count(), number(), copy());
+        };
+    }
+
+    private MemberMessage.Claim claim() {
+        return new MemberMessage.Claim(
+                list(this::text), list(() -> new MemberMessage.Claimed(count(), number(), flag())));
+    }
+
+    private MemberMessage.Pongs pongs() {
+        boolean fenced = flag();
+        boolean rest = flag();
+        long pingSent = number();
+        long version = number();
+        boolean member = flag();
+        boolean retired = flag();
+        long pongSent = number();
+        List<Integer> refused = list(this::count);
+        List<LeaseMessage.Pong> reports = list(() -> new LeaseMessage.Pong(
+                count(),
+                number(),
+                sender,
+                fenced,
+                flag(),
+                number(),
+                retired,
+                pingSent,
+                pongSent,
+                list(() -> new LeaseMessage.Held(key(), number(), number(), number()))));
+        return new MemberMessage.Pongs(fenced, rest, pingSent, version, member, retired, pongSent, refused, reports);
+    }
+
+    private CopyMessage.Copy copy() {
+        return new CopyMessage.Copy(number(), list(this::text), flag() ? Optional.of(state()) : Optional.empty());
+    }
+
+    private HandoverState state() {
+        return new HandoverState(count(), number(), list(this::segment), list(this::segment), list(this::bucket));
+    }
+
+    private HandoverState.Aged segment() {
+        return new HandoverState.Aged(
+                number(), list(() -> new HandoverState.Silent(text(), list(this::text), number())));
+    }
+
+    private HandoverState.Carried bucket() {
+        return new HandoverState.Carried(
+                key(), real(), list(() -> new HandoverState.CarriedLease(number(), text(), number(), number())));
+    }
+
+    private BucketKey key() {
+        int index = count();
+        if (index == limits.size()) {
+            LimitSpec limit = new LimitSpec(text(), real(), number(), WhenOwnerLost.valueOf(text()), real());
+            limits.add(new Seeded(limit, BucketKey.seed(limit)));
+        }
+        Seeded seeded = limits.get(index);
+        return BucketKey.of(seeded.limit(), seeded.seed(), octets());
+    }
+
+    private <T> List<T> list(Supplier<T> read) {
+        List<T> items = new ArrayList<>();
+        for (int left = count(); left > 0; left--) {
+            items.add(read.get());
+        }
+        return List.copyOf(items);
+    }
+
+    private boolean flag() {
+        return number() != 0;
+    }
+
+    private double real() {
+        return Double.longBitsToDouble(number());
+    }
+
+    private String text() {
+        return new String(octets(), StandardCharsets.UTF_8);
+    }
+
+    private byte[] octets() {
+        int length = count();
+        Objects.checkFromIndexSize(at, length, bytes.length);
+        at += length;
+        return Arrays.copyOfRange(bytes, at - length, at);
+    }
+
+    private int count() {
+        return Math.toIntExact(number());
+    }
+
+    private long number() {
+        long value = 0;
+        for (int shift = 0; ; shift += 7) {
+            byte next = bytes[at++];
+            value |= (next & 0x7FL) << shift;
+            if (next >= 0) {
+                return (value >>> 1) ^ -(value & 1);
+            }
+        }
+    }
+}

@@ -1,0 +1,184 @@
+package io.weir.node.limits;
+
+import io.weir.node.cluster.Members;
+import io.weir.node.cluster.SystemActors;
+import io.weir.node.limits.decide.LeaseMessage;
+import io.weir.node.limits.decide.LimitNode;
+import io.weir.node.limits.decide.MemberMessage;
+import io.weir.protocol.cluster.LimitDeskMessage;
+import io.weir.protocol.cluster.LimitEnvelope;
+import io.weir.protocol.cluster.LimitMessage;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.function.Consumer;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Collects what this node has for each member, and sends it as one message. Requests for leases go out at once if the member
+ * has replied to the previous ones, and otherwise with that reply, so batches grow with the load. Confined to the limit agent.
+ */
+final class LimitOutbox implements LimitNode.Network {
+
+    /** A batch does not wait longer for the reply to its predecessor, which may have a long way. */
+    private static final long MAX_HOLD_NANOS = 5_000_000;
+
+    /** With the largest message, a copy of slow buckets, a batch stays below the frame size. */
+    private static final int FULL_BYTES = 48 * 1024;
+
+    private final ActorSystem<?> system;
+    private final String self;
+    private final ActorRef<LimitDeskMessage> agent;
+    private final ActorRef<LimitEnvelope> region;
+    private final Map<String, Peer> peers = new HashMap<>();
+    private final List<Peer> pending = new ArrayList<>();
+    private final Queue<MemberMessage> local = new ArrayDeque<>();
+    private boolean leaving;
+
+    private static final class Peer {
+        final ActorRef<Object> agent;
+        final BatchWriter batch;
+        /** Set for a member of release 0.2.0, which does not read batches. */
+        final @Nullable Consumer<MemberMessage> unbatched;
+
+        boolean pending;
+        boolean urgent;
+        boolean hasAsks;
+        /** Whether the batch of {@link #askedNanos} has had no reply. */
+        boolean asked;
+
+        long askedNanos;
+
+        Peer(ActorRef<Object> agent, BatchWriter batch, @Nullable Consumer<MemberMessage> unbatched) {
+            this.agent = agent;
+            this.batch = batch;
+            this.unbatched = unbatched;
+        }
+    }
+
+    LimitOutbox(ActorSystem<?> system, String self, ActorRef<LimitDeskMessage> agent, ActorRef<LimitEnvelope> region) {
+        this.system = system;
+        this.self = self;
+        this.agent = agent;
+        this.region = region;
+    }
+
+    void members(Members members) {
+        peers.keySet().retainAll(Members.ids(members.all()));
+        members.others()
+                .forEach(member -> peers.computeIfAbsent(Members.id(member), unknown -> {
+                    ActorRef<Object> remote = SystemActors.on(system, member.address(), LimitAgent.NAME);
+                    Consumer<MemberMessage> unbatched = member.hasRole(Members.QUIET_ROLE)
+                            ? null
+                            : new UnbatchedMessages(self, agent, remote::tell);
+                    return new Peer(remote, new BatchWriter(self), unbatched);
+                }));
+    }
+
+    @Override
+    public void send(String member, MemberMessage message) {
+        Peer peer = peers.get(member);
+        if (peer == null) {
+            if (member.equals(self)) {
+                local.add(message);
+            }
+        } else if (peer.unbatched == null) {
+            add(peer, message);
+        } else if (message instanceof LeaseMessage.Ask ask) {
+            route(ask.key().partition(), ask);
+        } else if (message instanceof LeaseMessage.Return back) {
+            route(back.key().partition(), back);
+        } else {
+            peer.unbatched.accept(message);
+        }
+    }
+
+    private void add(Peer peer, MemberMessage message) {
+        if (peer.batch.size() > FULL_BYTES) {
+            peer.agent.tell(peer.batch.finish());
+        }
+        peer.batch.add(message);
+        if (message instanceof LeaseMessage.Ask) {
+            peer.hasAsks = true;
+        } else if (!(message instanceof LeaseMessage.Return back) || back.urgent()) {
+            peer.urgent = true;
+        }
+        markPending(peer);
+    }
+
+    private void markPending(Peer peer) {
+        if (!peer.pending) {
+            peer.pending = true;
+            pending.add(peer);
+        }
+    }
+
+    /** A batch has arrived. One with requests gets a reply in any case, which releases the member's next batch. */
+    void received(String member, boolean hadAsks) {
+        Peer peer = peers.get(member);
+        if (peer != null) {
+            peer.asked = false;
+            if (hadAsks) {
+                peer.urgent = true;
+                markPending(peer);
+            }
+        }
+    }
+
+    @Override
+    public void route(int partition, LeaseMessage message) {
+        tell(partition, UnbatchedMessages.toOwner(self, agent, message));
+    }
+
+    @Override
+    public void start(int partition) {
+        tell(partition, new LimitMessage.Rouse());
+    }
+
+    private void tell(int partition, LimitMessage message) {
+        if (!leaving) {
+            region.tell(new LimitEnvelope(partition, message));
+        }
+    }
+
+    /** Ends messages through sharding: a stopping region buffers those that it cannot deliver, and waits for them. */
+    void leave() {
+        leaving = true;
+    }
+
+    /** The messages of this node to itself. */
+    Queue<MemberMessage> local() {
+        return local;
+    }
+
+    /** @param all also those that could wait */
+    void flush(boolean all, long nowNanos) {
+        if (!pending.isEmpty()) {
+            pending.removeIf(peer -> flush(peer, all, nowNanos));
+        }
+    }
+
+    private static boolean flush(Peer peer, boolean all, long nowNanos) {
+        if (!all && !peer.urgent && !(peer.hasAsks && (!peer.asked || nowNanos - peer.askedNanos >= MAX_HOLD_NANOS))) {
+            return false;
+        }
+        peer.agent.tell(peer.batch.finish());
+        if (peer.hasAsks) {
+            peer.asked = true;
+            peer.askedNanos = nowNanos;
+        }
+        peer.hasAsks = false;
+        peer.urgent = false;
+        peer.pending = false;
+        return true;
+    }
+
+    boolean isEmpty() {
+        return pending.isEmpty();
+    }
+}

@@ -1,0 +1,27 @@
+package io.weir.node.limits.decide;
+
+import java.util.Set;
+
+/**
+ * The members as one node sees them.
+ *
+ * @param all in any status; shares are sized by them
+ * @param joined those that are no longer joining and may hold leases
+ * @param serving those that are up or leaving
+ * @param edges those without a vote
+ * @param restless those of release 0.2.0, which activate their shares whenever pings end
+ * @param ended those that were downed because their process is gone
+ * @param departing whether this node is leaving or down
+ */
+public record LimitMembers(
+        Set<String> all,
+        Set<String> joined,
+        Set<String> serving,
+        Set<String> edges,
+        Set<String> restless,
+        Set<String> ended,
+        boolean departing) {
+
+    static final LimitMembers NONE =
+            new LimitMembers(Set.of(), Set.of(), Set.of(), Set.of(), Set.of(), Set.of(), false);
+}

@@ -1,0 +1,298 @@
+package io.weir.node.limits.decide;
+
+import io.weir.node.limits.decide.LeaseMessage.Ask;
+import io.weir.node.limits.decide.LeaseMessage.Grant;
+import io.weir.node.limits.decide.LeaseMessage.Ping;
+import io.weir.node.limits.decide.LeaseMessage.Pong;
+import io.weir.node.limits.decide.LeaseMessage.Return;
+import io.weir.node.limits.decide.MemberMessage.Claim;
+import io.weir.node.limits.decide.MemberMessage.Claimed;
+import io.weir.node.limits.decide.MemberMessage.Pings;
+import io.weir.node.limits.decide.MemberMessage.Pongs;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * One member's part in the limit protocol: its leases, the owners that are placed on it, and the copies that it keeps. Call
+ * {@link #send} after every other method that changes it, and {@link #tick} after {@link #nextTick}. Not thread-safe.
+ */
+public final class LimitNode {
+
+    /** The value of {@link #nextTick} for a node that has nothing to do. */
+    public static final long NEVER = Long.MAX_VALUE;
+
+    /** The interval of ticks while requests, leases or owners wait. */
+    public static final long BUSY_NANOS = 20_000_000;
+
+    private static final long SWEEP_NANOS = 1_000_000_000;
+    private static final long START_AGAIN_NANOS = 400_000_000;
+
+    /** Where messages go. None of the methods may call the node back. */
+    public interface Network {
+        /** The member may be this one. */
+        void send(String member, MemberMessage message);
+
+        /** Sends a request or a return to a partition whose owner is not known, for {@link #receiveRouted}. That starts the owner if there is none. */
+        void route(int partition, LeaseMessage message);
+
+        /** Starts a partition's owner if there is none. */
+        void start(int partition);
+    }
+
+    private final String self;
+    private final LimitTimes times;
+    private final NodeLeases leases;
+    private final Network network;
+    private final Consumer<LimitCell> onGrant;
+    private final MemberHeartbeats heartbeats;
+    private final PingSender pings;
+    private final LocalOwners owners;
+    private final OwnerDirectory directory = new OwnerDirectory();
+    private final WitnessCopies copies = new WitnessCopies();
+
+    private LimitMembers members = LimitMembers.NONE;
+
+    private long sweptNanos;
+    private long watchedNanos;
+    private long startedNanos;
+    /** Owners are swept until the shares of departed members have ended. */
+    private long sweepUntilNanos;
+    /** Whether this node has shares, and so must notice when pings end. */
+    private boolean watching;
+
+    /** @param onGrant receives each cell that has got a reply from its owner */
+    public LimitNode(NodeLeases leases, Network network, Consumer<LimitCell> onGrant, long nowNanos) {
+        this.self = leases.membership().self;
+        this.times = leases.times();
+        this.leases = leases;
+        this.network = network;
+        this.onGrant = onGrant;
+        this.heartbeats = new MemberHeartbeats(self, times, nowNanos);
+        this.owners = new LocalOwners(times, heartbeats, network::send, this::claimChanged);
+        this.pings = new PingSender(self, times, heartbeats, owners::claim, network::send, nowNanos);
+        this.sweptNanos = nowNanos;
+        this.watchedNanos = nowNanos;
+        this.startedNanos = nowNanos - START_AGAIN_NANOS;
+        this.sweepUntilNanos = nowNanos;
+    }
+
+    private void claimChanged() {
+        pings.claimChanged();
+    }
+
+    public void members(LimitMembers current, long nowNanos) {
+        if (current.equals(members)) {
+            return;
+        }
+        if (owners.count() > 0 && !current.joined().containsAll(members.joined())) {
+            sweepUntilNanos = nowNanos + times.shareEnd() + 2 * SWEEP_NANOS;
+        }
+        members = current;
+        leases.members(current.all());
+        if (current.departing()) {
+            leases.retire();
+        }
+        current.ended().forEach(heartbeats::retire);
+        heartbeats.members(current.joined(), current.edges(), nowNanos);
+        pings.members(current, nowNanos);
+        directory.members(current);
+        owners.sweep(nowNanos);
+    }
+
+    /**
+     * The state with which an owner begins on this node.
+     *
+     * @param carry what an earlier owner has handed over
+     * @param begunNanos the previous owner had stopped by then, if it stopped in order
+     */
+    public OwnerState successor(
+            int partition, long incarnation, Optional<HandoverState> carry, long begunNanos, long nowNanos) {
+        if (incarnation == 1) {
+            return OwnerState.first(partition, incarnation, self, members.joined(), times, nowNanos);
+        }
+        long stopped = directory.whenStopped(partition, incarnation - 1, begunNanos);
+        return carry.filter(one -> one.incarnation() == incarnation - 1)
+                .map(one -> OwnerState.resume(one, incarnation, self, members.joined(), times, stopped, nowNanos))
+                .orElseGet(() -> OwnerState.recover(partition, incarnation, self, members.joined(), times, nowNanos));
+    }
+
+    public void own(OwnerState state, long nowNanos) {
+        owners.add(state, pings.ownedChanged(state.isRecovering(), nowNanos), nowNanos);
+    }
+
+    /** Stops an owner. Returns what its successor may continue with. */
+    public Optional<HandoverState> release(int partition, long incarnation, long nowNanos) {
+        pings.ownedChanged(true, nowNanos);
+        return owners.release(partition, incarnation, nowNanos);
+    }
+
+    /** Reports a bucket of a local owner, after filling it if {@code reset}. There is no report if the owner may not decide. */
+    public void inspect(BucketKey key, boolean reset, Consumer<OwnerState.View> report, long nowNanos) {
+        owners.inspect(key, reset, report, nowNanos);
+    }
+
+    public void receive(String member, MemberMessage message, long nowNanos) {
+        if (message instanceof Ask ask) {
+            if (owners.ask(ask, nowNanos)) {
+                pings.usedBy(member, nowNanos);
+            }
+        } else if (message instanceof Grant grant) {
+            LimitCell cell = leases.granted(grant, nowNanos);
+            if (cell != null) {
+                onGrant.accept(cell);
+            }
+        } else if (message instanceof Return back) {
+            owners.returned(back, nowNanos);
+        } else if (message instanceof Pings received) {
+            onPings(member, received, nowNanos);
+        } else if (message instanceof Pongs pongs) {
+            onPongs(member, pongs, nowNanos);
+        } else if (message instanceof CopyMessage.Store store) {
+            copies.store(store, nowNanos).ifPresent(reply -> network.send(member, reply));
+        } else if (message instanceof CopyMessage.Fetch fetch) {
+            copies.fetch(fetch, nowNanos).ifPresent(reply -> network.send(member, reply));
+        } else if (message instanceof CopyMessage reply) {
+            owners.onCopyReply(member, reply, nowNanos);
+        }
+    }
+
+    /**
+     * Handles a message that has come through sharding. A request may have waited there until its lease is worthless, so the member
+     * only learns where the owner is, and asks again. Members of release 0.2.0 and joining ones have no other way.
+     */
+    public void receiveRouted(String member, MemberMessage message, long nowNanos) {
+        if (message instanceof Return
+                || members.restless().contains(member)
+                || !members.joined().contains(member)) {
+            receive(member, message, nowNanos);
+        } else {
+            pings.soughtBy(member, nowNanos);
+        }
+    }
+
+    /** Drops the shares of the sender's partitions before it replies. */
+    private void onPings(String member, Pings received, long nowNanos) {
+        if (directory.isOvertaken(member, received)) {
+            return;
+        }
+        Claim claim = directory.onPings(member, received, nowNanos);
+        boolean fenced = received.fenced() || claim == null;
+        if (!directory.learned().isEmpty()) {
+            leases.askAgain(directory.learned());
+        }
+        if (received.retired()) {
+            heartbeats.retire(member);
+        }
+        List<Integer> refused = new ArrayList<>();
+        List<Pong> reports = new ArrayList<>();
+        for (Claimed one : claim == null || fenced ? List.<Claimed>of() : claim.partitions()) {
+            Ping ping = new Ping(
+                    one.partition(),
+                    one.incarnation(),
+                    false,
+                    one.report(),
+                    received.pingSent(),
+                    received.echo(),
+                    received.lagNanos(),
+                    Objects.requireNonNull(claim).members());
+            Optional<Pong> pong = leases.ping(ping, received.rest(), nowNanos);
+            if (pong.isEmpty()) {
+                refused.add(one.partition());
+            } else if (one.report()) {
+                reports.add(pong.get());
+            }
+            watching |= !received.rest();
+        }
+        network.send(
+                member,
+                new Pongs(
+                        fenced,
+                        received.rest(),
+                        received.pingSent(),
+                        claim == null ? 0 : received.version(),
+                        members.serving().contains(member),
+                        leases.isRetired(),
+                        nowNanos,
+                        refused,
+                        reports));
+    }
+
+    private void onPongs(String member, Pongs pongs, long nowNanos) {
+        pongs.refused().forEach(partition -> owners.refused(partition, pongs.pingSent()));
+        pings.onPongs(member, pongs, nowNanos);
+        pongs.reports().forEach(report -> owners.onReport(report, nowNanos));
+        owners.proceed(nowNanos);
+        long age = heartbeats.confirmedAge(nowNanos);
+        if (age < times.confirmed()) {
+            leases.confirmed(nowNanos - age);
+        }
+    }
+
+    /** Sends the requests of this node's keys, and the pings that are due. */
+    public void send(long nowNanos) {
+        for (LeaseMessage message : leases.process(nowNanos)) {
+            int partition = (message instanceof Ask ask ? ask.key() : ((Return) message).key()).partition();
+            String host = directory.host(partition);
+            if (host != null) {
+                network.send(host, message);
+            } else {
+                network.route(partition, message);
+            }
+        }
+        pings.send(leases.isInDoubt() || owners.isWaiting(), nowNanos);
+        if (nowNanos - sweptNanos >= SWEEP_NANOS) {
+            sweptNanos = nowNanos;
+            leases.forgetIdle(nowNanos);
+            copies.forgetIdle(nowNanos);
+            owners.sweep(nowNanos);
+        }
+    }
+
+    /** Repeats requests, returns leases, and starts successors of missing owners. */
+    public void tick(long nowNanos) {
+        leases.tick(nowNanos);
+        owners.proceed(nowNanos);
+        if (nowNanos - watchedNanos >= times.ping() / 2) {
+            watchedNanos = nowNanos;
+            watching = leases.watch(startsOrphans(), nowNanos);
+        }
+        // Without a majority no partition can get an owner, and sharding would only buffer the messages.
+        if (startsOrphans()
+                && nowNanos - startedNanos >= START_AGAIN_NANOS
+                && heartbeats.confirmedAge(nowNanos) < times.shareEnd()) {
+            startedNanos = nowNanos;
+            directory.orphans().forEach(network::start);
+        }
+    }
+
+    /** A partition gets its next owner even without requests, since buckets refill only from then on. */
+    private boolean startsOrphans() {
+        return directory.hasOrphans()
+                && !members.departing()
+                && !members.edges().contains(self);
+    }
+
+    /** The nanoseconds until the next {@link #tick}, or {@link #NEVER}. */
+    public long nextTick(long nowNanos) {
+        if (leases.isBusy() || owners.isWaiting() || pings.isUrgent()) {
+            return BUSY_NANOS;
+        }
+        if (pings.isActive() || watching || leases.isInDoubt() || startsOrphans()) {
+            return times.ping();
+        }
+        return leases.hasCells() || sweepUntilNanos - nowNanos > 0 ? SWEEP_NANOS : NEVER;
+    }
+
+    /** For how long the owners on this node have had no majority. */
+    public long pausedFor(long nowNanos) {
+        return owners.count() == 0 ? 0 : pings.fencedFor(nowNanos);
+    }
+
+    /** The number of owners on this node. */
+    public int owned() {
+        return owners.count();
+    }
+}

@@ -1,0 +1,252 @@
+package io.weir.node.limits.decide;
+
+import io.weir.node.limits.decide.MemberMessage.Claim;
+import io.weir.node.limits.decide.MemberMessage.Claimed;
+import io.weir.node.limits.decide.MemberMessage.Pings;
+import io.weir.node.limits.decide.MemberMessage.Pongs;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides whom this node pings, and when. Not thread-safe.
+ *
+ * <ul>
+ *   <li>A member that has used this node's keys within {@link LimitTimes#rest} has shares of them, and is pinged all the time.
+ *   <li>Any other member is pinged until it has confirmed this node's partitions, and that it has no shares of them.
+ *   <li>While there are such pings, or while this node needs a majority, the core nodes are pinged too.
+ * </ul>
+ */
+final class PingSender {
+
+    /** Partitions start and stop in large numbers, so their announcements are at least this far apart. */
+    private static final long ANNOUNCE_NANOS = 15_000_000;
+
+    private final String self;
+    private final LimitTimes times;
+    private final MemberHeartbeats heartbeats;
+    private final Supplier<List<Claimed>> owned;
+    private final BiConsumer<String, Pings> network;
+    private final Map<String, Peer> peers = new TreeMap<>();
+    private LimitMembers members = LimitMembers.NONE;
+
+    private @Nullable Claim claim;
+    private long version = 1;
+    /** Whether there has been something to announce; pings since {@link #announcedNanos} have all of it. */
+    private boolean announces;
+
+    private long announcedNanos;
+    private boolean everOwned;
+    private boolean urgent;
+    private boolean active;
+    private boolean fenced;
+    private long fencedNanos;
+    private long lastSentNanos;
+    private long nextNanos;
+
+    private static final class Peer {
+        boolean used;
+        long usedNanos;
+        boolean pinged;
+        long pingedNanos;
+        long confirmedVersion;
+        /** It is looking for one of this node's partitions. */
+        boolean seeking;
+    }
+
+    PingSender(
+            String self,
+            LimitTimes times,
+            MemberHeartbeats heartbeats,
+            Supplier<List<Claimed>> owned,
+            BiConsumer<String, Pings> network,
+            long nowNanos) {
+        this.self = self;
+        this.times = times;
+        this.heartbeats = heartbeats;
+        this.owned = owned;
+        this.network = network;
+        this.lastSentNanos = nowNanos - ANNOUNCE_NANOS;
+        this.nextNanos = nowNanos;
+    }
+
+    void members(LimitMembers current, long nowNanos) {
+        if (current.departing() && !members.departing()) {
+            announce(nowNanos);
+            urgent = true;
+        }
+        if (!current.joined().equals(members.joined())) {
+            claimChanged();
+            urgent |= announces;
+        }
+        members = current;
+        peers.keySet().retainAll(current.joined());
+        current.joined().forEach(member -> peers.computeIfAbsent(member, unknown -> new Peer()));
+        nextNanos = nowNanos;
+    }
+
+    /**
+     * A partition has started or stopped here. Returns the time from which on pings say so.
+     *
+     * @param awaited whether requests may be waiting for that
+     */
+    long ownedChanged(boolean awaited, long nowNanos) {
+        everOwned = true;
+        urgent |= awaited;
+        claimChanged();
+        announce(nowNanos);
+        return announcedNanos;
+    }
+
+    void claimChanged() {
+        claim = null;
+        version++;
+    }
+
+    private void announce(long nowNanos) {
+        announces = true;
+        announcedNanos = stamp(nowNanos);
+        if (!active) {
+            nextNanos = nowNanos;
+        }
+    }
+
+    /** No two rounds have the same time, because a ping is identified by it. */
+    private long stamp(long nowNanos) {
+        return nowNanos - lastSentNanos > 0 ? nowNanos : lastSentNanos + 1;
+    }
+
+    /** The member has sent a request for a key of this node. */
+    void usedBy(String member, long nowNanos) {
+        Peer peer = peers.get(member);
+        if (peer != null) {
+            if (!peer.used) {
+                peer.used = true;
+                peer.pinged = false;
+                nextNanos = nowNanos;
+            }
+            peer.usedNanos = nowNanos;
+        }
+    }
+
+    /** The member does not know that one of its partitions is here. */
+    void soughtBy(String member, long nowNanos) {
+        usedBy(member, nowNanos);
+        Peer peer = peers.get(member);
+        if (peer != null) {
+            peer.seeking = true;
+            peer.confirmedVersion = 0;
+            urgent = true;
+        }
+    }
+
+    void onPongs(String member, Pongs pongs, long nowNanos) {
+        Peer peer = peers.get(member);
+        if (peer != null) {
+            peer.confirmedVersion = pongs.version();
+        }
+        heartbeats.onReply(member, pongs, nowNanos);
+        urgent |= fenced && !heartbeats.isFenced(nowNanos);
+    }
+
+    /**
+     * Sends the pings that are due.
+     *
+     * @param needsMajority whether this node wants to hear from the core nodes in any case
+     */
+    void send(boolean needsMajority, long nowNanos) {
+        boolean all = urgent && nowNanos - lastSentNanos >= ANNOUNCE_NANOS;
+        if (!all && nowNanos - nextNanos < 0 && (active || !needsMajority)) {
+            return;
+        }
+        urgent &= !all;
+        peers.values().forEach(peer -> peer.used &= nowNanos - peer.usedNanos < times.rest());
+        boolean busy = needsMajority
+                || peers.entrySet().stream()
+                        .anyMatch(peer -> peer.getValue().used || isOwed(peer.getKey(), peer.getValue(), nowNanos));
+        if (!(active && fenced)) {
+            fencedNanos = nowNanos;
+        }
+        active = busy;
+        fenced = busy && heartbeats.isFenced(nowNanos);
+        nextNanos = nowNanos + (busy ? times.ping() : Long.MAX_VALUE / 4);
+        if (busy) {
+            round(all, stamp(nowNanos));
+        }
+    }
+
+    private void round(boolean all, long nowNanos) {
+        long contactAge = heartbeats.contactAge(nowNanos);
+        peers.forEach((member, peer) -> {
+            boolean owed = isOwed(member, peer, nowNanos);
+            if (!owed && (member.equals(self) || members.edges().contains(member))) {
+                return;
+            }
+            // A member whose replies are late gets fewer pings, so that its queues can drain.
+            boolean hasShares = hasShares(member, peer, nowNanos);
+            int rounds = hasShares && !heartbeats.isLate(member, nowNanos) ? 1 : 2;
+            if (all && owed || !peer.pinged || nowNanos - peer.pingedNanos > rounds * times.ping() - times.ping() / 2) {
+                peer.pinged = true;
+                peer.seeking = false;
+                peer.pingedNanos = nowNanos;
+                lastSentNanos = nowNanos;
+                ping(member, peer, !hasShares, contactAge, nowNanos);
+            }
+        });
+    }
+
+    private void ping(String member, Peer peer, boolean rest, long contactAge, long nowNanos) {
+        if (!rest && !fenced) {
+            heartbeats.wake(member, nowNanos);
+        }
+        Claim current = claim;
+        if (current == null) {
+            current = new Claim(List.copyOf(peers.keySet()), owned.get());
+            claim = current;
+        }
+        network.accept(
+                member,
+                new Pings(
+                        fenced,
+                        rest,
+                        members.departing(),
+                        nowNanos,
+                        heartbeats.echo(member),
+                        heartbeats.lag(member, contactAge, nowNanos),
+                        version,
+                        peer.confirmedVersion == version ? null : current));
+    }
+
+    private boolean hasShares(String member, Peer peer, long nowNanos) {
+        return peer.used && !heartbeats.isNew(member, nowNanos)
+                || members.restless().contains(member);
+    }
+
+    /** Whether the member has to be pinged for its own sake. */
+    private boolean isOwed(String member, Peer peer, long nowNanos) {
+        if (!announces
+                || !everOwned && members.edges().contains(member)
+                || members.ended().contains(member)) {
+            return false;
+        }
+        return peer.seeking || hasShares(member, peer, nowNanos) || !heartbeats.isResting(member, announcedNanos);
+    }
+
+    /** Whether further pings will be due. */
+    boolean isActive() {
+        return active || urgent;
+    }
+
+    /** Whether an announcement is waiting for {@link #ANNOUNCE_NANOS} to pass. */
+    boolean isUrgent() {
+        return urgent;
+    }
+
+    /** For how long this node has tried in vain to reach a majority. */
+    long fencedFor(long nowNanos) {
+        return fenced ? nowNanos - fencedNanos : 0;
+    }
+}
