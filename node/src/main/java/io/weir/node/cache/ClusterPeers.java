@@ -2,10 +2,12 @@ package io.weir.node.cache;
 
 import io.weir.node.cluster.Members;
 import io.weir.node.cluster.MessageParts;
+import io.weir.node.cluster.Periodic;
 import io.weir.node.cluster.SystemActors;
 import io.weir.node.state.EndpointPlan.BackendTls;
 import io.weir.node.state.EndpointStatus.EndpointStatuses;
 import io.weir.node.state.PeerPlan;
+import io.weir.node.support.OnDemandTask;
 import io.weir.policy.api.Caches;
 import io.weir.policy.api.PeerDirectory;
 import io.weir.protocol.cluster.PeerMessage;
@@ -17,6 +19,7 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -48,6 +51,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class ClusterPeers implements PeerDirectory {
     private static final Duration RETRY = Duration.ofMillis(300);
+    private static final Duration MAX_RETRY = Duration.ofSeconds(30);
     private static final Duration ASK_BOUND = Duration.ofSeconds(2);
     private static final String WIRE = "weir-peers-wire";
     private static final int TOKEN_BYTES = 32;
@@ -58,6 +62,11 @@ public final class ClusterPeers implements PeerDirectory {
     private final String token;
     private final Map<UniqueAddress, PeerPlan> known = new HashMap<>();
     private final Set<UniqueAddress> asked = new HashSet<>();
+    private final OnDemandTask timer;
+
+    /** Grows while a member does not reply, as one without a peer listener never does. */
+    private Duration retry = RETRY;
+
     private volatile @Nullable LocalListener listener;
     private volatile Group group = Group.ALONE;
     private volatile Map<String, PeerPlan> plans = Map.of();
@@ -69,6 +78,10 @@ public final class ClusterPeers implements PeerDirectory {
         this.system = system;
         this.blocking = system.dispatchers().lookup(DispatcherSelector.blocking());
         this.changes = new InvalidationBatcher(system, this::broadcast);
+        timer = Periodic.onDemand(system, "cache-peers", RETRY, () -> {
+            discover();
+            return false;
+        });
         byte[] bytes = new byte[TOKEN_BYTES];
         new SecureRandom().nextBytes(bytes);
         token = Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
@@ -107,7 +120,12 @@ public final class ClusterPeers implements PeerDirectory {
      */
     public void open(int port, EndpointStatuses statuses, Function<String, Optional<BackendTls>> tls) {
         listener = new LocalListener(port, statuses, tls);
-        Members.onChange(system, this::discover);
+        Members.onChange(system, this::membersChanged);
+    }
+
+    private synchronized void membersChanged() {
+        retry = RETRY;
+        discover();
     }
 
     private synchronized void discover() {
@@ -154,10 +172,12 @@ public final class ClusterPeers implements PeerDirectory {
             asked.remove(member);
             if (plan != null) {
                 known.put(member, plan);
+                discover();
+            } else {
+                timer.wakeAfter(retry);
+                retry = Collections.min(List.of(retry.plus(RETRY), MAX_RETRY));
             }
         }
-        system.scheduler()
-                .scheduleOnce(plan == null ? RETRY : Duration.ZERO, this::discover, system.executionContext());
     }
 
     private void broadcast(List<String> urls) {

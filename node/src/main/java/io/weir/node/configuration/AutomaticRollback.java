@@ -12,7 +12,6 @@ import io.weir.node.usage.ClusterUsage;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
-import java.util.Collections;
 import java.util.Deque;
 import java.util.Map;
 import java.util.Optional;
@@ -91,9 +90,9 @@ final class AutomaticRollback {
         }
     }
 
-    /** A sample covers all nodes, so only the first member takes them. */
+    /** A sample covers all nodes, so only the first core node takes them. */
     private String checkErrors(Pending pending) {
-        if (pending.routes().isEmpty() || !Collections.min(calls.members()).equals(calls.self())) {
+        if (pending.routes().isEmpty() || calls.cores().indexOf(calls.self()) != 0) {
             return "";
         }
         if (sampling != null) {
