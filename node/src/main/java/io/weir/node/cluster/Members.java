@@ -60,8 +60,19 @@ public final class Members {
     private final List<Member> members;
     private final Set<Member> unreachable;
     private final @Nullable Address leader;
+    private final Set<String> ended;
 
     Members(Member self, Collection<Member> members, Set<Member> unreachable, @Nullable Address leader) {
+        this(self, members, unreachable, leader, Set.of());
+    }
+
+    private Members(
+            Member self,
+            Collection<Member> members,
+            Set<Member> unreachable,
+            @Nullable Address leader,
+            Set<String> ended) {
+        this.ended = ended;
         this.self = self;
         this.members = members.stream().sorted(Member.ordering()).toList();
         this.unreachable = unreachable;
@@ -78,6 +89,13 @@ public final class Members {
         system.registerExtension(WATCH).extend(known);
     }
 
+    /** Sets {@link #ended}. */
+    public static void setEnded(ActorSystem<?> system, Set<String> ids) {
+        Watch watch = system.registerExtension(WATCH);
+        watch.ended = ids;
+        watch.check();
+    }
+
     /** Runs the listener now, and whenever {@link #of} may return something new. It must be thread-safe and must not block. */
     public static void onChange(ActorSystem<?> system, Runnable listener) {
         system.registerExtension(WATCH).listeners.add(new RepeatedTask("members", listener));
@@ -85,7 +103,7 @@ public final class Members {
     }
 
     /** For those that need every single event of the core nodes, which {@link #onChange} may merge. */
-    static <E extends ClusterDomainEvent> void onEvent(
+    public static <E extends ClusterDomainEvent> void onEvent(
             ActorSystem<?> system, String actorName, Class<E> type, Consumer<E> listener) {
         Behavior<E> watch = Behaviors.setup(context -> {
             Cluster.get(system).subscriptions().tell(Subscribe.create(context.getSelf(), type));
@@ -112,6 +130,18 @@ public final class Members {
 
     public boolean isSelf(Member member) {
         return member.uniqueAddress().equals(self.uniqueAddress());
+    }
+
+    /**
+     * The ids of the nodes whose process is gone: their connection closed, and a new one was refused. An id stays for some seconds
+     * after the member is removed. Edge nodes know this only of core nodes.
+     */
+    public Set<String> ended() {
+        return ended;
+    }
+
+    public boolean hasEnded(Member member) {
+        return ended.contains(id(member));
     }
 
     public boolean isReachable(Member member) {
@@ -277,6 +307,7 @@ public final class Members {
         private final ActorSystem<?> system;
         private final Cluster cluster;
         private volatile @Nullable Members extension;
+        private volatile Set<String> ended = Set.of();
         private volatile @Nullable Built built;
         private @Nullable Members announced;
         private Cancellable nextCheck = Cancellable.alreadyCancelled();
@@ -295,12 +326,16 @@ public final class Members {
             Built last = built;
             CurrentClusterState state = cluster.state();
             Members more = extension;
+            Set<String> gone = ended;
             if (last == null
+                    || last.view.ended != gone
                     || last.extension != more
                     || last.state.members() != state.members()
                     || last.state.unreachable() != state.unreachable()
                     || last.state.leader() != state.leader()) {
-                last = new Built(state, more, build(state, more));
+                Members view = build(state, more);
+                last = new Built(
+                        state, more, new Members(view.self, view.members, view.unreachable, view.leader, gone));
                 built = last;
             }
             return last.view;

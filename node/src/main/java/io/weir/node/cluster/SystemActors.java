@@ -41,7 +41,7 @@ public final class SystemActors {
     }
 
     /** For work that must not queue behind replication, or a busy node is taken for dead. */
-    static DispatcherSelector membershipDispatcher(ActorSystem<?> system) {
+    public static DispatcherSelector membershipDispatcher(ActorSystem<?> system) {
         return DispatcherSelector.fromConfig(system.settings().config().getString("pekko.cluster.use-dispatcher"));
     }
 

@@ -3,14 +3,12 @@ package io.weir.node.membership;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.weir.config.formation.NodeSettings.IsolationMode;
-import io.weir.node.cluster.Periodic;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.apache.pekko.actor.ExtendedActorSystem;
-import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.cluster.Cluster;
 import org.apache.pekko.cluster.Member;
 import org.apache.pekko.cluster.MemberStatus;
@@ -54,21 +52,13 @@ final class Downing {
     }
 
     /** Call before the node joins. */
-    void start(ExtendedActorSystem system) {
+    void start(ExtendedActorSystem system, Overload overload) {
         if (ends || plain.getString(PROVIDER).isEmpty()) {
             return;
         }
         Cluster cluster = Cluster.get(system);
         FiniteDuration stable =
                 FiniteDuration.apply(plain.getDuration(STABLE_AFTER, TimeUnit.MILLISECONDS), TimeUnit.MILLISECONDS);
-        Overload overload = new Overload(System.nanoTime());
-        Periodic.start(
-                Adapter.toTyped(system),
-                "overload",
-                Overload.TICK,
-                Overload.TICK,
-                () -> overload.tick(System.nanoTime()),
-                system.dispatchers().lookup("pekko.remote.default-remote-dispatcher"));
         system.systemActorOf(
                 SplitBrainResolver.props(
                         stable,
@@ -182,8 +172,8 @@ final class Downing {
      * awareness, as in "Lifeguard" by Dadgar et al., 2018).
      */
     static final class Overload {
-        static final Duration TICK = Duration.ofMillis(100);
-        private static final long LATE_NANOS = Duration.ofMillis(700).toNanos();
+        private static final long LATE_NANOS =
+                PauseTimer.INTERVAL.plusMillis(600).toNanos();
         private static final long RECENT_NANOS = Duration.ofSeconds(10).toNanos();
 
         private volatile long tickNanos;

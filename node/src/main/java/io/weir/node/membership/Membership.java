@@ -40,7 +40,6 @@ import org.apache.pekko.cluster.ddata.Flag;
 import org.apache.pekko.cluster.ddata.FlagKey;
 import org.apache.pekko.cluster.typed.Cluster;
 import org.apache.pekko.cluster.typed.Join;
-import org.apache.pekko.dispatch.ExecutionContexts;
 import org.apache.pekko.remote.RemoteTransportException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -55,7 +54,6 @@ public final class Membership {
     private static final Duration LEAVE_TIMEOUT = Duration.ofSeconds(30);
 
     private static final Duration LOOK = Duration.ofSeconds(1);
-    private static final Duration TICK = Duration.ofMillis(50);
 
     /** Nodes of release 0.2.0 take a member without these roles for 0.1.0, and withhold features from the whole cluster. */
     public static final List<String> CAPABILITIES = List.of(
@@ -71,6 +69,7 @@ public final class Membership {
 
     private final ActorSystem<Void> system;
     private final ClusterMembers members;
+    private final PauseTimer pauses;
     /** Present if seeds are configured. */
     private final Optional<ActorRef<SeedBootstrap.Command>> forming;
 
@@ -88,6 +87,7 @@ public final class Membership {
                 : Optional.of(SeedBootstrap.start(
                         system, new HostPort(wanted.address().host(), selfPort()), wanted.seeds(), wanted.formAfter()));
         this.members = new ClusterMembers(system);
+        this.pauses = new PauseTimer(system);
     }
 
     /**
@@ -110,9 +110,7 @@ public final class Membership {
                 .withFallback(plain);
         Downing downing = new Downing(pekko, settings.isolated());
         ActorSystem<Void> system = create(downing.config().withFallback(withOwn(settings, durable, pekko)));
-        if (settings.role() == NodeSettings.Role.CORE) {
-            downing.start((ExtendedActorSystem) system.classicSystem());
-        }
+
         if (settings.cluster().tls().isEmpty() && settings.profile() != Profile.LOCAL) {
             LOG.warn(
                     "cluster traffic is not encrypted (weir.cluster.tls.allow-plaintext): anyone who can connect to {}"
@@ -120,6 +118,10 @@ public final class Membership {
                     settings.cluster().address());
         }
         Membership membership = new Membership(system, settings);
+        if (settings.role() == NodeSettings.Role.CORE) {
+            downing.start((ExtendedActorSystem) system.classicSystem(), membership.pauses.overload);
+        }
+        EndedProcesses.watch(system);
         MembersLog log =
                 new MembersLog(settings.name(), membership.members, membership.members.lost, LOG::info, LOG::warn);
         Members.onChange(system, Periodic.onDemand(system, "membership-log", LOOK, () -> {
@@ -227,24 +229,9 @@ public final class Membership {
                 .handle((read, failure) -> failure == null);
     }
 
-    /** Calls {@code watch} some twenty times a second, on a thread that other work does not hold up. */
-    public void watch(PauseDetector watch) {
-        Periodic.start(
-                system,
-                "pause-detector",
-                Duration.ZERO,
-                TICK,
-                () -> tick(watch),
-                ExecutionContexts.fromExecutor(Runnable::run));
-    }
-
-    /** Catches failures, which would cancel the timer and make the node appear paused forever. */
-    private static void tick(PauseDetector watch) {
-        try {
-            watch.tick(System.nanoTime(), System.currentTimeMillis());
-        } catch (RuntimeException e) {
-            LOG.error("measuring pauses of this node failed", e);
-        }
+    /** Calls {@code detector} several times a second, on a thread that other work does not hold up. */
+    public void watch(PauseDetector detector) {
+        pauses.add(detector);
     }
 
     /** Whether the actor system is shutting down, for any reason. */

@@ -74,7 +74,7 @@ public final class PauseDetector {
     }
 
     /**
-     * Called many times a second.
+     * Called several times a second, and more often while {@link #isCatchingUp}.
      *
      * @param nowNanos the monotonic clock used for requests
      * @param nowMillis the wall clock, which keeps running during system sleep
@@ -111,6 +111,10 @@ public final class PauseDetector {
         } else {
             apply(credentials, entriesSynced && !wasCutOff, nowNanos);
         }
+    }
+
+    boolean isCatchingUp() {
+        return !entriesSynced;
     }
 
     private void logReturn(boolean alone, long nowNanos) {

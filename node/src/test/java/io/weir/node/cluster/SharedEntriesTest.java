@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class SharedEntriesTest {
     private static final String NO_GOSSIP =
-            "pekko.cluster.distributed-data { gossip-interval = 1h, delta-crdt.enabled = off }";
+            "pekko.cluster { weir.replicators = [], distributed-data { gossip-interval = 1h, delta-crdt.enabled = off } }";
 
     @Test
     void aNodeThatHasCaughtUpHasTheShardsThatDiffered(@TempDir Path folder) {

@@ -12,6 +12,7 @@ import io.weir.config.model.Policy;
 import io.weir.config.model.RequestKey;
 import io.weir.node.cluster.ClusterView;
 import io.weir.node.cluster.DurableDataAge;
+import io.weir.node.cluster.Members;
 import io.weir.node.limits.ClusterLimits;
 import io.weir.node.state.Limiter;
 import io.weir.node.state.Limiter.LimitStatus;
@@ -40,6 +41,8 @@ class MembershipTest {
 
     @TempDir
     private Path directory;
+
+    private String pekko = "";
 
     @AfterEach
     void endAll() {
@@ -134,6 +137,32 @@ class MembershipTest {
         awaitEverywhere(nodes, "node-1", "node-2");
         nodes.add(join(settings("node-0", Profile.STATIC, seeds.get(0).port(), seeds)));
         awaitEverywhere(nodes, "node-0", "node-1", "node-2");
+    }
+
+    @Test
+    void aMemberWhosePortClosesIsRemovedWithoutTheFailureDetectorButOnlyByAMajority() throws Exception {
+        pekko =
+                """
+                pekko.coordinated-shutdown.run-by-actor-system-terminate = off
+                pekko.cluster.failure-detector.acceptable-heartbeat-pause = 1 h
+                pekko.cluster.split-brain-resolver.stable-after = 1 h
+                """;
+        Membership first = join(settings("node-0", Profile.LOCAL, 0, List.of()));
+        List<HostPort> seeds = List.of(new HostPort("127.0.0.1", port(first)));
+        Membership second = join(settings("node-1", Profile.LOCAL, 0, seeds));
+        Membership third = join(settings("node-2", Profile.LOCAL, 0, seeds));
+        awaitEverywhere(List.of(first, second, third), "node-0", "node-1", "node-2");
+        String firstId = Members.id(Members.of(first.system()).self());
+
+        first.system().terminate();
+        Await.until(() -> "the removal", () -> Members.of(third.system()).count() == 2);
+        assertThat(Members.of(third.system()).ended()).containsExactly(firstId);
+
+        second.system().terminate();
+        Await.until(
+                () -> "the second end",
+                () -> Members.of(third.system()).reachable().size() == 1);
+        assertThat(names(third)).containsExactly("node-1", "node-2");
     }
 
     @Test
@@ -303,6 +332,7 @@ class MembershipTest {
                         pekko.stdout-loglevel = OFF
                         pekko.cluster.sharding.handoff-timeout = 10 m
                         pekko.coordinated-shutdown.phases.cluster-sharding-shutdown-region.timeout = 10 m
-                        """));
+                        """
+                                + pekko));
     }
 }

@@ -1,0 +1,220 @@
+package io.weir.node.membership;
+
+import com.typesafe.config.Config;
+import io.weir.node.cluster.Members;
+import io.weir.node.cluster.SystemActors;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.BiPredicate;
+import java.util.stream.Collectors;
+import org.apache.pekko.actor.Address;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.cluster.Cluster;
+import org.apache.pekko.cluster.ClusterEvent.ReachabilityChanged;
+import org.apache.pekko.cluster.InternalClusterAction;
+import org.apache.pekko.cluster.Member;
+import org.apache.pekko.cluster.MemberStatus;
+import org.apache.pekko.cluster.Reachability;
+import org.apache.pekko.event.EventStream;
+import org.apache.pekko.remote.DefaultFailureDetectorRegistry;
+import org.apache.pekko.remote.FailureDetector;
+import org.apache.pekko.remote.FailureDetectorWithAddress;
+import org.apache.pekko.remote.PhiAccrualFailureDetector;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import scala.jdk.javaapi.OptionConverters;
+
+/**
+ * Notices at once that the process of a member is gone ({@link PortWatch}). Such a core node is reported as unreachable, and is
+ * downed as soon as a majority reports the same. A slow or frozen process keeps its connections, and is left to the failure
+ * detector. Confined to one actor.
+ */
+final class EndedProcesses {
+    private static final Logger LOG = LoggerFactory.getLogger(EndedProcesses.class);
+
+    /** Nodes that fail together are judged together: the last but one must not help to remove the others. */
+    private static final Duration SETTLE = Duration.ofMillis(400);
+
+    /** Longer than anything waits for a removed member. A node that is still a member then is watched again. */
+    private static final Duration REMEMBER = Duration.ofSeconds(20);
+
+    private final ActorSystem<?> system;
+    private final Cluster cluster;
+    private final ActorRef<Runnable> actor;
+    private final Map<Member, PortWatch> watched = new HashMap<>();
+    private final Set<Member> ended = new HashSet<>();
+    private final Set<Member> settled = new HashSet<>();
+    private Reachability reports = Reachability.empty();
+    private boolean stopped;
+
+    private EndedProcesses(ActorSystem<?> system) {
+        this.system = system;
+        cluster = Cluster.get(system);
+        actor = SystemActors.tasks(system, "weir-ended", SystemActors.membershipDispatcher(system));
+    }
+
+    static void watch(ActorSystem<?> system) {
+        EndedProcesses own = new EndedProcesses(system);
+        Members.onChange(system, () -> own.actor.tell(own::follow));
+        Members.onEvent(
+                system,
+                "weir-ended-reports",
+                ReachabilityChanged.class,
+                event -> own.actor.tell(() -> {
+                    own.reports = event.reachability();
+                    own.down();
+                }));
+        system.getWhenTerminated().thenRun(own::stop);
+    }
+
+    /** Core nodes watch all others, and edge nodes the core nodes. */
+    private synchronized void follow() {
+        Members members = Members.of(system);
+        List<Member> wanted = stopped ? List.of() : members.isCore() ? members.others() : members.cores();
+        Map.copyOf(watched).forEach((member, watch) -> {
+            if (!wanted.contains(member)) {
+                watched.remove(member);
+                watch.close();
+            }
+        });
+        for (Member member : wanted) {
+            Address address = member.address();
+            watched.computeIfAbsent(
+                    member,
+                    added -> PortWatch.start(
+                            () -> new InetSocketAddress(
+                                    address.getHost().orElseThrow(),
+                                    address.getPort().orElseThrow()),
+                            () -> actor.tell(() -> onEnded(member))));
+        }
+    }
+
+    private synchronized void stop() {
+        stopped = true;
+        watched.values().forEach(PortWatch::close);
+    }
+
+    private void onEnded(Member member) {
+        ended.add(member);
+        publish();
+        if (isActiveCore(member)) {
+            reportUnreachable(member.address());
+            LOG.info("the process of {} has ended", Members.name(member));
+            later(SETTLE, () -> {
+                settled.add(member);
+                down();
+            });
+        }
+        later(REMEMBER, () -> forget(member));
+    }
+
+    private synchronized void forget(Member member) {
+        ended.remove(member);
+        settled.remove(member);
+        watched.remove(member);
+        publish();
+    }
+
+    private void publish() {
+        Members.setEnded(system, ended.stream().map(Members::id).collect(Collectors.toUnmodifiableSet()));
+    }
+
+    /** Members that exit or are down are removed anyway. */
+    private boolean isActiveCore(Member member) {
+        Members members = Members.of(system);
+        return members.isCore() && Members.isCore(member) && members.expected().contains(member);
+    }
+
+    private void reportUnreachable(Address address) {
+        if (cluster.failureDetector() instanceof DefaultFailureDetectorRegistry<Address> detectors) {
+            detectors.heartbeat(address); // there is no detector before the first one
+            if (OptionConverters.toJava(detectors.failureDetector(address)).orElse(null) instanceof Detector detector) {
+                detector.end();
+                cluster.clusterCore()
+                        .tell(
+                                InternalClusterAction.ReapUnreachableTick$.MODULE$,
+                                org.apache.pekko.actor.ActorRef.noSender());
+            }
+        }
+    }
+
+    private void down() {
+        Members members = Members.of(system);
+        List<Member> cores = members.cores().stream()
+                .filter(core -> !core.status().equals(MemberStatus.down()))
+                .toList();
+        List<Member> witnesses = members.voters().stream()
+                .filter(core -> !ended.contains(core) && members.serving().contains(core))
+                .toList();
+        for (Member member : settled) {
+            BiPredicate<Member, Member> misses =
+                    (observer, subject) -> !reports.isReachable(observer.uniqueAddress(), subject.uniqueAddress());
+            if (isActiveCore(member) && isConfirmed(member, cores.size(), witnesses, misses)) {
+                cluster.down(member.address());
+            }
+        }
+    }
+
+    /**
+     * Whether more than half of all core nodes report that they cannot reach the member. Their reports have arrived here, so they
+     * are on this side of any partition. A node that only sees rejected connections can therefore down nobody.
+     */
+    static <M> boolean isConfirmed(M member, int cores, List<M> witnesses, BiPredicate<M, M> misses) {
+        return witnesses.stream()
+                                .filter(witness -> misses.test(witness, member))
+                                .count()
+                        * 2
+                > cores;
+    }
+
+    private void later(Duration delay, Runnable task) {
+        system.scheduler().scheduleOnce(delay, () -> actor.tell(task), system.executionContext());
+    }
+
+    /** Pekko's failure detector, which can also be told that the process has ended. Named in {@code pekko.conf}. Thread-safe. */
+    public static final class Detector implements FailureDetector, FailureDetectorWithAddress {
+        private final PhiAccrualFailureDetector heartbeats;
+        private volatile boolean ended;
+        private volatile long endedNanos;
+
+        /** Pekko calls it. */
+        public Detector(Config settings, EventStream events) {
+            heartbeats = new PhiAccrualFailureDetector(settings, events);
+        }
+
+        void end() {
+            endedNanos = System.nanoTime();
+            ended = true;
+        }
+
+        @Override
+        public boolean isAvailable() {
+            return !ended && heartbeats.isAvailable();
+        }
+
+        @Override
+        public boolean isMonitoring() {
+            return heartbeats.isMonitoring();
+        }
+
+        /** One that was not already on its way shows that the process runs after all. */
+        @Override
+        public void heartbeat() {
+            if (ended && System.nanoTime() - endedNanos > SETTLE.toNanos()) {
+                ended = false;
+            }
+            heartbeats.heartbeat();
+        }
+
+        @Override
+        public void setAddress(String address) {
+            heartbeats.setAddress(address);
+        }
+    }
+}
