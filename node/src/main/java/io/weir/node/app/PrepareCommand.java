@@ -13,14 +13,17 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 import picocli.CommandLine.Command;
 
 /**
- * {@code weir prepare}: briefly runs and exercises a node so that the JVM can archive the classes needed at startup.
+ * {@code weir prepare}: briefly runs and exercises a cluster of two nodes so that the JVM can archive the classes needed at startup.
  * The launcher calls it once per Java installation.
  */
 @Command(name = "prepare", hidden = true, description = "Runs a node for a moment.")
@@ -29,30 +32,55 @@ final class PrepareCommand implements Callable<Integer> {
     private static final long LOOK_MILLIS = 100;
 
     @Override
-    public Integer call() throws IOException, SettingsException {
+    public Integer call() throws IOException, SettingsException, InterruptedException, ExecutionException {
         Path folder = Files.createTempDirectory("weir-prepare");
-        int adminPort;
-        int dataPort;
-        try (ServerSocket admin = new ServerSocket(0);
-                ServerSocket data = new ServerSocket(0)) {
-            adminPort = admin.getLocalPort();
-            dataPort = data.getLocalPort();
-        }
-        List<String> sets = List.of(
-                "weir.node.name=prepare",
-                "weir.node.data-dir=" + folder,
-                "weir.admin.port=" + adminPort,
-                "weir.access-log.output=" + folder.resolve("access.log"));
-        WeirNode node = new WeirNode(
-                NodeSettingsReader.read(new SettingSources(Optional.empty(), sets, Map.of(), "prepare")),
-                Optional.of(document(dataPort)));
-        Thread user = new Thread(() -> use(node, folder, adminPort, dataPort), "weir-prepare");
-        user.start();
+        int[] ports = freePorts(6);
+        WeirNode first = node(folder, ports, 0);
+        WeirNode second = node(folder, ports, 1);
+        new Thread(
+                        () -> {
+                            use(folder.resolve("1"), ports[3], ports[1]);
+                            second.leave();
+                            first.leave();
+                        },
+                        "weir-prepare")
+                .start();
+        FutureTask<Integer> other = new FutureTask<>(second::run);
+        new Thread(other, "weir-prepare-second").start();
         try {
-            return node.run();
+            return Math.max(first.run(), other.get());
         } finally {
             Folders.remove(folder);
         }
+    }
+
+    /** In ascending order. */
+    private static int[] freePorts(int count) throws IOException {
+        List<ServerSocket> held = new ArrayList<>();
+        for (int i = 0; i < count; i++) {
+            held.add(new ServerSocket(0));
+        }
+        int[] ports =
+                held.stream().mapToInt(ServerSocket::getLocalPort).sorted().toArray();
+        for (ServerSocket socket : held) {
+            socket.close();
+        }
+        return ports;
+    }
+
+    /** @param ports two each for listeners, the admin API and the cluster */
+    private static WeirNode node(Path folder, int[] ports, int index) throws SettingsException {
+        List<String> sets = List.of(
+                "weir.node.name=prepare-" + index,
+                "weir.node.data-dir=" + folder.resolve(Integer.toString(index)),
+                "weir.node.port-offset=" + (ports[index] - ports[0]),
+                "weir.admin.port=" + ports[2 + index],
+                "weir.cluster.port=" + ports[4 + index],
+                "weir.cluster.seeds=127.0.0.1:" + ports[4] + ",127.0.0.1:" + ports[5],
+                "weir.access-log.output=" + folder.resolve("access-" + index + ".log"));
+        return new WeirNode(
+                NodeSettingsReader.read(new SettingSources(Optional.empty(), sets, Map.of(), "prepare")),
+                Optional.of(document(ports[0])));
     }
 
     private static Configuration document(int port) {
@@ -69,7 +97,7 @@ final class PrepareCommand implements Callable<Integer> {
                         .replace("@PORT@", Integer.toString(port)));
     }
 
-    private static void use(WeirNode node, Path folder, int adminPort, int dataPort) {
+    private static void use(Path folder, int adminPort, int dataPort) {
         try {
             HttpClient client = HttpClient.newHttpClient();
             for (int look = 0; look < LOOKS && status(client, dataPort, "/via", "") != 200; look++) {
@@ -84,7 +112,6 @@ final class PrepareCommand implements Callable<Integer> {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
-        node.leave();
     }
 
     private static int status(HttpClient client, int port, String path, String token) throws InterruptedException {

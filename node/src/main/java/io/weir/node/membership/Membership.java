@@ -15,11 +15,15 @@ import io.weir.node.cluster.Members;
 import io.weir.node.cluster.Periodic;
 import io.weir.node.cluster.ReplicatedValue;
 import io.weir.node.membership.DnsDiscovery.DnsNames;
+import java.io.IOException;
 import java.net.InetAddress;
+import java.net.URL;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Enumeration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -27,8 +31,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.jar.JarFile;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.Address;
+import org.apache.pekko.actor.BootstrapSetup;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -133,7 +139,10 @@ public final class Membership {
 
     private static ActorSystem<Void> create(Config config) {
         try {
-            return ActorSystem.create(Behaviors.empty(), ControlPlaneConfig.SYSTEM_NAME, config);
+            return ActorSystem.create(
+                    Behaviors.empty(),
+                    ControlPlaneConfig.SYSTEM_NAME,
+                    BootstrapSetup.create(config).withClassloader(new WithoutManifests()));
         } catch (RemoteTransportException e) {
             throw new IllegalStateException(e.getMessage() + " (see weir.cluster.address and weir.cluster.port)", e);
         }
@@ -272,6 +281,18 @@ public final class Membership {
         CoordinatedShutdown shutdown = CoordinatedShutdown.get(system.classicSystem());
         long boundMillis = shutdown.timeout(DRAIN).toMillis() + LEAVE_TIMEOUT.toMillis();
         return shutdown.runAll(Leaving.INSTANCE).toCompletableFuture().orTimeout(boundMillis, TimeUnit.MILLISECONDS);
+    }
+
+    /** Pekko reads the manifest of each jar to compare versions, which verifies the signed jars at every start. */
+    private static final class WithoutManifests extends ClassLoader {
+        WithoutManifests() {
+            super(Membership.class.getClassLoader());
+        }
+
+        @Override
+        public Enumeration<URL> getResources(String name) throws IOException {
+            return name.equals(JarFile.MANIFEST_NAME) ? Collections.emptyEnumeration() : super.getResources(name);
+        }
     }
 
     /** The reason that coordinated shutdown logs. */
