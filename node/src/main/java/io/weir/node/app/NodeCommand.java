@@ -61,10 +61,6 @@ final class NodeCommand implements Callable<Integer> {
         try {
             NodeSettings settings =
                     NodeSettingsReader.read(SettingSources.ofProcess(Optional.ofNullable(config), sets));
-            if (settings.role() == NodeSettings.Role.EDGE) {
-                System.err.println("weir: weir.node.role: rate limits do not support edge nodes yet (expected core)");
-                return CALLED_WRONGLY;
-            }
             if (formCluster && settings.role() == NodeSettings.Role.EDGE) {
                 System.err.println(
                         "weir: --form-cluster: an edge node cannot form a cluster (expected weir.node.role = core)");

@@ -307,9 +307,11 @@ public final class ProcessCluster implements AutoCloseable {
     }
 
     public HttpResponse<String> send(int node, String method, String path, String yaml) {
-        return send(authorized(node, path)
-                .header("Content-Type", "application/yaml")
-                .method(method, BodyPublishers.ofString(yaml)));
+        return send(node, method, path, "application/yaml", yaml);
+    }
+
+    public HttpResponse<String> send(int node, String method, String path, String type, String body) {
+        return send(authorized(node, path).header("Content-Type", type).method(method, BodyPublishers.ofString(body)));
     }
 
     /** Posts JSON to the admin API as whoever has this token. */
