@@ -1,5 +1,6 @@
 package io.weir.node.limits;
 
+import java.util.stream.Collectors;
 import io.weir.node.cluster.Members;
 import io.weir.node.cluster.Periodic;
 import io.weir.node.limits.LimitAgentCommand.Own;
@@ -194,17 +195,18 @@ final class LimitAgent {
     private void setMembers() {
         Members view = Members.of(system);
         outbox.members(view);
+        // Only the side with the majority downs a member. Elsewhere, a firewall may be the cause.
+        Set<String> serving = Members.ids(view.serving());
+        Set<String> ended = view.ended().stream().filter(member -> !serving.contains(member)).collect(Collectors.toSet());
         node.members(
                 new LimitMembers(
                         Members.ids(view.all()),
                         Members.ids(view.joined()),
-                        Members.ids(view.serving()),
-                        Members.ids(view.edges()),
+                        serving, Members.ids(view.edges()),
                         Members.ids(view.all().stream()
                                 .filter(member -> !member.hasRole(Members.QUIET_ROLE))
                                 .toList()),
-                        Set.of(),
-                        view.isDeparting()),
+                        ended, view.isDeparting()),
                 now);
     }
 
