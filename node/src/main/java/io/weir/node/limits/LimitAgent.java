@@ -1,6 +1,5 @@
 package io.weir.node.limits;
 
-import java.util.stream.Collectors;
 import io.weir.node.cluster.Members;
 import io.weir.node.cluster.Periodic;
 import io.weir.node.limits.LimitAgentCommand.Own;
@@ -22,6 +21,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
@@ -197,16 +197,20 @@ final class LimitAgent {
         outbox.members(view);
         // Only the side with the majority downs a member. Elsewhere, a firewall may be the cause.
         Set<String> serving = Members.ids(view.serving());
-        Set<String> ended = view.ended().stream().filter(member -> !serving.contains(member)).collect(Collectors.toSet());
+        Set<String> ended = view.ended().stream()
+                .filter(member -> !serving.contains(member))
+                .collect(Collectors.toSet());
         node.members(
                 new LimitMembers(
                         Members.ids(view.all()),
                         Members.ids(view.joined()),
-                        serving, Members.ids(view.edges()),
+                        serving,
+                        Members.ids(view.edges()),
                         Members.ids(view.all().stream()
                                 .filter(member -> !member.hasRole(Members.QUIET_ROLE))
                                 .toList()),
-                        ended, view.isDeparting()),
+                        ended,
+                        view.isDeparting()),
                 now);
     }
 

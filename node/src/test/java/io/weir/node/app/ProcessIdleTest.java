@@ -56,12 +56,12 @@ class ProcessIdleTest {
             entry("CallMessage.Call", 2),
             entry("CallMessage.Part", 2),
             // Liveness of the nodes
-entry("pause-detector", 400),
-entry("overload", 200),
-entry("edge-heartbeat", 50),
-entry("edge-nodes", 50),
-entry("edge-entries", 20),
-entry("edge-values", 20),
+            entry("pause-detector", 400),
+            entry("overload", 200),
+            entry("edge-heartbeat", 50),
+            entry("edge-nodes", 50),
+            entry("edge-entries", 20),
+            entry("edge-values", 20),
             // At most every 30 s, or once after the traffic
             entry("vault", 1),
             entry("ticket-keys", 1),
