@@ -36,6 +36,13 @@ public final class GossipBursts implements Extension {
 
     /** Named in {@code pekko.conf}. */
     public static final class Id extends ExtensionId<GossipBursts> {
+        private static final Id INSTANCE = new Id();
+
+        /** Pekko calls it, and skips an extension that lacks it. */
+        public static Id getInstance() {
+            return INSTANCE;
+        }
+
         @Override
         public GossipBursts createExtension(ActorSystem<?> system) {
             return new GossipBursts(system);

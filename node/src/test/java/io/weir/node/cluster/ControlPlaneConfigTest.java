@@ -7,6 +7,7 @@ import io.weir.config.formation.ControlPlaneConfig;
 import io.weir.config.formation.NodeSettings.Profile;
 import io.weir.config.formation.NodeSettingsReader;
 import io.weir.config.formation.NodeSettingsReader.SettingSources;
+import io.weir.node.membership.GossipBursts;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -84,6 +85,16 @@ class ControlPlaneConfigTest {
         assertThat(compression.getString("actor-refs.max"))
                 .as("messages to a node that has started again get lost with it")
                 .isEqualTo("off");
+    }
+
+    @Test
+    void loadsTheExtensionThatSpeedsUpGossip() throws Exception {
+        ActorSystem<Void> system = LoneMember.start(data.toString());
+        try {
+            assertThat(system.hasExtension(GossipBursts.Id.getInstance())).isTrue();
+        } finally {
+            stop(system);
+        }
     }
 
     private Config config(Profile profile) throws Exception {
