@@ -83,7 +83,7 @@ public final class ClusterMembers implements ClusterView {
         return Members.of(system).isUp();
     }
 
-    /** Logs members that join, leave or become unreachable, and this node's isolation. One thread at a time. */
+    /** Logs members that join, leave or become unreachable, and this node's isolation. Thread-safe. */
     public static final class MembersLog {
         private final String self;
         private final ClusterView cluster;
@@ -108,7 +108,7 @@ public final class ClusterMembers implements ClusterView {
         }
 
         /** Logs the changes since the last call. */
-        public void update() {
+        public synchronized void update() {
             if (!cluster.up()) {
                 return; // this node is leaving; the others have not changed
             }
@@ -146,7 +146,8 @@ public final class ClusterMembers implements ClusterView {
         }
 
         private void gone(ClusterView.Node member) {
-            if (member.reachable()) {
+            if (member.status().equals("exiting")
+                    || member.reachable() && !member.status().equals("down")) {
                 info.accept(describe(member) + " has left the cluster");
             } else {
                 warn.accept(describe(member) + " has been removed from the cluster, because it could not be reached");

@@ -12,7 +12,6 @@ import io.weir.node.cluster.ClusterView;
 import io.weir.node.cluster.DurableDataAge;
 import io.weir.node.cluster.EdgeRoster;
 import io.weir.node.cluster.Members;
-import io.weir.node.cluster.Periodic;
 import io.weir.node.cluster.ReplicatedValue;
 import io.weir.node.membership.DnsDiscovery.DnsNames;
 import java.io.IOException;
@@ -58,8 +57,6 @@ public final class Membership {
 
     /** Time beyond the drain grace period for closing listeners, handing over shards and leaving. */
     private static final Duration LEAVE_TIMEOUT = Duration.ofSeconds(30);
-
-    private static final Duration LOOK = Duration.ofSeconds(1);
 
     /** Nodes of release 0.2.0 take a member without these roles for 0.1.0, and withhold features from the whole cluster. */
     public static final List<String> CAPABILITIES = List.of(
@@ -130,10 +127,8 @@ public final class Membership {
         EndedProcesses.watch(system);
         MembersLog log =
                 new MembersLog(settings.name(), membership.members, membership.members.lost, LOG::info, LOG::warn);
-        Members.onChange(system, Periodic.onDemand(system, "membership-log", LOOK, () -> {
-            log.update();
-            return false;
-        })::wake);
+        // At once: a member whose process has ended is unreachable for less than a second before it is removed.
+        Members.onChange(system, log::update);
         return membership;
     }
 
