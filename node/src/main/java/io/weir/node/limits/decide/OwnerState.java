@@ -332,15 +332,16 @@ public final class OwnerState {
     }
 
     /**
-     * A new owner may underestimate its tokens, and requests have queued up while it started. More than one second's
+     * A new owner may underestimate its tokens, and requests have queued up while it started. The same holds for one that
+     * has reserved most of the bucket for silent members, as after a stall of its own. More than one second's
      * worth at the limit is still excessive.
      */
     private boolean mayBeEmptyByCaution(Ask ask, long pauseNanos, long nowNanos) {
         LimitSpec limit = ask.key().limit();
         boolean isFirst = incarnation == 1;
         boolean isWorthWaiting = limit.ratePerSecond() * LimitCell.MAX_WAIT_NANOS >= 1e9;
-        return nowNanos - grantsSince < (isFirst ? FIRST_WARM_UP_NANOS : WARM_UP_NANOS)
-                && (isWorthWaiting || !isFirst)
+        boolean isNew = nowNanos - grantsSince < (isFirst ? FIRST_WARM_UP_NANOS : WARM_UP_NANOS) && (isWorthWaiting || !isFirst);
+        return (isNew || timeline(ask.key()).wasMostlyDeducted(ask.key(), nowNanos - times.fence()))
                 && (!limit.isSlow() || pauseNanos <= LimitCell.MAX_WAIT_NANOS)
                 && ask.waiting() > 0
                 && ask.waiting() <= limit.burst() + limit.ratePerSecond();

@@ -73,6 +73,16 @@ final class SilenceTimeline {
         return !segments.get(segments.size() - 1).silent().isEmpty();
     }
 
+    /** Whether more than half of a bucket's rate was reserved for silent members at some time since then. */
+    boolean wasMostlyDeducted(BucketKey key, long sinceNanos) {
+        for (int index = indexOf(sinceNanos); index < segments.size(); index++) {
+            if (deducted(index, key) > 0.5) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     boolean isLong() {
         return segments.size() > MAX;
     }
