@@ -48,6 +48,9 @@ public final class EdgeLink {
     /** A search asks with each heartbeat at first, and then with every fifth. */
     private static final int EAGER_SEARCHES = 60;
 
+    /** The same before the first home. Many edge nodes that start together must not keep the core nodes from forming a cluster. */
+    private static final int FIRST_EAGER_SEARCHES = 2;
+
     private final ActorSystem<?> system;
     private final ActorRef<Runnable> actor;
     private final Supplier<CompletionStage<List<Address>>> seeds;
@@ -118,7 +121,8 @@ public final class EdgeLink {
             isolate();
         }
         if (chosen == null || now - chosenNanos > SEARCH_NANOS) {
-            if (searches < EAGER_SEARCHES || searches % 5 == 0) {
+            if (searches < (Members.of(system).cores().isEmpty() ? FIRST_EAGER_SEARCHES : EAGER_SEARCHES)
+                    || searches % 5 == 0) {
                 search();
             }
             searches++;

@@ -340,7 +340,8 @@ public final class OwnerState {
         LimitSpec limit = ask.key().limit();
         boolean isFirst = incarnation == 1;
         boolean isWorthWaiting = limit.ratePerSecond() * LimitCell.MAX_WAIT_NANOS >= 1e9;
-        boolean isNew = nowNanos - grantsSince < (isFirst ? FIRST_WARM_UP_NANOS : WARM_UP_NANOS) && (isWorthWaiting || !isFirst);
+        boolean isNew = nowNanos - grantsSince < (isFirst ? FIRST_WARM_UP_NANOS : WARM_UP_NANOS)
+                && (isWorthWaiting || !isFirst);
         return (isNew || timeline(ask.key()).wasMostlyDeducted(ask.key(), nowNanos - times.fence()))
                 && (!limit.isSlow() || pauseNanos <= LimitCell.MAX_WAIT_NANOS)
                 && ask.waiting() > 0

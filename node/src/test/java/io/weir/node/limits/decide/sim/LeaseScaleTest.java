@@ -121,6 +121,21 @@ final class LeaseScaleTest {
     }
 
     @Test
+    void anOwnerThatHasStalledDeniesNobodyFarBelowTheLimit() {
+        for (long seed = 0; seed < Scale.of(20, 200); seed++) {
+            Run run = new Run(seed, 0);
+            run.pass(6 * SECOND);
+            run.requestOnAll();
+            run.pass(SECOND);
+            SimNode owner = Objects.requireNonNull(run.world.placement().ownerOr(null));
+            owner.pause(2 * SECOND);
+            run.world.scheduler().after(MS, owner, () -> owner.request(KEY));
+            run.pass(4 * SECOND);
+            assertThat(List.of(run.admitted, run.denied)).as("seed %d", seed).containsExactly(4, 0);
+        }
+    }
+
+    @Test
     void afterARestANodeThatIsCutOffServesItsShare() {
         Run run = new Run(1, 1);
         run.pass(20 * SECOND);
