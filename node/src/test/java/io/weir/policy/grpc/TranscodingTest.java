@@ -328,9 +328,11 @@ final class TranscodingTest {
                 TestGateway patient = TestGateway.start(document("", late.address()));
                 WireClient client = patient.client()) {
             String start = "GET /v1/books/a HTTP/1.1\r\nHost: a\r\ngrpc-timeout: ";
-            WireMessage response = client.send(start + "80m\r\n\r\n").answer();
+            // Long enough for the call to reach the backend on a busy machine.
+            WireMessage response = client.send(start + "2S\r\n\r\n").answer();
             assertThat(response.status()).isEqualTo(504);
             assertThat(type(response)).isEqualTo("application/problem+json");
+            Await.until(() -> "the call has arrived", () -> !silent.requests().isEmpty());
             assertThat(silent.request().fields().get("grpc-timeout")).matches("[0-9]+[mun]");
             Await.until(() -> "the call is given up", () -> !silent.resets().isEmpty());
             response = client.send(start + "soon\r\n\r\n").answer();
