@@ -74,7 +74,7 @@ final class EdgeEntries {
                         system.address().toString(), look, copies.digest(), byShard ? copies.digests() : null));
         int asked = look;
         if (timeout.compareTo(Home.REPAIR) < 0) {
-            retry = later(timeout, () -> {
+            retry = SystemActors.later(system, actor, timeout, () -> {
                 if (look == asked) {
                     request(byShard, timeout.multipliedBy(2));
                 }
@@ -102,7 +102,7 @@ final class EdgeEntries {
                 syncUnlessUnderWay();
             }
         } else if (message instanceof EntryMessage.Await await && !copies.await(await)) {
-            later(PUSH_TIMEOUT, () -> {
+            SystemActors.later(system, actor, PUSH_TIMEOUT, () -> {
                 if (!copies.has(await)) {
                     syncUnlessUnderWay();
                 }
@@ -114,9 +114,5 @@ final class EdgeEntries {
         if (!syncing) {
             sync();
         }
-    }
-
-    private Cancellable later(Duration delay, Runnable task) {
-        return system.scheduler().scheduleOnce(delay, () -> actor.tell(task), system.executionContext());
     }
 }

@@ -245,7 +245,7 @@ public final class EdgeRoster implements Extension {
         }
         if (!sending && !entries.isEmpty()) {
             sending = true;
-            later(SEND_DELAY, () -> {
+            SystemActors.later(system, actor, SEND_DELAY, () -> {
                 sending = false;
                 updateView();
             });
@@ -300,7 +300,7 @@ public final class EdgeRoster implements Extension {
     private void scheduleTick() {
         ticking = true;
         long due = System.nanoTime() + TICK.toNanos();
-        later(PeriodicWork.register("edge-nodes", TICK), () -> tick(due));
+        SystemActors.later(system, actor, PeriodicWork.register("edge-nodes", TICK), () -> tick(due));
     }
 
     private void tick(long dueNanos) {
@@ -348,10 +348,6 @@ public final class EdgeRoster implements Extension {
             }
             return next == null ? map.remove(self, seen.key()) : map.put(self, seen.key(), next.text());
         });
-    }
-
-    private void later(Duration delay, Runnable task) {
-        system.scheduler().scheduleOnce(delay, () -> actor.tell(task), system.executionContext());
     }
 
     private String self() {

@@ -236,7 +236,7 @@ final class EntriesSubscriber {
             }
         }
         int current = attempt;
-        later(timeout, () -> {
+        SystemActors.later(system, actor, timeout, () -> {
             if (attempt != current) {
                 return;
             }
@@ -283,10 +283,6 @@ final class EntriesSubscriber {
         return timeout.compareTo(LAST_RETRY) < 0 ? timeout.multipliedBy(2) : timeout;
     }
 
-    private void later(Duration delay, Runnable task) {
-        system.scheduler().scheduleOnce(delay, () -> actor.tell(task), system.executionContext());
-    }
-
     /** Reads some shards. Reads from a majority end when contact is lost, since their results may be stale. */
     private final class Reads {
         private final Deque<Integer> unread;
@@ -322,7 +318,7 @@ final class EntriesSubscriber {
             replica.read(shards.key(shard), quorum, READ_TIMEOUT)
                     .whenComplete((found, failure) -> actor.tell(() -> {
                         if (found == null || found.outcome() != Outcome.CONFIRMED) {
-                            later(retry, () -> read(shard, longer(retry)));
+                            SystemActors.later(system, actor, retry, () -> read(shard, longer(retry)));
                             return;
                         }
                         found.value().ifPresent(value -> hold(shard, value));

@@ -140,10 +140,6 @@ public final class Members {
         return ended;
     }
 
-    public boolean hasEnded(Member member) {
-        return ended.contains(id(member));
-    }
-
     public boolean isReachable(Member member) {
         return !unreachable.contains(member);
     }

@@ -1,8 +1,10 @@
 package io.weir.node.cluster;
 
+import java.time.Duration;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.pekko.actor.Address;
+import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorRefResolver;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -19,6 +21,11 @@ public final class SystemActors {
     /** The actor of that name on the node at {@code node}; messages to one that does not exist are dropped there. */
     public static <T> ActorRef<T> on(ActorSystem<?> system, Address node, String name) {
         return ActorRefResolver.get(system).resolveActorRef(path(node, name));
+    }
+
+    /** Runs a task in an actor of {@link #tasks}, once the delay has passed. */
+    public static Cancellable later(ActorSystem<?> system, ActorRef<Runnable> actor, Duration delay, Runnable task) {
+        return system.scheduler().scheduleOnce(delay, () -> actor.tell(task), system.executionContext());
     }
 
     public static String path(Address node, String name) {

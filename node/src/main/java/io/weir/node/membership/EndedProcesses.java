@@ -106,12 +106,12 @@ final class EndedProcesses {
         if (isActiveCore(member)) {
             reportUnreachable(member.address());
             LOG.info("the process of {} has ended", Members.name(member));
-            later(SETTLE, () -> {
+            SystemActors.later(system, actor, SETTLE, () -> {
                 settled.add(member);
                 down();
             });
         }
-        later(REMEMBER, () -> forget(member));
+        SystemActors.later(system, actor, REMEMBER, () -> forget(member));
     }
 
     private synchronized void forget(Member member) {
@@ -171,10 +171,6 @@ final class EndedProcesses {
                                 .count()
                         * 2
                 > cores;
-    }
-
-    private void later(Duration delay, Runnable task) {
-        system.scheduler().scheduleOnce(delay, () -> actor.tell(task), system.executionContext());
     }
 
     /** Pekko's failure detector, which can also be told that the process has ended. Named in {@code pekko.conf}. Thread-safe. */

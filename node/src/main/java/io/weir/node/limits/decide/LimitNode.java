@@ -11,7 +11,6 @@ import io.weir.node.limits.decide.MemberMessage.Pings;
 import io.weir.node.limits.decide.MemberMessage.Pongs;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -188,23 +187,25 @@ public final class LimitNode {
         }
         List<Integer> refused = new ArrayList<>();
         List<Pong> reports = new ArrayList<>();
-        for (Claimed one : claim == null || fenced ? List.<Claimed>of() : claim.partitions()) {
-            Ping ping = new Ping(
-                    one.partition(),
-                    one.incarnation(),
-                    false,
-                    one.report(),
-                    received.pingSent(),
-                    received.echo(),
-                    received.lagNanos(),
-                    Objects.requireNonNull(claim).members());
-            Optional<Pong> pong = leases.ping(ping, received.rest(), nowNanos);
-            if (pong.isEmpty()) {
-                refused.add(one.partition());
-            } else if (one.report()) {
-                reports.add(pong.get());
+        if (claim != null && !fenced) {
+            for (Claimed one : claim.partitions()) {
+                Ping ping = new Ping(
+                        one.partition(),
+                        one.incarnation(),
+                        false,
+                        one.report(),
+                        received.pingSent(),
+                        received.echo(),
+                        received.lagNanos(),
+                        claim.members());
+                Optional<Pong> pong = leases.ping(ping, received.rest(), nowNanos);
+                if (pong.isEmpty()) {
+                    refused.add(one.partition());
+                } else if (one.report()) {
+                    reports.add(pong.get());
+                }
+                watching |= !received.rest();
             }
-            watching |= !received.rest();
         }
         network.send(
                 member,
