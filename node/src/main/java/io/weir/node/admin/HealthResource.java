@@ -130,6 +130,9 @@ final class HealthResource {
         // An isolated node cannot synchronize, so it serves with the revocations and tokens it has.
         if (!opened.caughtUp().getAsBoolean() && !opened.cluster().isolated()) {
             missing.add("the cluster's revocations");
+        } else if (opened.tokenFreshness().isStale(System.nanoTime())) {
+            String failure = opened.config().failure();
+            missing.add(failure.isEmpty() ? "the changes since this node was away" : failure);
         }
         if (!opened.node().listening().getAsBoolean()) {
             missing.add("listeners");

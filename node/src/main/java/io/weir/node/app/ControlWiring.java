@@ -17,6 +17,8 @@ import io.weir.node.cache.CacheWiring;
 import io.weir.node.certificates.CertificateService;
 import io.weir.node.certificates.CertificateWiring;
 import io.weir.node.cluster.ClusterCalls;
+import io.weir.node.cluster.EdgeLink;
+import io.weir.node.cluster.EdgeRoster;
 import io.weir.node.cluster.SentMessages;
 import io.weir.node.configuration.ConfigControl;
 import io.weir.node.dataplane.DataPlane;
@@ -130,6 +132,9 @@ final class ControlWiring {
         ConfigControl config = ConfigControl.start(
                 system, settings.name(), settings.dataDir(), alerts.checkingReceivers(stager), document);
         config.watch(calls, usage);
+        if (settings.role() == NodeSettings.Role.CORE) {
+            EdgeRoster.announce(system, () -> config.live().revision());
+        }
         config.watchStartFile(settings);
         membership.watch(new PauseDetector(
                 snapshots.freshness(),
@@ -222,6 +227,9 @@ final class ControlWiring {
         /** Number of the absence for which confirmation is in progress. */
         private volatile int asked = NONE;
 
+        /** The last reply of the writer named a newer revision. */
+        private volatile boolean outdated;
+
         ClusterResync(ConfigControl config) {
             this.config = config;
         }
@@ -244,7 +252,10 @@ final class ControlWiring {
                 asked = now;
                 membership
                         .reachesMajority()
-                        .thenCombine(config.isCurrent(), Boolean::logicalAnd)
+                        .thenCombine(config.isCurrent(), (majority, current) -> {
+                            current.ifPresent(known -> outdated = !known);
+                            return majority && current.orElse(false);
+                        })
                         .thenAccept(current -> {
                             if (current) {
                                 confirmed = now;
@@ -259,6 +270,11 @@ final class ControlWiring {
         @Override
         public boolean areEntriesSynced() {
             return revocations.caughtUp() && cache.purges().caughtUp() && tokens.caughtUp() && maintenance.caughtUp();
+        }
+
+        @Override
+        public boolean isBehind() {
+            return outdated || EdgeLink.isBehind(system, config.live().revision());
         }
 
         @Override

@@ -89,8 +89,10 @@ final class EdgeEntries {
             if (synced.complete()) {
                 retry.cancel();
                 syncing = false;
+                home.differing.remove(this);
                 catchUp.end(begun);
             } else {
+                home.differing.add(this);
                 request(true, FIRST_RETRY);
             }
         } else if (message instanceof EntryMessage.Push push && home.is(push.core())) {

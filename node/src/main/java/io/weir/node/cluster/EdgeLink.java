@@ -43,6 +43,9 @@ public final class EdgeLink {
     private static final long SEARCH_NANOS = Duration.ofMillis(1500).toNanos();
 
     private static final long ISOLATED_NANOS = Duration.ofMillis(3500).toNanos();
+    /** Shorter than the silence after which changes no longer wait for an edge node. */
+    private static final long AWAY_NANOS = Duration.ofMillis(2500).toNanos();
+
     private static final Duration IDENTIFY_TIMEOUT = Duration.ofSeconds(5);
 
     /** A search asks with each heartbeat at first, and then with every fifth. */
@@ -100,6 +103,17 @@ public final class EdgeLink {
                     link.actor.tell(link::leave);
                     return link.left.completeOnTimeout(Done.getInstance(), 2, TimeUnit.SECONDS);
                 });
+    }
+
+    /** Sets what runs when this node has a home again after it may have been left out of changes. It must not block. */
+    public static void onReconnect(ActorSystem<?> system, Runnable listener) {
+        Home.get(system).onReconnect = listener;
+    }
+
+    /** Whether the home is known to have entries that this node lacks, or a later revision. False on a core node. */
+    public static boolean isBehind(ActorSystem<?> system, long revision) {
+        Home home = Home.get(system);
+        return !home.differing.isEmpty() || home.revision > revision;
     }
 
     private static Member withStatus(Member member, MemberStatus status) {
@@ -211,7 +225,9 @@ public final class EdgeLink {
 
     private void hold(Address core, EdgeMessage.View view) {
         chosenNanos = System.nanoTime();
+        boolean wasAway = home.address().isEmpty() || chosenNanos - viewNanos > AWAY_NANOS;
         viewNanos = chosenNanos;
+        home.revision = view.revision();
         List<EdgeMessage.Node> nodes = view.members();
         if (nodes == null && version != view.version()) {
             return; // the reply to a heartbeat from before the isolation
@@ -220,6 +236,9 @@ public final class EdgeLink {
         if (!home.is(view.core()) || registration != view.registration()) {
             registration = view.registration();
             home.set(Optional.of(core));
+            if (wasAway) {
+                home.onReconnect.run();
+            }
         }
         if (nodes != null) {
             version = view.version();

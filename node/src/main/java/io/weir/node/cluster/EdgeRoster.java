@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -78,6 +79,7 @@ public final class EdgeRoster implements Extension {
     private final Set<Member> probing = new HashSet<>();
     private Map<Member, Entry> entries = Map.of();
     private volatile Set<Address> own = Set.of();
+    private volatile LongSupplier revision = () -> 0;
     private List<EdgeMessage.Node> nodes = List.of();
     private @Nullable String leader;
     private long version;
@@ -126,6 +128,11 @@ public final class EdgeRoster implements Extension {
         SystemActors.receive(system, WIRE, actor, roster::onMessage);
         roster.replica.subscribe(KEY, all -> actor.tell(roster::reload));
         Members.onChange(system, () -> actor.tell(roster::membersChanged));
+    }
+
+    /** Sets the live revision, by which a returning edge node finds that it is behind. Core nodes only. */
+    public static void announce(ActorSystem<?> system, LongSupplier revision) {
+        system.registerExtension(ID).revision = revision;
     }
 
     /** The edge nodes whose home is this node. Any thread. */
@@ -283,7 +290,8 @@ public final class EdgeRoster implements Extension {
     private void sendView(Entry entry, boolean withMembers) {
         send(
                 entry.edge.address(),
-                new EdgeMessage.View(self(), entry.registration, version, withMembers ? nodes : null, leader));
+                new EdgeMessage.View(
+                        self(), entry.registration, version, withMembers ? nodes : null, leader, revision.getAsLong()));
     }
 
     private List<Entry> watched() {

@@ -3,6 +3,8 @@ package io.weir.node.cluster;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -20,6 +22,14 @@ final class Home implements Extension {
             return new Home();
         }
     };
+
+    /** The sets of entries that are known to differ from those of the home. */
+    final Set<EdgeEntries> differing = ConcurrentHashMap.newKeySet();
+
+    /** Of the configuration that the home runs. */
+    volatile long revision;
+
+    volatile Runnable onReconnect = () -> {};
 
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     private volatile Optional<Address> address = Optional.empty();

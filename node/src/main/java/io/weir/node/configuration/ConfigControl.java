@@ -315,16 +315,15 @@ public final class ConfigControl implements ConfigService {
         return asked.thenApply(ConfigWriterMessage.Revisions::byNode).exceptionally(error -> Map.of());
     }
 
-    /** Checks with the writer whether this node runs the cluster's live revision. */
-    public CompletionStage<Boolean> isCurrent() {
+    /** Checks with the writer whether this node runs the cluster's live revision. Empty if no writer knows that now. */
+    public CompletionStage<Optional<Boolean>> isCurrent() {
         CompletionStage<ConfigWriterMessage.Revisions> asked =
                 AskPattern.ask(writer, ConfigWriterMessage.ListRevisions::new, CONFIRM_WAIT, system.scheduler());
-        return asked.thenApply(known -> known.live() >= 0
-                        && liveState.live().revision()
-                                >= known.byNode().values().stream()
-                                        .mapToLong(Long::longValue)
-                                        .reduce(known.live(), Math::max))
-                .exceptionally(error -> false);
+        return asked.thenApply(
+                        known -> Optional.of(known.byNode().values().stream().reduce(known.live(), Math::max))
+                                .filter(newest -> known.live() >= 0)
+                                .map(newest -> liveState.live().revision() >= newest))
+                .exceptionally(error -> Optional.empty());
     }
 
     @Override

@@ -10,6 +10,7 @@ import io.weir.node.cluster.ClusterMembers;
 import io.weir.node.cluster.ClusterMembers.MembersLog;
 import io.weir.node.cluster.ClusterView;
 import io.weir.node.cluster.DurableDataAge;
+import io.weir.node.cluster.EdgeLink;
 import io.weir.node.cluster.EdgeRoster;
 import io.weir.node.cluster.Members;
 import io.weir.node.cluster.ReplicatedValue;
@@ -165,6 +166,7 @@ public final class Membership {
         Cluster cluster = Cluster.get(system);
         NodeSettings.Cluster wanted = settings.cluster();
         if (settings.role() == NodeSettings.Role.EDGE) {
+            EdgeLink.onReconnect(system, pauses::reconnected);
             EdgeMembership.join(system, settings, selfPort());
         } else if (settings.profile() == Profile.KUBERNETES) {
             String service = wanted.discoveryService().orElseThrow();

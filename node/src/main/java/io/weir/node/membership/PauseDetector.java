@@ -24,6 +24,9 @@ public final class PauseDetector {
     /** How long a request may be held. */
     private static final long MAX_HOLD_NANOS = Duration.ofMillis(4500).toNanos();
 
+    /** After a lost connection, requests wait this long for a comparison that has shown no difference so far. */
+    private static final long COMPARE_NANOS = Duration.ofSeconds(1).toNanos();
+
     private final StalenessGuard configuration;
     private final StalenessGuard credentials;
     private final StalenessGuard operators;
@@ -36,6 +39,9 @@ public final class PauseDetector {
     private long awayMillis;
     private boolean configurationSynced = true;
     private boolean entriesSynced = true;
+    /** The node catches up after a lost connection, and not after a pause. */
+    private boolean reconnected;
+
     /** Credentials were being rejected, and revocations from that period are not yet synchronized. */
     private boolean wasCutOff;
 
@@ -49,6 +55,9 @@ public final class PauseDetector {
 
         /** Whether all revocations, purges and tokens have been read since then. */
         boolean areEntriesSynced();
+
+        /** Whether this node is known to lack a change. */
+        boolean isBehind();
 
         /** Whether no majority can be reached. */
         boolean isIsolated();
@@ -85,6 +94,7 @@ public final class PauseDetector {
         if (begun && (passed > AWAY_NANOS || slept > AWAY_NANOS)) {
             wokeNanos = nowNanos;
             awayMillis = Math.max(passed, passed + slept) / 1_000_000;
+            reconnected = false;
             configurationSynced = false;
             entriesSynced = false;
             LOG.warn(
@@ -103,14 +113,29 @@ public final class PauseDetector {
         if (entriesSynced && !knew) {
             logReturn(alone, nowNanos);
         }
-        apply(configuration, configurationSynced, nowNanos);
-        apply(operators, entriesSynced, nowNanos);
+        // The core nodes may be busy with a failure of their own, which must not stop a node that has missed nothing.
+        boolean presumed = reconnected && nowNanos - wokeNanos > COMPARE_NANOS && !cluster.isBehind();
+        apply(configuration, configurationSynced || presumed, nowNanos);
+        apply(operators, entriesSynced || presumed, nowNanos);
         wasCutOff = alone && rejectsWhenIsolated || wasCutOff && !cluster.areEntriesSynced();
         if (alone && rejectsWhenIsolated) {
             credentials.timeOut(nowNanos); // requests would wait too long
         } else {
-            apply(credentials, entriesSynced && !wasCutOff, nowNanos);
+            apply(credentials, (entriesSynced || presumed) && !wasCutOff, nowNanos);
         }
+    }
+
+    /** An edge node has a home again, after so long that changes may have gone on without it. */
+    void reconnected(long nowNanos) {
+        // The wait after a pause is not shortened.
+        reconnected = reconnected || entriesSynced;
+        wokeNanos = nowNanos;
+        configurationSynced = false;
+        entriesSynced = false;
+        configuration.expire(nowNanos);
+        credentials.expire(nowNanos);
+        operators.expire(nowNanos);
+        cluster.wasAway();
     }
 
     boolean isCatchingUp() {
@@ -119,8 +144,9 @@ public final class PauseDetector {
 
     private void logReturn(boolean alone, long nowNanos) {
         LOG.info(
-                "{} ms after the pause, this node {}",
+                "{} ms after {}, this node {}",
                 (nowNanos - wokeNanos) / 1_000_000,
+                reconnected ? "reconnecting" : "the pause",
                 alone
                         ? "continues with its previous state, since it cannot reach a majority"
                         : "has caught up with the cluster");
@@ -136,6 +162,7 @@ public final class PauseDetector {
         if (known) {
             freshness.extend(nowNanos + AWAY_NANOS);
         } else {
+            freshness.expire(nowNanos);
             freshness.timeOut(nowNanos - MAX_HOLD_NANOS);
         }
     }

@@ -34,6 +34,14 @@ final class PauseTimer {
         detect();
     }
 
+    synchronized void reconnected() {
+        if (detector != null) {
+            detect();
+            detector.reconnected(System.nanoTime());
+            catchUp.wake();
+        }
+    }
+
     private void tick() {
         overload.tick(System.nanoTime());
         if (detect()) {

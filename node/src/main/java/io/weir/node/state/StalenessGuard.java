@@ -52,6 +52,11 @@ public final class StalenessGuard {
         release();
     }
 
+    /** Marks the state as stale from now on. */
+    public void expire(long nowNanos) {
+        until = nowNanos - 1;
+    }
+
     /** Times out the waiters that started before this time. */
     public void timeOut(long sinceNanos) {
         for (Waiting first = waiting.peek(); first != null; first = waiting.peek()) {

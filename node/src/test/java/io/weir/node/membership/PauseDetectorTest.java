@@ -19,6 +19,7 @@ final class PauseDetectorTest {
     private boolean configurationKnown;
     private boolean entriesKnown;
     private boolean isolated;
+    private boolean behind;
     private PauseDetector watch = watch(false);
 
     private PauseDetector watch(boolean refusesAlone) {
@@ -38,6 +39,11 @@ final class PauseDetectorTest {
             @Override
             public boolean areEntriesSynced() {
                 return entriesKnown;
+            }
+
+            @Override
+            public boolean isBehind() {
+                return behind;
             }
 
             @Override
@@ -154,6 +160,42 @@ final class PauseDetectorTest {
         entriesKnown = true;
         tick();
         assertThat(isStale(credentials)).isFalse();
+    }
+
+    @Test
+    void reconnectedNodeThatIsBehindServesOnlyWhenItHasCaughtUp() {
+        watch.reconnected(now());
+        assertThat(List.of(configuration, credentials, operators)).allMatch(this::isStale);
+        behind = true;
+        pass(10_000);
+        assertThat(List.of(configuration, credentials, operators)).allMatch(this::isStale);
+        configurationKnown = true;
+        entriesKnown = true;
+        tick();
+        assertThat(List.of(configuration, credentials, operators)).noneMatch(this::isStale);
+    }
+
+    @Test
+    void reconnectedNodeServesWithoutAReplyOfTheWriterUntilItFindsThatItIsBehind() {
+        watch.reconnected(now());
+        configuration.await(now(), Runnable::run, current -> goneOn.add("open"));
+        pass(900);
+        assertThat(goneOn).isEmpty();
+        pass(200);
+        assertThat(goneOn).containsExactly("open");
+        assertThat(List.of(configuration, credentials, operators)).noneMatch(this::isStale);
+        behind = true;
+        tick();
+        assertThat(List.of(configuration, credentials, operators)).allMatch(this::isStale);
+    }
+
+    @Test
+    void reconnectingDoesNotShortenTheWaitAfterAPause() {
+        nowMillis += 10_000;
+        tick();
+        watch.reconnected(now());
+        pass(3_000);
+        assertThat(isStale(configuration)).isTrue();
     }
 
     @Test

@@ -41,8 +41,15 @@ public sealed interface EdgeMessage extends ClusterMessage {
      *
      * @param registration changes whenever the recipient may have missed messages
      * @param members null if the recipient has this version
+     * @param revision of the configuration that the sender runs
      */
-    record View(String core, long registration, long version, @Nullable List<Node> members, @Nullable String leader)
+    record View(
+            String core,
+            long registration,
+            long version,
+            @Nullable List<Node> members,
+            @Nullable String leader,
+            long revision)
             implements EdgeMessage {}
 
     /** From the leader: the home of this registration is gone. */
