@@ -26,10 +26,16 @@ public final class JvmChild implements AutoCloseable {
      * @param log where its output goes
      */
     public static JvmChild start(String role, Path log, List<String> arguments) {
+        return start(List.of(), role, log, arguments);
+    }
+
+    /** @param wrapper a command that becomes the JVM, such as {@code nsenter} */
+    static JvmChild start(List<String> wrapper, String role, Path log, List<String> arguments) {
         // The archive is made for a node's flags. A demo passes it on to its nodes.
         String archive = role.equals("node") ? TestHome.ARCHIVE_FLAG : "-Dweir.archive=" + TestHome.ARCHIVE_FLAG;
         ProcessBuilder builder = TestHome.command(role, archive, arguments)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
+        builder.command().addAll(0, wrapper);
         try {
             return new JvmChild(builder.start(), log);
         } catch (IOException e) {

@@ -20,9 +20,13 @@ public final class KeepAliveClient implements AutoCloseable {
     private final InputStream in;
 
     public KeepAliveClient(int port) throws IOException {
+        this(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
+    }
+
+    public KeepAliveClient(InetSocketAddress address) throws IOException {
         socket.setTcpNoDelay(true);
         socket.setSoTimeout(TIMEOUT_MILLIS);
-        socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), TIMEOUT_MILLIS);
+        socket.connect(address, TIMEOUT_MILLIS);
         in = new BufferedInputStream(socket.getInputStream());
     }
 

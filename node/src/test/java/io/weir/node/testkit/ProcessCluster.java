@@ -28,6 +28,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Nodes as real processes on loopback, each with a data directory that survives its restarts. */
 public final class ProcessCluster implements AutoCloseable {
@@ -50,6 +51,7 @@ public final class ProcessCluster implements AutoCloseable {
     private final Map<Integer, String> releases = new ConcurrentHashMap<>();
     private final boolean tls;
     private final List<String> more;
+    private @Nullable Namespaces network;
 
     private ProcessCluster(Path folder, int size, boolean tls, String... more) {
         this.tls = tls;
@@ -92,6 +94,17 @@ public final class ProcessCluster implements AutoCloseable {
     /** The same, with mutual TLS between the nodes. */
     public static ProcessCluster startWithTls(Path folder, int size, String document) {
         return start(new ProcessCluster(folder, size, true), document);
+    }
+
+    /** The same, with each node on a host of its own. */
+    public static ProcessCluster startIn(Namespaces network, Path folder, String document, String... settings) {
+        ProcessCluster cluster = new ProcessCluster(folder, network.size(), true, settings);
+        cluster.network = network;
+        return start(cluster, document);
+    }
+
+    private String host(int node) {
+        return network == null ? "127.0.0.1" : Namespaces.host(node);
     }
 
     private static ProcessCluster start(ProcessCluster cluster, String document) {
@@ -157,7 +170,7 @@ public final class ProcessCluster implements AutoCloseable {
         List<String> arguments = new ArrayList<>(List.of("node"));
         String seeds = IntStream.range(0, clusterPorts.size())
                 .filter(seed -> !more.contains(seed + ":weir.node.role=edge"))
-                .mapToObj(seed -> "127.0.0.1:" + clusterPorts.get(seed))
+                .mapToObj(seed -> host(seed) + ":" + clusterPorts.get(seed))
                 .collect(Collectors.joining(","));
         List<String> settings = new ArrayList<>(List.of(
                 "weir.node.name=node-" + node,
@@ -165,6 +178,8 @@ public final class ProcessCluster implements AutoCloseable {
                 "weir.node.port-offset=" + node,
                 "weir.node.document=" + folder.resolve("weir.yaml"),
                 "weir.access-log.output=" + accessLog(node),
+                "weir.admin.address=" + host(node),
+                "weir.cluster.address=" + host(node),
                 "weir.admin.port=" + adminPorts.get(node),
                 "weir.admin.token-file=" + folder.resolve("admin-token"),
                 "weir.cluster.port=" + clusterPorts.get(node),
@@ -190,7 +205,7 @@ public final class ProcessCluster implements AutoCloseable {
         Path log = folder.resolve("node-" + node + ".log");
         String release = releases.get(node);
         return release == null
-                ? JvmChild.start("node", log, arguments)
+                ? JvmChild.start(network == null ? List.of() : network.enter(node), "node", log, arguments)
                 : JvmChild.startRelease(release, log, arguments);
     }
 
@@ -332,7 +347,7 @@ public final class ProcessCluster implements AutoCloseable {
     }
 
     public URI admin(int node, String path) {
-        return URI.create("http://127.0.0.1:" + adminPorts.get(node) + path);
+        return URI.create("http://" + host(node) + ":" + adminPorts.get(node) + path);
     }
 
     private HttpResponse<String> send(HttpRequest.Builder request) {

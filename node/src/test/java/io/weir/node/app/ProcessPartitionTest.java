@@ -1,0 +1,328 @@
+package io.weir.node.app;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.weir.node.testkit.Admissions;
+import io.weir.node.testkit.Answer;
+import io.weir.node.testkit.ClusterSlot;
+import io.weir.node.testkit.CountedLoad;
+import io.weir.node.testkit.Hashes;
+import io.weir.node.testkit.KeepAliveClient;
+import io.weir.node.testkit.Namespaces;
+import io.weir.node.testkit.ProcessCluster;
+import io.weir.policy.api.testkit.Await;
+import io.weir.policy.api.testkit.Scale;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.lang.management.ManagementFactory;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.http.HttpResponse;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.Set;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Three core nodes and two edge nodes, as real processes with TLS in network namespaces, while packets between them are delayed
+ * and lost. Clients exceed the limits on all nodes all the time, and the backend counts what is admitted.
+ */
+@ExtendWith(ClusterSlot.Alone.class)
+class ProcessPartitionTest {
+
+    @Test
+    void limitsHoldAndNodesCatchUp(@TempDir Path folder) throws Exception {
+        Optional<String> obstacle = Namespaces.obstacle();
+        assumeTrue(obstacle.isEmpty(), () -> "no network namespaces: " + obstacle.orElseThrow());
+        Optional<String> noDelay = Namespaces.obstacleToDelay();
+
+        Namespaces.run(Cases.class, folder.resolve("cases.log"), folder.toString(), "" + noDelay.isEmpty());
+
+        assumeTrue(noDelay.isEmpty(), () -> "only the case with delay; the others passed: " + noDelay.orElseThrow());
+    }
+
+    /** Runs in the namespace of the router. */
+    static final class Cases {
+        private static final int NODES = 5;
+        private static final int DEAF_CORE = 1;
+        private static final int REFUSING_CORE = 2;
+        private static final int EDGE = 3;
+        private static final int STOPPING_EDGE = 4;
+        private static final List<String> ZONES = List.of("a", "b", "c", "c", "a");
+
+        private static final int RATE = 40;
+        private static final int BURST = 20;
+        private static final long SECOND = 1_000_000_000L;
+
+        /** Until then the fallback shares of nodes that are cut off are within the limit. */
+        private static final long SHARES_RESERVED = 3 * SECOND;
+
+        /** Several keys, so that each core node is likely to own one. */
+        private static final List<String> EXACT = List.of("/deny/busy", "/deny/2", "/deny/3");
+
+        private static final List<String> SHARED = List.of("/share/busy", "/share/2", "/share/3");
+        private static final String LOST_KEY = "a-key-that-somebody-lost";
+        private static final String KEY = "a-key-of-somebody-else";
+        private static final ObjectMapper JSON = new ObjectMapper();
+        private static final String DOCUMENT =
+                """
+                weir: 1
+                listeners: [{ name: public, address: "0.0.0.0:@PORT@" }]
+                upstreams: [{ name: counter, endpoints: ["@BACKEND@"] }]
+                policies:
+                  - { name: deny, rate-limit: { key: "header:X-Client", rate: 40/s, burst: 20, on-owner-unavailable: deny } }
+                  - { name: share, rate-limit: { key: "header:X-Client", rate: 40/s, burst: 20 } }
+                  - { name: key, authenticate: { any-of: [{ api-key: { header: X-Api-Key } }] } }
+                routes:
+                  - { name: deny, match: { path: /deny/** }, policies: [deny], to: counter }
+                  - { name: share, match: { path: /share/** }, policies: [share], to: counter }
+                  - { name: key, match: { path: /key }, policies: [key], respond: { body: ok } }
+                  - { name: change, match: { path: /change }, respond: { body: "@CHANGE@" } }
+                consumers:
+                  - { name: loser, api-keys: [{ sha256: "@LOST@" }] }
+                  - { name: other, api-keys: [{ sha256: "@KEY@" }] }
+                """;
+
+        private final Namespaces network;
+        private final ProcessCluster cluster;
+        private final CountedLoad load;
+        private final long begun = System.nanoTime();
+
+        private Cases(Namespaces network, ProcessCluster cluster, CountedLoad load) {
+            this.network = network;
+            this.cluster = cluster;
+            this.load = load;
+        }
+
+        public static void main(String[] arguments) throws IOException {
+            Path folder = Path.of(arguments[0]);
+            try (Namespaces network = new Namespaces(NODES);
+                    CountedLoad load = new CountedLoad(InetAddress.getByName(Namespaces.ROUTER));
+                    ProcessCluster cluster =
+                            ProcessCluster.startIn(network, folder, document(load, "first"), settings())) {
+                try {
+                    new Cases(network, cluster, load).run(Boolean.parseBoolean(arguments[1]));
+                } catch (AssertionError | RuntimeException e) {
+                    IntStream.range(0, NODES)
+                            .forEach(node ->
+                                    System.out.println(cluster.node(node).output()));
+                    throw e;
+                }
+            }
+        }
+
+        private static String[] settings() {
+            return Stream.concat(
+                            IntStream.range(0, NODES).mapToObj(node -> node + ":weir.node.zone=" + ZONES.get(node)),
+                            Stream.of(
+                                    "weir.admin.allow-plaintext=true",
+                                    REFUSING_CORE + ":weir.isolated=refuse-credentials",
+                                    EDGE + ":weir.node.role=edge",
+                                    STOPPING_EDGE + ":weir.node.role=edge",
+                                    STOPPING_EDGE + ":weir.isolated=stop"))
+                    .toArray(String[]::new);
+        }
+
+        private static String document(CountedLoad load, String change) {
+            return DOCUMENT.replace("@BACKEND@", load.backend())
+                    .replace("@CHANGE@", change)
+                    .replace("@LOST@", Hashes.sha256(LOST_KEY))
+                    .replace("@KEY@", Hashes.sha256(KEY));
+        }
+
+        private void run(boolean delays) throws IOException {
+            for (int node = 0; node < NODES; node++) {
+                for (String path : paths()) {
+                    load.request(address(node), path, "X-Client: " + path + "\r\n", path.endsWith("busy") ? 20 : 70);
+                }
+            }
+            awaitUse("at the start");
+            if (delays) {
+                distantZones();
+            }
+            edgesCutOff();
+            coreCutOff();
+            // Last, because the nodes are then slower to remove a member for a while.
+            oneWayLoss();
+            EXACT.forEach(path -> assertWithin(path, begun, System.nanoTime(), 0));
+        }
+
+        private void distantZones() throws IOException {
+            network.delay((one, other) -> !ZONES.get(one).equals(ZONES.get(other)), Duration.ofMillis(20));
+            assertThat(change("far")).isEmpty();
+            for (int i = 0; i < 3 * NODES; i++) {
+                assertThat(get(i % NODES, "/share/rare", "X-Client: rare-" + i / 2 + "\r\nX-Sent: 0\r\n")
+                                .status())
+                        .as("far below its limit")
+                        .isEqualTo(200);
+            }
+            Await.sleep(Scale.of(0, 20_000));
+            awaitUse("with 40 ms between the zones");
+            network.heal();
+            SHARED.forEach(path -> assertWithin(path, begun, System.nanoTime(), 0));
+        }
+
+        /** Two core nodes on one side, and one on the other. */
+        private void coreCutOff() {
+            Queue<Answer> others = load.request(address(EDGE), "/key", key(KEY), 10);
+            long cut = cutOff(Set.of(REFUSING_CORE));
+            Await.until(
+                    () -> "it rejects credentials",
+                    () -> get(REFUSING_CORE, "/key", key(KEY)).body().contains("node-out-of-date"));
+            assertThat(get(REFUSING_CORE, "/change", "").status()).isEqualTo(200);
+            awaitMembers(NODES - 2);
+            assertThat(change("majority")).contains("node-2");
+            awaitUse("by the majority");
+            Await.sleep(Scale.of(0, 20_000));
+            network.heal();
+            awaitMembers(NODES - 1);
+            cluster.awaitReady(REFUSING_CORE);
+            assertThat(get(REFUSING_CORE, "/change", "").body()).isEqualTo("majority");
+            assertThat(others).as("of an edge node with the majority").allMatch(response -> response.status() == 200);
+            judgeShares(cut, 1);
+        }
+
+        private void edgesCutOff() {
+            Queue<Answer> changes = load.request(address(EDGE), "/change", "", 5);
+            Queue<Answer> revoked = load.request(address(EDGE), "/key", key(LOST_KEY), 5);
+            long cut = cutOff(Set.of(EDGE, STOPPING_EDGE));
+            String revocation = "{\"kind\":\"api-key\",\"value\":\"" + Hashes.sha256(LOST_KEY) + "\"}";
+            assertThat(missing(cluster.post(0, "/v1/revocations", revocation, cluster.token())))
+                    .containsExactly("node-3", "node-4");
+            assertThat(change("missed")).containsExactly("node-3", "node-4");
+            assertThat(cluster.node(STOPPING_EDGE).awaitEnd()).as("exit status").isEqualTo(3);
+            assertThat(cluster.readiness(EDGE)).contains("\"ready\":true", "\"isolated\":true");
+            assertThat(get(EDGE, "/change", "").body()).isNotEqualTo("missed");
+            Await.sleep(Scale.of(0, 20_000));
+
+            long healed = System.nanoTime();
+            network.heal();
+            Await.until(() -> "it is back", () -> cluster.readiness(EDGE).contains("\"isolated\":false"));
+            long back = System.nanoTime();
+            cluster.awaitReady(EDGE);
+            assertThat(get(EDGE, "/change", "").body()).isEqualTo("missed");
+            assertThat(get(EDGE, "/key", key(LOST_KEY)).status()).isEqualTo(401);
+            assertThat(changes)
+                    .noneMatch(response -> response.sentNanos() > back
+                            ? response.status() == 200 && !response.body().equals("missed")
+                            : response.receivedNanos() < healed && response.status() != 200);
+            assertThat(revoked).noneMatch(response -> response.sentNanos() > back && response.status() == 200);
+            awaitUse("after the edge nodes were cut off");
+            judgeShares(cut, 2);
+        }
+
+        /** A core node still sends, but receives nothing. In a long run that lasts until it is removed. */
+        private void oneWayLoss() {
+            long cut = System.nanoTime();
+            network.drop((from, to) -> to == DEAF_CORE);
+            Await.sleep(Scale.of(2_000, 25_000));
+            network.heal();
+            awaitMembers(NODES - 1);
+            cluster.awaitReady(DEAF_CORE);
+            awaitUse("after the loss in one direction");
+            judgeShares(cut, 1);
+        }
+
+        private long cutOff(Set<Integer> side) {
+            long cut = System.nanoTime();
+            network.drop((from, to) -> side.contains(from) != side.contains(to));
+            return cut;
+        }
+
+        /** In a lasting partition, each node without a majority may add its share. */
+        private void judgeShares(long cut, int isolated) {
+            for (String path : SHARED) {
+                assertWithin(path, cut - SECOND / 2, cut + SHARES_RESERVED, 0);
+                assertWithin(path, cut, System.nanoTime(), isolated / (NODES - 1.0));
+            }
+        }
+
+        private void assertWithin(String path, long from, long to, double extra) {
+            Admissions counted = load.counted(path, from, to);
+
+            assertThat(counted.worstExcess(RATE * (1 + extra), BURST * (1 + extra)))
+                    .as(() -> "excess of " + path + ", in each second " + counted.perSlot(from, to, SECOND))
+                    .isLessThanOrEqualTo(0);
+        }
+
+        /** A limit that admitted nothing would hold too. */
+        private void awaitUse(String when) {
+            long from = System.nanoTime();
+            Await.until(() -> "the limits are used " + when, () -> {
+                long now = System.nanoTime();
+                return paths().stream()
+                        .allMatch(path -> load.counted(path, Math.max(from, now - SECOND), now)
+                                        .count()
+                                >= RATE * 0.6);
+            });
+            System.out.printf(
+                    "%.1f s: the limits are used %s%n",
+                    ManagementFactory.getRuntimeMXBean().getUptime() / 1e3, when);
+        }
+
+        private static List<String> paths() {
+            return Stream.concat(EXACT.stream(), SHARED.stream()).toList();
+        }
+
+        private void awaitMembers(int count) {
+            Await.until(() -> count + " reachable members", () -> json(cluster.get(0, "/v1/cluster"))
+                    .path("members")
+                    .findValuesAsText("reachable")
+                    .equals(Collections.nCopies(count, "true")));
+        }
+
+        /** Repeats a change while the writer moves. Returns the nodes that are missing. */
+        private List<String> change(String body) {
+            List<HttpResponse<String>> responses = new ArrayList<>();
+            Await.until(() -> "the change: " + responses.get(0).body(), () -> {
+                responses.add(0, cluster.tryPut(0, document(load, body)));
+                return responses.get(0).statusCode() == 200;
+            });
+            return missing(responses.get(0));
+        }
+
+        private static List<String> missing(HttpResponse<String> response) {
+            return json(response.body())
+                    .path("missing")
+                    .valueStream()
+                    .map(JsonNode::asText)
+                    .toList();
+        }
+
+        private static String key(String key) {
+            return "X-Api-Key: " + key + "\r\n";
+        }
+
+        private InetSocketAddress address(int node) {
+            return new InetSocketAddress(Namespaces.host(node), cluster.dataPort(node));
+        }
+
+        private Answer get(int node, String path, String headers) {
+            try (KeepAliveClient client = new KeepAliveClient(address(node))) {
+                return client.get(path, headers);
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+
+        private static JsonNode json(String text) {
+            try {
+                return JSON.readTree(text);
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+    }
+}

@@ -1,0 +1,221 @@
+package io.weir.node.testkit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.weir.policy.api.testkit.Await;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.DatagramPacket;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiPredicate;
+
+/**
+ * Hosts in network namespaces, around a router that drops or delays the packets between them. The router is the namespace of a
+ * JVM that {@link #run} starts, so the network of the machine is never changed. That JVM always reaches all hosts.
+ */
+public final class Namespaces implements AutoCloseable {
+    /** The address of the router, for backends. */
+    public static final String ROUTER = "10.0.100.1";
+
+    private static final List<String> UNSHARE = List.of("unshare", "--map-root-user", "--net");
+    private static final Path OWN = Path.of("/proc/self/ns/net");
+    private static final String OUTSIDE = "weir.outer-namespace";
+
+    /** One process holds the namespace of each host. */
+    private final List<Process> hosts = new ArrayList<>();
+
+    private final List<String> rules = new ArrayList<>();
+    private final List<Runnable> closers = new ArrayList<>();
+
+    /** Why this machine cannot make the namespaces. */
+    public static Optional<String> obstacle() {
+        return failureInside("nsenter --net=/proc/self/ns/net true && ip link add name one type veth peer name two"
+                + " && ip rule add from 10.0.0.2 blackhole && echo 1 >/proc/sys/net/ipv4/ip_forward");
+    }
+
+    /** Why it cannot {@link #delay}. */
+    public static Optional<String> obstacleToDelay() {
+        return failureInside("socat -V >/dev/null && ip tuntap add mode tun name slow");
+    }
+
+    private static Optional<String> failureInside(String script) {
+        List<String> command = new ArrayList<>(UNSHARE);
+        command.addAll(List.of("sh", "-c", script));
+        return failure(command);
+    }
+
+    /** Runs a main class of the tests as the router, and fails with its output if it fails. */
+    public static void run(Class<?> main, Path log, String... arguments) throws IOException, InterruptedException {
+        List<String> command = new ArrayList<>(UNSHARE);
+        command.addAll(List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:+UseSerialGC",
+                TestHome.JIT_FLAG,
+                "-Dweir.long=" + Boolean.getBoolean("weir.long"),
+                "-D" + OUTSIDE + "=" + Files.readSymbolicLink(OWN),
+                main.getName()));
+        command.addAll(List.of(arguments));
+        ProcessBuilder builder = builder(command).redirectOutput(log.toFile());
+        builder.environment().put("CLASSPATH", System.getProperty("java.class.path"));
+        Process router = builder.start();
+        try {
+            assertThat(router.waitFor()).as(() -> read(log)).isZero();
+            System.out.print(read(log));
+        } finally {
+            router.descendants().forEach(ProcessHandle::destroyForcibly);
+            router.destroyForcibly();
+        }
+    }
+
+    /** Only in a JVM that {@link #run} has started. */
+    public Namespaces(int size) throws IOException {
+        String own = Files.readSymbolicLink(OWN).toString();
+        assertThat(System.getProperty(OUTSIDE, own)).as("the outer namespace").isNotEqualTo(own);
+        shell(
+                List.of(),
+                "cd /proc/sys/net/ipv4; echo 1 >ip_forward; echo 0 >conf/all/rp_filter;"
+                        + " echo 0 >conf/default/rp_filter; ip link set lo up; ip address add " + ROUTER + " dev lo");
+        for (int node = 0; node < size; node++) {
+            Process holder = builder(List.of("unshare", "--net", "sh", "-c", "echo; exec cat"))
+                    .start();
+            hosts.add(holder);
+            assertThat(holder.getInputStream().read())
+                    .as("the namespace exists")
+                    .isEqualTo('\n');
+            shell(
+                    List.of(),
+                    ("ip link add name host# type veth peer name eth0 netns " + holder.pid()
+                                    + "; ip address add 10.0.#.1/24 dev host#; ip link set host# up")
+                            .replace("#", "" + node));
+            shell(
+                    enter(node),
+                    ("ip link set lo up; ip address add 10.0.#.2/24 dev eth0; ip link set eth0 up;"
+                                    + " ip route add default via 10.0.#.1")
+                            .replace("#", "" + node));
+        }
+    }
+
+    public static String host(int node) {
+        return "10.0." + node + ".2";
+    }
+
+    int size() {
+        return hosts.size();
+    }
+
+    /** Put before a command to run it on a host. */
+    List<String> enter(int node) {
+        return List.of("nsenter", "--net=/proc/" + hosts.get(node).pid() + "/ns/net");
+    }
+
+    /** Drops the packets from one host to another without notice, until {@link #heal}. */
+    public void drop(BiPredicate<Integer, Integer> fromTo) {
+        add(fromTo, "priority 1 blackhole");
+    }
+
+    /** Holds back the packets from one host to another, until {@link #heal}. Not every kernel has netem, so a relay does it. Call once. */
+    public void delay(BiPredicate<Integer, Integer> fromTo, Duration delay) throws IOException {
+        DatagramSocket relay = new DatagramSocket(0, InetAddress.getByName(ROUTER));
+        relay.setReceiveBufferSize(1 << 22);
+        ScheduledExecutorService threads = Executors.newScheduledThreadPool(2);
+        threads.execute(() -> echo(relay, threads, delay));
+        shell(
+                List.of(),
+                "ip tuntap add mode tun name slow; ip link set slow up; ip route add default dev slow table 100");
+        Process tunnel = builder(
+                        List.of("socat", "TUN,tun-name=slow,iff-no-pi", "UDP4:" + ROUTER + ":" + relay.getLocalPort()))
+                .start();
+        closers.addAll(List.of(tunnel::destroy, relay::close, threads::shutdownNow));
+        Await.until(() -> "the relay runs", () -> failure(List.of("sh", "-c", "ip link show slow | grep LOWER_UP"))
+                .isEmpty());
+        add(fromTo, "priority 2 table 100");
+    }
+
+    private static void echo(DatagramSocket relay, ScheduledExecutorService later, Duration delay) {
+        try {
+            while (true) {
+                DatagramPacket packet = new DatagramPacket(new byte[1500], 1500);
+                relay.receive(packet);
+                later.schedule(
+                        () -> {
+                            relay.send(packet);
+                            return packet;
+                        },
+                        delay.toNanos(),
+                        TimeUnit.NANOSECONDS);
+            }
+        } catch (IOException closed) {
+            // The end of the test.
+        }
+    }
+
+    private void add(BiPredicate<Integer, Integer> fromTo, String action) {
+        List<String> added = new ArrayList<>();
+        for (int from = 0; from < size(); from++) {
+            for (int to = 0; to < size(); to++) {
+                if (from != to && fromTo.test(from, to)) {
+                    added.add("iif host" + from + " to " + host(to) + " " + action);
+                }
+            }
+        }
+        rules.addAll(added);
+        change("add", added);
+    }
+
+    public void heal() {
+        change("delete", rules);
+        rules.clear();
+    }
+
+    /** One process changes all rules, so that they take effect together. */
+    private static void change(String verb, List<String> rules) {
+        shell(List.of(), "printf 'rule " + verb + " %s\\n' '" + String.join("' '", rules) + "' | ip -batch -");
+    }
+
+    private static void shell(List<String> wrapper, String script) {
+        List<String> command = new ArrayList<>(wrapper);
+        command.addAll(List.of("sh", "-ec", script));
+        assertThat(failure(command)).as(script).isEmpty();
+    }
+
+    private static Optional<String> failure(List<String> command) {
+        try {
+            Process process = builder(command).start();
+            String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+            return process.onExit().join().exitValue() == 0 ? Optional.empty() : Optional.of(output.strip());
+        } catch (IOException e) {
+            return Optional.of(e.toString());
+        }
+    }
+
+    private static ProcessBuilder builder(List<String> command) {
+        ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
+        builder.environment().merge("PATH", ":/usr/sbin:/sbin", String::concat);
+        return builder;
+    }
+
+    private static String read(Path log) {
+        try {
+            return Files.readString(log);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    @Override
+    public void close() {
+        closers.forEach(Runnable::run);
+        hosts.forEach(Process::destroy);
+    }
+}
