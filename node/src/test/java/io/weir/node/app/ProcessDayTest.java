@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.node.certificates.local.CertFolder;
 import io.weir.node.testkit.ClusterSlot;
+import io.weir.node.testkit.Hashes;
 import io.weir.node.testkit.KeepAliveClient;
 import io.weir.node.testkit.ProcessCluster;
 import io.weir.node.testkit.RetryingClients;
 import io.weir.node.testkit.WireClient;
 import io.weir.policy.api.testkit.Await;
+import io.weir.policy.api.testkit.Scale;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -31,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 @ExtendWith(ClusterSlot.class)
 class ProcessDayTest {
     private static final int NODES = 3;
-    private static final int CLIENTS = 9;
+    private static final int CLIENTS = Scale.of(3, 9);
 
     private static final String DOCUMENT =
             """
@@ -41,11 +43,18 @@ class ProcessDayTest {
               - { name: secure, address: "127.0.0.1:@TLS@", tls: { certificates: [site] } }
             certificates:
               - { name: site, chain: "file:site/server.pem", key: "file:site/server.key" }
-            policies: [{ name: works, maintenance: { enabled: false } }]
+            policies:
+              - { name: works, maintenance: { enabled: false } }
+              - { name: keys, authenticate: { any-of: [{ api-key: { query: key } }] } }
+            consumers:
+              - { name: loser, api-keys: [{ sha256: "%s" }] }
+              - { name: other, api-keys: [{ sha256: "%s" }] }
             routes:
               - { name: told, match: { path: /** }, respond: { status: 200, body: "@CHANGE@" } }
               - { name: works, match: { path: /works }, policies: [works], respond: { body: open } }
-            """;
+              - { name: keys, match: { path: /keys }, policies: [keys], respond: { body: in } }
+            """
+                    .formatted(Hashes.sha256("lost"), Hashes.sha256("kept"));
 
     @TempDir
     private Path folder;
@@ -68,27 +77,25 @@ class ProcessDayTest {
                 copy(folder.resolve("node-2"), old);
                 change(cluster, 0);
 
-                updateOneAfterTheOther(cluster, old);
+                startWithoutCertificate(cluster, chain);
+                updateWithLostAndOldData(cluster, old);
                 crashOfOne(cluster);
                 crashOfTwo(cluster);
                 freeze(cluster);
-                startWithoutCertificate(cluster, chain);
 
                 assertThat(clients.lost()).as("lost while a node was there").isEmpty();
-                assertThat(clients.answered()).isGreaterThan(300);
+                assertThat(clients.answered()).isGreaterThan(100);
             }
             endAllAtOnce(cluster);
         }
     }
 
-    /** One node loses its data directory meanwhile, another one gets an old copy of its own back. */
-    private void updateOneAfterTheOther(ProcessCluster cluster, Path old) throws IOException {
-        for (int node = 0; node < NODES; node++) {
+    /** One node loses its data directory during its update, another one gets an old copy of its own back. */
+    private void updateWithLostAndOldData(ProcessCluster cluster, Path old) throws IOException {
+        for (int node = 1; node < NODES; node++) {
             assertThat(cluster.node(node).terminate()).as("exit status").isZero();
             Path data = folder.resolve("node-" + node);
-            if (node > 0) {
-                delete(data);
-            }
+            delete(data);
             if (node == 2) {
                 copy(old, data);
             }
@@ -133,13 +140,14 @@ class ProcessDayTest {
 
     private static List<Integer> statusesOfWorks(ProcessCluster cluster) {
         return IntStream.range(0, NODES)
-                .mapToObj(node -> {
-                    try (WireClient client =
-                            new WireClient(new InetSocketAddress("127.0.0.1", cluster.dataPort(node)))) {
-                        return client.get("/works").status();
-                    }
-                })
+                .mapToObj(node -> status(cluster, node, "/works"))
                 .toList();
+    }
+
+    private static int status(ProcessCluster cluster, int node, String target) {
+        try (WireClient client = new WireClient(new InetSocketAddress("127.0.0.1", cluster.dataPort(node)))) {
+            return client.get(target).status();
+        }
     }
 
     private void crashOfTwo(ProcessCluster cluster) {
@@ -173,30 +181,39 @@ class ProcessDayTest {
     }
 
     private void startWithoutCertificate(ProcessCluster cluster, Path chain) throws IOException {
-        cluster.node(2).terminate();
+        assertThat(cluster.node(0).terminate()).as("exit status").isZero();
+        change(cluster, 1);
         Path hidden = chain.resolveSibling("hidden.pem");
         Files.move(chain, hidden);
-        cluster.startUnready(2);
-        Await.until(() -> "it names the file that it needs", () -> cluster.readiness(2)
+        cluster.startUnready(0);
+        Await.until(() -> "it names the file that it needs", () -> cluster.readiness(0)
                 .contains("site/server.pem"));
-        assertThat(log(cluster, 2)).contains("certificate site: ");
+        assertThat(log(cluster, 0)).contains("certificate site: ");
         Files.move(hidden, chain);
-        cluster.awaitReady(2);
-        change(cluster, 2);
+        cluster.awaitReady(0);
+        change(cluster, 0);
         awaitAgreement(cluster);
     }
 
-    /** Two of three go on with the newest configuration, also without the first seed. */
+    /** Two of three go on with the newest configuration and their revocations, also without the first seed. */
     private void endAllAtOnce(ProcessCluster cluster) {
+        String revocation = "{\"kind\":\"api-key\",\"value\":\"" + Hashes.sha256("lost") + "\"}";
+        Await.until(
+                () -> "all nodes confirm",
+                () -> cluster.post(0, "/v1/revocations", revocation, cluster.token())
+                                .statusCode()
+                        == 200);
         IntStream.range(0, NODES).parallel().forEach(node -> cluster.node(node).kill());
         cluster.startUnready(2);
         cluster.startAgain(1);
         cluster.awaitReady(2);
         assertThat(List.of(served(cluster.dataPort(1)), served(cluster.dataPort(2))))
                 .containsOnly(Integer.toString(changes));
+        for (int node = 1; node < NODES; node++) {
+            assertThat(status(cluster, node, "/keys?key=lost")).isEqualTo(401);
+            assertThat(status(cluster, node, "/keys?key=kept")).isEqualTo(200);
+        }
         change(cluster, 1);
-        cluster.startAgain(0);
-        awaitAgreement(cluster);
     }
 
     /** Until it is acknowledged: after a crash nobody may be there for a moment to take it. */

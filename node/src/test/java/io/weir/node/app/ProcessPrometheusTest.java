@@ -34,9 +34,10 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.yaml.snakeyaml.Yaml;
 
-/** The files in {@code docker/}, with a real Prometheus that scrapes three nodes. */
+/** The files in {@code docker/}, with a real Prometheus that scrapes two nodes. The third one is down. */
 @ExtendWith(ClusterSlot.class)
 final class ProcessPrometheusTest {
+    private static final int RUNNING = 2;
     private static final Path DOCKER = Path.of("..", "docker");
     private static final String CERTIFICATES = "/etc/weir/admin";
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -80,7 +81,7 @@ final class ProcessPrometheusTest {
         startNodes();
         startPrometheus();
         Await.until(
-                () -> api("targets") + nodes.get(0).output(), () -> hasData("count(weir_config_revision > 0) == 3"));
+                () -> api("targets") + nodes.get(0).output(), () -> hasData("count(weir_config_revision > 0) == 2"));
 
         List<String> empty = new ArrayList<>(boardQueries());
         List<String> rules = api("rules").findValuesAsText("query");
@@ -94,10 +95,10 @@ final class ProcessPrometheusTest {
             return empty.isEmpty();
         });
 
-        awaitAlerts("WeirHighErrorRate", "WeirEndpointDown", "WeirUpstreamDown", "WeirCertificateExpires");
+        awaitAlerts(
+                "WeirNodeDown", "WeirHighErrorRate", "WeirEndpointDown", "WeirUpstreamDown", "WeirCertificateExpires");
         assertThat(alerts()).doesNotContain("WeirFewFileDescriptors", "WeirAccessLogLoss", "WeirUsageLoss");
-        nodes.get(2).kill();
-        awaitAlerts("WeirNodeDown");
+
         assertThat(api("rules").findValuesAsText("health")).containsOnly("ok");
         assertThat(api("alerts").findValuesAsText("summary"))
                 .contains("gone has no healthy endpoint")
@@ -134,7 +135,7 @@ final class ProcessPrometheusTest {
                         .replace("@BACKEND@", backend.address())
                         .replace("@GONE@", gone.address())
                         .replace("@KEY@", Sha256.hex("acme-key")));
-        for (int node = 0; node < 3; node++) {
+        for (int node = 0; node < RUNNING; node++) {
             List<String> arguments = new ArrayList<>(List.of(
                     "node",
                     "--set=weir.node.name=node-" + node,
@@ -187,7 +188,7 @@ final class ProcessPrometheusTest {
     }
 
     private void sendTraffic() {
-        for (int node = 0; node < 3; node++) {
+        for (int node = 0; node < RUNNING; node++) {
             try (WireClient client = new WireClient(new InetSocketAddress("127.0.0.1", dataPort + node))) {
                 client.send(
                                 "POST /orders/v1/ HTTP/1.1\r\nHost: a\r\nX-Api-Key: acme-key\r\nContent-Length: 2\r\n\r\n{}")

@@ -161,6 +161,21 @@ public final class ProcessCluster implements AutoCloseable {
         }
     }
 
+    /** Replaces the configuration, and waits until all nodes serve it. */
+    public void configure(String document) {
+        Await.until(() -> "a new configuration", () -> tryPut(0, document).statusCode() == 200);
+        Await.until(
+                () -> "one revision on all nodes",
+                () -> IntStream.range(0, nodes.size())
+                                .mapToObj(node -> get(node, "/metrics")
+                                        .lines()
+                                        .filter(line -> line.startsWith("weir_config_revision"))
+                                        .toList())
+                                .distinct()
+                                .count()
+                        == 1);
+    }
+
     /** Deletes as the nodes' own token may. */
     public HttpResponse<String> delete(int node, String path) {
         return send(authorized(node, path).DELETE());

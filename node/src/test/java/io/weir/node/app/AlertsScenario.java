@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.weir.node.testkit.ClusterSlot;
 import io.weir.node.testkit.ProcessCluster;
 import io.weir.node.testkit.TestBackend;
 import io.weir.node.testkit.WireClient;
@@ -16,13 +15,9 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Errors and alerts on three real nodes. */
-@ExtendWith(ClusterSlot.class)
-class ProcessAlertsTest {
+final class AlertsScenario {
     private static final String DOCUMENT =
             """
             weir: 1
@@ -31,20 +26,16 @@ class ProcessAlertsTest {
             alerts: [{ name: high, when: "errors(orders) >= 3 over 10m", to: { webhook: "file:@HOOK@" } }]
             """;
 
-    @Test
-    void groupsAndAnUnsentNotificationOutliveTheDecidingNode(@TempDir Path folder) throws Exception {
+    void run(ProcessCluster cluster, Path folder) throws Exception {
         AtomicBoolean accepting = new AtomicBoolean();
         List<String> accepted = new CopyOnWriteArrayList<>();
         try (TestBackend hook = TestBackend.answering(request -> accepting.get() && accepted.add(request.body())
-                        ? TestBackend.ok("ok")
-                        : "HTTP/1.1 503 Busy\r\nContent-Length: 0\r\n\r\n");
-                ProcessCluster cluster = ProcessCluster.start(
-                        folder,
-                        3,
-                        DOCUMENT.replace(
-                                "@HOOK@",
-                                Files.writeString(folder.resolve("hook"), "http://" + hook.address())
-                                        .toString()))) {
+                ? TestBackend.ok("ok")
+                : "HTTP/1.1 503 Busy\r\nContent-Length: 0\r\n\r\n")) {
+            cluster.configure(DOCUMENT.replace(
+                    "@HOOK@",
+                    Files.writeString(folder.resolve("hook"), "http://" + hook.address())
+                            .toString()));
             assertThat(cluster.tryPut(1, DOCUMENT.replace("@HOOK@", "absent")).body())
                     .contains("alert high: ", "absent");
             for (int node = 0; node < 3; node++) {
@@ -62,7 +53,8 @@ class ProcessAlertsTest {
                     .findFirst()
                     .orElseThrow();
             int other = (decider + 1) % 3;
-            JsonNode group = json.readTree(cluster.get(decider, "/v1/errors")).at("/groups/0");
+            JsonNode group = json.readTree(cluster.get(decider, "/v1/errors?route=orders"))
+                    .at("/groups/0");
             cluster.post(decider, "/v1/errors/" + group.path("id").asText() + "/resolve", "", cluster.token());
 
             cluster.node(decider).kill();
@@ -70,7 +62,7 @@ class ProcessAlertsTest {
 
             awaitAlerts(cluster, other, "\"sent\"");
             assertThat(accepted).singleElement().asString().contains("[FIRING] high: 3 errors");
-            assertThat(json.readTree(cluster.get(other, "/v1/errors?state=resolved"))
+            assertThat(json.readTree(cluster.get(other, "/v1/errors?route=orders&state=resolved"))
                             .at("/groups/0/count")
                             .asInt())
                     .isEqualTo(3);

@@ -3,7 +3,6 @@ package io.weir.node.app;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.node.testkit.Answer;
-import io.weir.node.testkit.ClusterSlot;
 import io.weir.node.testkit.Hashes;
 import io.weir.node.testkit.KeepAliveClient;
 import io.weir.node.testkit.ProcessCluster;
@@ -11,23 +10,23 @@ import io.weir.node.testkit.TestBackend;
 import io.weir.policy.api.testkit.Await;
 import java.io.IOException;
 import java.net.http.HttpResponse;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
-import org.junit.jupiter.api.io.TempDir;
+import java.util.concurrent.locks.LockSupport;
 
 /**
  * One of three nodes, as real processes, is frozen while the others go on. Requests wait in its sockets: when it wakes, they are the first
  * thing that it sees.
  */
-@ExtendWith(ClusterSlot.class)
-class ProcessAbsenceTest {
+final class AbsenceScenario {
     private static final int FROZEN = 2;
+
+    /** Clients without a pause would take the CPU from the node that wakes. */
+    private static final long PAUSE_NANOS = 5_000_000;
+
     private static final String LOST = "a-key-that-somebody-lost";
     private static final String LOST_LATER = "another-key-that-somebody-lost";
     private static final String KEPT = "a-key-of-somebody-else";
@@ -49,15 +48,11 @@ class ProcessAbsenceTest {
               - { name: other, api-keys: [{ sha256: "@KEPT@" }] }
             """;
 
-    @TempDir
-    private Path folder;
-
     private final AtomicInteger edition = new AtomicInteger(1);
 
-    @Test
-    void aNodeThatWakesServesNothingThatHasChangedMeanwhile() throws Exception {
-        try (TestBackend pages = pages();
-                ProcessCluster cluster = ProcessCluster.start(folder, 3, document(pages, "first"))) {
+    void run(ProcessCluster cluster) throws Exception {
+        try (TestBackend pages = pages()) {
+            cluster.configure(document(pages, "first"));
             warm(cluster, LOST, "edition 1");
             cluster.signal(FROZEN, "STOP");
             edition.set(2);
@@ -171,9 +166,10 @@ class ProcessAbsenceTest {
                     waiting.incrementAndGet();
                     while (!Thread.currentThread().isInterrupted()) {
                         responses.add(client.get(path, fields));
+                        LockSupport.parkNanos(PAUSE_NANOS);
                     }
                 } catch (IOException e) {
-                    Thread.onSpinWait(); // it is joining again, and listens soon
+                    LockSupport.parkNanos(PAUSE_NANOS); // it is joining again, and listens soon
                 }
             }
         });

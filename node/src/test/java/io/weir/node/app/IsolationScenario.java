@@ -2,7 +2,6 @@ package io.weir.node.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.node.testkit.ClusterSlot;
 import io.weir.node.testkit.Hashes;
 import io.weir.node.testkit.ProcessCluster;
 import io.weir.policy.api.testkit.Await;
@@ -13,15 +12,12 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
-import java.nio.file.Path;
 import java.time.Duration;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
-import org.junit.jupiter.api.io.TempDir;
 
 /** The last of three nodes, as real processes. */
-@ExtendWith(ClusterSlot.class)
-class ProcessIsolationTest {
+final class IsolationScenario {
+    static final String[] SETTINGS = {"0:weir.isolated=refuse-credentials", "1:weir.isolated=stop"};
+
     private static final String KEY = "a-key-of-a-client";
     private static final String GUARDED =
             """
@@ -37,25 +33,22 @@ class ProcessIsolationTest {
     private final HttpClient client =
             HttpClient.newBuilder().connectTimeout(Duration.ofSeconds(2)).build();
 
-    /** The others of node 1 crash or freeze, then those of node 2: one cluster shows both settings. */
-    @Test
-    void anIsolatedNodeRefusesCredentialsOrEndsWhereItIsSetTo(@TempDir Path folder) throws Exception {
-        String document = GUARDED.replace("@KEY@", Hashes.sha256(KEY));
-        try (ProcessCluster cluster = ProcessCluster.start(
-                folder, 3, document, "1:weir.isolated=refuse-credentials", "2:weir.isolated=stop")) {
-            int port = cluster.dataPort(1);
-            assertThat(get(port, "/guarded").statusCode()).isEqualTo(200);
-            cluster.node(0).kill();
-            cluster.signal(2, "STOP");
-            Await.until(
-                    () -> "credentials are refused",
-                    () -> get(port, "/guarded").body().contains("node-out-of-date"));
-            assertThat(get(port, "/open").body()).isEqualTo("open");
+    /** The others of node 0 crash or freeze, then those of node 1: one cluster shows both settings. */
+    void run(ProcessCluster cluster) {
 
-            cluster.node(1).kill();
-            cluster.signal(2, "CONT");
-            assertThat(cluster.node(2).awaitEnd()).as("exit status").isEqualTo(3);
-        }
+        cluster.configure(GUARDED.replace("@KEY@", Hashes.sha256(KEY)));
+        int port = cluster.dataPort(0);
+        assertThat(get(port, "/guarded").statusCode()).isEqualTo(200);
+        cluster.node(2).kill();
+        cluster.signal(1, "STOP");
+        Await.until(
+                () -> "credentials are refused",
+                () -> get(port, "/guarded").body().contains("node-out-of-date"));
+        assertThat(get(port, "/open").body()).isEqualTo("open");
+
+        cluster.node(0).kill();
+        cluster.signal(1, "CONT");
+        assertThat(cluster.node(1).awaitEnd()).as("exit status").isEqualTo(3);
     }
 
     private HttpResponse<String> get(int port, String path) {

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.weir.node.testkit.ClusterSlot;
 import io.weir.node.testkit.Hammer;
 import io.weir.node.testkit.Hashes;
 import io.weir.node.testkit.KeepAliveClient;
@@ -13,19 +12,14 @@ import io.weir.policy.api.testkit.Await;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.http.HttpResponse;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
-import org.junit.jupiter.api.io.TempDir;
 
-/** Two nodes as real processes, under load: what is ended on one has ended on all when the answer comes. */
-@ExtendWith(ClusterSlot.class)
-class ProcessRevocationTest {
+/** Three nodes under load: what is ended on one has ended on all when the answer comes. */
+final class RevocationScenario {
     private static final ObjectMapper JSON = new ObjectMapper();
-    private static final String LOST = "a-key-that-somebody-lost";
+    private static final String LOST = "a-key-that-was-revoked-under-load";
     private static final String KEPT = "a-key-of-somebody-else";
     private static final String DOCUMENT =
             """
@@ -41,52 +35,35 @@ class ProcessRevocationTest {
               - { name: other, api-keys: [{ sha256: "@KEPT@" }] }
             """;
 
-    @TempDir
-    private Path folder;
-
-    @Test
-    void aKeyThatIsRevokedOnOneNodeIsRefusedByAllWhenTheResponseComesAndAfterARestart() throws Exception {
+    void run(ProcessCluster cluster) throws Exception {
         String document = DOCUMENT.replace("@LOST@", Hashes.sha256(LOST)).replace("@KEPT@", Hashes.sha256(KEPT));
-        try (ProcessCluster cluster = ProcessCluster.startWithTls(folder, 2, document)) {
-            List<Integer> ports =
-                    IntStream.range(0, 2).mapToObj(cluster::dataPort).toList();
-            for (int port : ports) {
-                assertThat(status(port, LOST)).isEqualTo(200);
-            }
-            String operator = anOperatorsToken(cluster);
-            assertThat(cluster.get(1, "/v1/tokens")).contains("node-node-0", "node-node-1");
-            Hammer hammer = Hammer.start(
-                    6,
-                    ports,
-                    client -> new Hammer.Target(ports.get(client % 2), "/note", "X-Api-Key: " + KEPT + "\r\n"));
-            try (hammer) {
-                long began = System.nanoTime();
-                HttpResponse<String> revoked = cluster.post(
-                        1,
-                        "/v1/revocations",
-                        "{\"kind\":\"api-key\",\"value\":\"" + Hashes.sha256(LOST) + "\"}",
-                        operator);
-                long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - began);
-                assertThat(revoked.statusCode()).as(revoked.body()).isEqualTo(200);
-                assertThat(JSON.readTree(revoked.body()).path("applied")).hasSize(2);
-                assertThat(revoked.headers().firstValue("Weir-Audit")).isPresent();
-                for (int port : ports) {
-                    assertThat(status(port, LOST)).as("right after the answer").isEqualTo(401);
-                }
-                // Members that do not say within a second that it holds there are not among those that applied it.
-                System.out.println("revoked on two nodes under load, answered after " + millis + " ms");
-            }
-            assertThat(hammer.failures()).isEmpty();
-            assertThat(hammer.answers()).isNotEmpty().allSatisfy(response -> assertThat(response.status())
-                    .isEqualTo(200));
-            theAuditLogNamesWhoDidIt(cluster);
-            IntStream.range(0, 2).forEach(node -> cluster.node(node).kill());
-            cluster.startAll();
-            for (int port : ports) {
-                assertThat(status(port, LOST)).as("after a restart").isEqualTo(401);
-                assertThat(status(port, KEPT)).isEqualTo(200);
-            }
+        cluster.configure(document);
+        List<Integer> ports = IntStream.range(0, 3).mapToObj(cluster::dataPort).toList();
+        for (int port : ports) {
+            assertThat(status(port, LOST)).isEqualTo(200);
         }
+        String operator = anOperatorsToken(cluster);
+        assertThat(cluster.get(1, "/v1/tokens")).contains("node-node-0", "node-node-1");
+        Hammer hammer = Hammer.start(
+                6, ports, client -> new Hammer.Target(ports.get(client % 3), "/note", "X-Api-Key: " + KEPT + "\r\n"));
+        try (hammer) {
+            long began = System.nanoTime();
+            HttpResponse<String> revoked = cluster.post(
+                    1, "/v1/revocations", "{\"kind\":\"api-key\",\"value\":\"" + Hashes.sha256(LOST) + "\"}", operator);
+            long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - began);
+            assertThat(revoked.statusCode()).as(revoked.body()).isEqualTo(200);
+            assertThat(JSON.readTree(revoked.body()).path("applied")).hasSize(3);
+            assertThat(revoked.headers().firstValue("Weir-Audit")).isPresent();
+            for (int port : ports) {
+                assertThat(status(port, LOST)).as("right after the answer").isEqualTo(401);
+            }
+            // Members that do not say within a second that it holds there are not among those that applied it.
+            System.out.println("revoked on three nodes under load, answered after " + millis + " ms");
+        }
+        assertThat(hammer.failures()).isEmpty();
+        assertThat(hammer.answers()).isNotEmpty().allSatisfy(response -> assertThat(response.status())
+                .isEqualTo(200));
+        theAuditLogNamesWhoDidIt(cluster);
     }
 
     private static String anOperatorsToken(ProcessCluster cluster) throws IOException {

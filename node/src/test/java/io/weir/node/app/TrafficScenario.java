@@ -3,7 +3,6 @@ package io.weir.node.app;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.node.testkit.Answer;
-import io.weir.node.testkit.ClusterSlot;
 import io.weir.node.testkit.Hammer;
 import io.weir.node.testkit.JvmChild;
 import io.weir.node.testkit.KeepAliveClient;
@@ -15,15 +14,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Three nodes and three backends as real processes: what clients notice of a death or a change. Nothing. */
-@ExtendWith(ClusterSlot.class)
-class ProcessTrafficTest {
+final class TrafficScenario {
     private static final int CLIENTS = 12;
     private static final long SECOND = 1_000_000_000L;
 
@@ -48,14 +41,26 @@ class ProcessTrafficTest {
               - { name: note, match: { path: /note }, respond: { status: 200, body: "@NOTE@" } }
             """;
 
-    @TempDir
-    private Path folder;
-
     private final List<JvmChild> backends = new ArrayList<>();
     private String document = DOCUMENT;
 
-    @BeforeEach
-    void startBackends() {
+    void run(ProcessCluster cluster, Path folder) throws IOException {
+        try {
+            startBackends(folder);
+            cluster.configure(document.replace("@NOTE@", "one"));
+            List<Integer> ports =
+                    IntStream.range(0, 3).mapToObj(cluster::dataPort).toList();
+            ports.forEach(TrafficScenario::awaitBackends);
+
+            aKilledBackendCostsNothing(ports);
+            aNewDocumentCostsNothing(cluster, ports);
+            sessionsOutliveANode(cluster, ports);
+        } finally {
+            backends.forEach(JvmChild::close);
+        }
+    }
+
+    private void startBackends(Path folder) {
         List<String> endpoints = new ArrayList<>();
         for (int port : Ports.lasting(3)) {
             String name = "b" + (backends.size() + 1);
@@ -66,23 +71,8 @@ class ProcessTrafficTest {
             endpoints.add("\"127.0.0.1:" + port + "\"");
         }
         document = DOCUMENT.replace("@ENDPOINTS@", String.join(", ", endpoints));
-    }
-
-    @AfterEach
-    void stopBackends() {
-        backends.forEach(JvmChild::close);
-    }
-
-    @Test
-    void clientsNoticeNeitherAKilledBackendNorANewDocumentNorAKilledNodesSessions() throws IOException {
-        try (ProcessCluster cluster = ProcessCluster.start(folder, 3, document.replace("@NOTE@", "one"))) {
-            List<Integer> ports =
-                    IntStream.range(0, 3).mapToObj(cluster::dataPort).toList();
-            awaitBackends(ports.get(0));
-            aKilledBackendCostsNothing(ports);
-            aNewDocumentCostsNothing(cluster, ports);
-            sessionsOutliveANode(cluster, ports);
-        }
+        backends.forEach(
+                backend -> Await.until(backend::output, () -> backend.output().contains(" on ")));
     }
 
     private void aKilledBackendCostsNothing(List<Integer> ports) {

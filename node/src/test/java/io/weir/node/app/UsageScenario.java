@@ -2,7 +2,6 @@ package io.weir.node.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.node.testkit.ClusterSlot;
 import io.weir.node.testkit.ProcessCluster;
 import io.weir.node.testkit.TestBackend;
 import io.weir.node.testkit.WireClient;
@@ -10,18 +9,13 @@ import io.weir.policy.api.testkit.Await;
 import io.weir.protocol.hash.Sha256;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.nio.file.Path;
 import java.util.Map;
 import java.util.Random;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Three nodes as real processes: a report by consumer from any node equals what the backend has counted. */
-@ExtendWith(ClusterSlot.class)
-class ProcessUsageTest {
+final class UsageScenario {
     private static final int CONSUMERS = 50;
     private static final String DOCUMENT =
             """
@@ -29,18 +23,16 @@ class ProcessUsageTest {
             listeners: [{ name: public, address: "127.0.0.1:@PORT@" }]
             upstreams: [{ name: app, endpoints: ["%s"] }]
             policies: [{ name: keys, authenticate: { any-of: [{ api-key: { query: key } }] } }]
-            routes: [{ name: all, policies: [keys], to: app }]
+            routes: [{ name: counted, policies: [keys], to: app }]
             consumers: [%s]
             """;
 
-    @Test
-    void reportsEqualTheBackendsCountsThroughAKillAndAStop(@TempDir Path folder) {
+    void run(ProcessCluster cluster) {
         String consumers = IntStream.range(0, CONSUMERS)
                 .mapToObj(i -> "{ name: c" + i + ", api-keys: [{ sha256: '" + Sha256.hex("key-" + i) + "' }] }")
                 .collect(Collectors.joining(", "));
-        try (TestBackend backend = TestBackend.saying("ok");
-                ProcessCluster cluster =
-                        ProcessCluster.start(folder, 3, DOCUMENT.formatted(backend.address(), consumers))) {
+        try (TestBackend backend = TestBackend.saying("ok")) {
+            cluster.configure(DOCUMENT.formatted(backend.address(), consumers));
             IntStream.range(0, 3).forEach(node -> send(cluster, node));
             IntStream.range(0, 3).forEach(node -> awaitEqual(cluster, node, backend));
 
@@ -76,7 +68,7 @@ class ProcessUsageTest {
     }
 
     private static Map<String, Long> reported(ProcessCluster cluster, int node) {
-        return cluster.get(node, "/v1/usage?by=consumer&format=csv")
+        return cluster.get(node, "/v1/usage?by=consumer&route=counted&format=csv")
                 .lines()
                 .skip(1)
                 .map(line -> line.split(",", 3))

@@ -1,0 +1,85 @@
+package io.weir.node.app;
+
+import io.weir.node.testkit.ClusterSlot;
+import io.weir.node.testkit.ProcessCluster;
+import java.io.IOException;
+import java.nio.file.Path;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Scenarios that share three nodes as real processes. Each brings its own configuration, may end nodes, and also runs alone. The order
+ * only saves starts.
+ */
+@ExtendWith(ClusterSlot.class)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+class ProcessClusterTest {
+    private static final String EMPTY =
+            """
+            weir: 1
+            listeners: [{ name: public, address: "127.0.0.1:@PORT@" }]
+            """;
+
+    private static ProcessCluster cluster;
+
+    @BeforeAll
+    static void start(@TempDir Path folder) {
+        cluster = ProcessCluster.start(folder, 3, EMPTY, IsolationScenario.SETTINGS);
+    }
+
+    @BeforeEach
+    void restartEndedNodes() {
+        cluster.startMissing();
+    }
+
+    @AfterAll
+    static void stop() {
+        if (cluster != null) {
+            cluster.close();
+        }
+    }
+
+    @Test
+    @Order(1)
+    void aKeyThatIsRevokedOnOneNodeIsRefusedByAllWhenTheResponseComes() throws Exception {
+        new RevocationScenario().run(cluster);
+    }
+
+    @Test
+    @Order(2)
+    void aNodeThatWakesServesNothingThatHasChangedMeanwhile() throws Exception {
+        new AbsenceScenario().run(cluster);
+    }
+
+    @Test
+    @Order(3)
+    void groupsAndAnUnsentNotificationOutliveTheDecidingNode(@TempDir Path folder) throws Exception {
+        new AlertsScenario().run(cluster, folder);
+    }
+
+    @Test
+    @Order(4)
+    void clientsNoticeNeitherAKilledBackendNorANewDocumentNorAKilledNodesSessions(@TempDir Path folder)
+            throws IOException {
+        new TrafficScenario().run(cluster, folder);
+    }
+
+    @Test
+    @Order(5)
+    void usageReportsEqualTheBackendsCountsThroughAKillAndAStop() {
+        new UsageScenario().run(cluster);
+    }
+
+    @Test
+    @Order(6)
+    void anIsolatedNodeRefusesCredentialsOrEndsWhereItIsSetTo() {
+        new IsolationScenario().run(cluster);
+    }
+}
