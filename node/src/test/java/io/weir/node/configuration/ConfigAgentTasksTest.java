@@ -21,12 +21,13 @@ import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class ConfigAgentTasksTest {
-    private static final ActorTestKit KIT = ActorTestKit.create();
+    private static ActorTestKit kit;
     private static final String TEXT = "weir: 1 # no more\n";
     private static final ConfigMark MARK = new ConfigMark(5, Sha256.hex(TEXT), 4, "d", 0, "test");
 
@@ -37,14 +38,19 @@ class ConfigAgentTasksTest {
     private final LiveConfigState board = new LiveConfigState(false);
     private ConfigAgentTasks work;
 
+    @BeforeAll
+    static void start() {
+        kit = ActorTestKit.create();
+    }
+
     @AfterAll
     static void stop() {
-        KIT.shutdownTestKit();
+        kit.shutdownTestKit();
     }
 
     @BeforeEach
     void open() throws IOException {
-        work = new ConfigAgentTasks(KIT.system(), RevisionStore.open(directory), stager, board);
+        work = new ConfigAgentTasks(kit.system(), RevisionStore.open(directory), stager, board);
     }
 
     @Test
@@ -59,7 +65,7 @@ class ConfigAgentTasksTest {
     @Test
     void aConfigurationThatNeedsMoreThanTheHeapIsRefusedBeforeItIsStaged() throws IOException {
         ConfigAgentTasks small =
-                new ConfigAgentTasks(KIT.system(), RevisionStore.open(directory), stager, board, 1 << 20);
+                new ConfigAgentTasks(kit.system(), RevisionStore.open(directory), stager, board, 1 << 20);
         assertThat(failure(small.prepare(MARK, source(), Optional.empty())))
                 .contains("this node has 1 MiB")
                 .contains("-Xmx");
@@ -114,7 +120,7 @@ class ConfigAgentTasksTest {
         ConfigChunkServer documents = new ConfigChunkServer(Sha256.hex(liveThere), liveThere);
         documents.offer(new AgentCommand.Offer(Sha256.hex(next), next.getBytes(StandardCharsets.UTF_8)));
         AtomicInteger fetches = new AtomicInteger();
-        ActorRef<ConfigAgentMessage> source = KIT.spawn(Behaviors.receiveMessage(message -> {
+        ActorRef<ConfigAgentMessage> source = kit.spawn(Behaviors.receiveMessage(message -> {
             fetches.incrementAndGet();
             documents.serve((ConfigAgentMessage.Fetch) message);
             return Behaviors.same();
@@ -138,7 +144,7 @@ class ConfigAgentTasksTest {
 
     private static ActorRef<ConfigAgentMessage> source() {
         ConfigChunkServer documents = new ConfigChunkServer(MARK.hash(), TEXT);
-        return KIT.spawn(Behaviors.receiveMessage(message -> {
+        return kit.spawn(Behaviors.receiveMessage(message -> {
             documents.serve((ConfigAgentMessage.Fetch) message);
             return Behaviors.same();
         }));

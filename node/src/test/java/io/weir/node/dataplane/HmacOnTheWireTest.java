@@ -18,6 +18,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.provider.Arguments;
@@ -25,15 +26,20 @@ import org.junit.jupiter.params.provider.Arguments;
 /** Requests as clients of Kong's hmac-auth and of draft-cavage-http-signatures make them. */
 @ExtendWith(NoLeaks.class)
 final class HmacOnTheWireTest {
-    private static final Signers SIGNERS = new Signers();
+    private static Signers signers;
     private static final RequestSigner SECRET = Signers.of(SignatureAlgorithm.HMAC_SHA256);
     private static final String ID = Signers.id(SignatureAlgorithm.HMAC_SHA256);
     private static final String BODY = "{\"hello\": \"world\"}";
     private static final String LINE = "GET /a%7e?b=c HTTP/1.1";
 
+    @BeforeAll
+    static void start() {
+        signers = new Signers();
+    }
+
     @AfterAll
     static void end() {
-        SIGNERS.close();
+        signers.close();
     }
 
     private static String date(long fromNow) {
@@ -227,7 +233,7 @@ final class HmacOnTheWireTest {
     void onlyWhatIsSignedAsThePolicyWantsItIsLetThrough() {
         List<Arguments> rows = requests().toList();
         try (TestBackend backend = TestBackend.saying("ok");
-                TestGateway gateway = SIGNERS.gateway(backend, "{ hmac: {} }", ", guessing: off")) {
+                TestGateway gateway = signers.gateway(backend, "{ hmac: {} }", ", guessing: off")) {
             for (Arguments row : rows) {
                 try (WireClient client = gateway.client()) {
                     WireMessage response = client.send((String) row.get()[2]).answer();
@@ -253,7 +259,7 @@ final class HmacOnTheWireTest {
         String before = date(-1);
         String ahead = date(30);
         try (TestBackend backend = TestBackend.saying("ok");
-                TestGateway gateway = SIGNERS.gateway(backend, "{ hmac: { replay: refuse } }", "");
+                TestGateway gateway = signers.gateway(backend, "{ hmac: { replay: refuse } }", "");
                 WireClient client = gateway.client()) {
             assertThat(client.send(good).answer().status()).isEqualTo(200);
             assertThat(client.send(good).answer().status()).isEqualTo(401);
@@ -273,7 +279,7 @@ final class HmacOnTheWireTest {
     void asMuchOrAsLittleIsSignedAsThePolicySays() {
         String now = date(0);
         try (TestBackend backend = TestBackend.saying("ok");
-                TestGateway gateway = SIGNERS.gateway(backend, "{ hmac: { headers: [host] } }", "");
+                TestGateway gateway = signers.gateway(backend, "{ hmac: { headers: [host] } }", "");
                 WireClient client = gateway.client()) {
             assertThat(client.send(dated(now, kong("date host", "date: " + now + "\nhost: example.com")))
                             .answer()

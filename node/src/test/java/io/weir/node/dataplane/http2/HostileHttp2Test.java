@@ -26,6 +26,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -33,41 +34,50 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Clients that keep to the letter of HTTP/2 and mean harm: each is sent away, and a canary goes on undisturbed. */
 class HostileHttp2Test {
     private static final byte[] NOTHING = {};
-    private static final CountDownLatch STOP = new CountDownLatch(1);
-    private static final TestBackend BACKEND = TestBackend.playing(connection -> connection.answerAll(request -> {
-        if (request.start().contains("/wait")) {
-            return "";
-        }
-        int size =
-                request.start().contains("/large") ? 4_000_000 : request.start().contains("/small") ? 10_000 : 5;
-        return TestBackend.ok("x".repeat(size));
-    }));
-    private static final TestGateway GATEWAY = gateway("timeouts: { idle: 60s }");
-    private static final TestGateway HASTY = gateway("timeouts: { head: 700ms, idle: 1s, body: 700ms }");
-    private static final FrameClient CANARY =
-            FrameClient.plain(GATEWAY.address("public")).sync();
+    private static CountDownLatch stopped;
+    private static TestBackend backend;
+    private static TestGateway gateway;
+    private static TestGateway hasty;
+    private static FrameClient canary;
 
     private static TestGateway gateway(String fields) {
-        return TestGateway.start(Documents.to(BACKEND)
+        return TestGateway.start(Documents.to(backend)
                 .listener("protocols: [http/1.1, h2c], " + fields)
                 .toString());
     }
 
     private static FrameClient client(int... settings) {
-        return FrameClient.plain(GATEWAY.address("public"), settings);
+        return FrameClient.plain(gateway.address("public"), settings);
     }
 
     private static FrameClient hasty(int... settings) {
-        return FrameClient.plain(HASTY.address("public"), settings);
+        return FrameClient.plain(hasty.address("public"), settings);
+    }
+
+    @BeforeAll
+    static void start() {
+        stopped = new CountDownLatch(1);
+        backend = TestBackend.playing(connection -> connection.answerAll(request -> {
+            if (request.start().contains("/wait")) {
+                return "";
+            }
+            int size = request.start().contains("/large")
+                    ? 4_000_000
+                    : request.start().contains("/small") ? 10_000 : 5;
+            return TestBackend.ok("x".repeat(size));
+        }));
+        gateway = gateway("timeouts: { idle: 60s }");
+        hasty = gateway("timeouts: { head: 700ms, idle: 1s, body: 700ms }");
+        canary = FrameClient.plain(gateway.address("public")).sync();
     }
 
     @AfterAll
     static void stop() {
-        STOP.countDown();
-        CANARY.close();
-        GATEWAY.close();
-        HASTY.close();
-        BACKEND.close();
+        stopped.countDown();
+        canary.close();
+        gateway.close();
+        hasty.close();
+        backend.close();
     }
 
     /** Frames, sent again and again up to a bound. */
@@ -190,7 +200,7 @@ class HostileHttp2Test {
     }
 
     private static void canary() {
-        assertThat(CANARY.answer(CANARY.get("/")).status()).as("the canary").isEqualTo(200);
+        assertThat(canary.answer(canary.get("/")).status()).as("the canary").isEqualTo(200);
     }
 
     /** CVE-2023-44487. */
@@ -207,7 +217,7 @@ class HostileHttp2Test {
             assertThat(client.goneAway().code()).isEqualTo(ENHANCE_YOUR_CALM);
         }
         canary();
-        Await.until(() -> "all exchanges are over", () -> GATEWAY.inFlight() == 0);
+        Await.until(() -> "all exchanges are over", () -> gateway.inFlight() == 0);
     }
 
     /** As behind a proxy, where some of many callers change their minds. */
@@ -222,7 +232,7 @@ class HostileHttp2Test {
             }
             assertThat(client.answer(client.get("/a")).status()).isEqualTo(200);
         }
-        Await.until(() -> "all exchanges are over", () -> GATEWAY.inFlight() == 0);
+        Await.until(() -> "all exchanges are over", () -> gateway.inFlight() == 0);
     }
 
     /** CVE-2025-8671: the client breaks rules so that the gateway resets. */
@@ -239,7 +249,7 @@ class HostileHttp2Test {
             assertThat(client.goneAway().code()).isEqualTo(ENHANCE_YOUR_CALM);
         }
         canary();
-        Await.until(() -> "all exchanges are over", () -> GATEWAY.inFlight() == 0);
+        Await.until(() -> "all exchanges are over", () -> gateway.inFlight() == 0);
     }
 
     @Test
@@ -268,7 +278,7 @@ class HostileHttp2Test {
             assertThat(client.resetOf(small)).as("the answer waits whole").isEqualTo(CANCEL);
             assertThat(client.soFar(small).body()).isEmpty();
         }
-        Await.until(() -> "all exchanges are over", () -> HASTY.inFlight() == 0);
+        Await.until(() -> "all exchanges are over", () -> hasty.inFlight() == 0);
     }
 
     @Test
@@ -279,16 +289,16 @@ class HostileHttp2Test {
                 for (int i = 0; i < 20; i++) {
                     client.get("/large");
                 }
-                Await.until(() -> "no connection is left", () -> HASTY.connections() == 0);
+                Await.until(() -> "no connection is left", () -> hasty.connections() == 0);
             }
-            Await.until(() -> "all exchanges are over", () -> HASTY.inFlight() == 0);
+            Await.until(() -> "all exchanges are over", () -> hasty.inFlight() == 0);
             assertThat(log.lines()).as("it is no error of the gateway").isEmpty();
         }
     }
 
     @Test
     void moreDataThanTheWindowIsAnError() {
-        try (TestBackend deaf = TestBackend.playing(connection -> STOP.await());
+        try (TestBackend deaf = TestBackend.playing(connection -> stopped.await());
                 TestGateway gateway = TestGateway.start(Documents.to(deaf)
                         .listener("protocols: [http/1.1, h2c]")
                         .toString());
@@ -306,7 +316,7 @@ class HostileHttp2Test {
 
     @Test
     void aClientThatDoesNotAcknowledgeTheSettingsIsSentAway() {
-        try (FrameClient client = FrameClient.silent(HASTY.address("public"))) {
+        try (FrameClient client = FrameClient.silent(hasty.address("public"))) {
             client.raw(FrameClient.prefaceBytes()).settings();
             Frame last = client.next().orElseThrow();
             while (last.type() != Frame.GOAWAY) {
@@ -346,12 +356,12 @@ class HostileHttp2Test {
             assertThat(client.goneAway().code()).isEqualTo(PROTOCOL_ERROR);
             assertThat(client.isAtItsEnd()).isTrue();
         }
-        Await.until(() -> "all exchanges are over", () -> HASTY.inFlight() == 0);
+        Await.until(() -> "all exchanges are over", () -> hasty.inFlight() == 0);
     }
 
     @Test
     void halfAPrefaceIsNotWaitedForLonger() {
-        try (FrameClient client = FrameClient.silent(HASTY.address("public"))) {
+        try (FrameClient client = FrameClient.silent(hasty.address("public"))) {
             client.raw("PRI * HTT".getBytes(java.nio.charset.StandardCharsets.US_ASCII));
             assertThat(client.isAtItsEnd()).isTrue();
         }

@@ -18,6 +18,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -27,26 +28,33 @@ import org.junit.jupiter.params.provider.MethodSource;
  * canary that goes on. Whether it is all of it can be seen in {@code docs/dev/rfc9113.md}.
  */
 class Http2RulesTest {
-    private static final TestBackend BACKEND = TestBackend.playing(connection ->
-            connection.answerAll(request -> request.start().contains("/wait") ? "" : TestBackend.ok(request.body())));
-    private static final TestGateway GATEWAY = TestGateway.start(Documents.to(BACKEND)
-            .listener("protocols: [http/1.1, h2c], limits: { streams: 4, head: 4KiB }")
-            .toString());
-    private static final FrameClient CANARY = client().sync();
+    private static TestBackend backend;
+    private static TestGateway gateway;
+    private static FrameClient canary;
 
     private static FrameClient client() {
-        return FrameClient.plain(GATEWAY.address("public"));
+        return FrameClient.plain(gateway.address("public"));
+    }
+
+    @BeforeAll
+    static void start() {
+        backend = TestBackend.playing(connection -> connection.answerAll(
+                request -> request.start().contains("/wait") ? "" : TestBackend.ok(request.body())));
+        gateway = TestGateway.start(Documents.to(backend)
+                .listener("protocols: [http/1.1, h2c], limits: { streams: 4, head: 4KiB }")
+                .toString());
+        canary = client().sync();
     }
 
     @AfterAll
     static void stop() {
-        CANARY.close();
-        GATEWAY.close();
-        BACKEND.close();
+        canary.close();
+        gateway.close();
+        backend.close();
     }
 
     private static void canary() {
-        assertThat(CANARY.answer(CANARY.get("/")).status()).as("the canary").isEqualTo(200);
+        assertThat(canary.answer(canary.get("/")).status()).as("the canary").isEqualTo(200);
     }
 
     static List<Breach> ofConnections() {
@@ -94,7 +102,7 @@ class Http2RulesTest {
     @ParameterizedTest
     @MethodSource
     void ofBeginnings(Breach breach) {
-        try (FrameClient client = FrameClient.silent(GATEWAY.address("public"))) {
+        try (FrameClient client = FrameClient.silent(gateway.address("public"))) {
             client.raw(FrameClient.prefaceBytes());
             breach.act().accept(client);
             assertThat(client.goneAway().code()).as(breach.toString()).isEqualTo(breach.code());
@@ -110,7 +118,7 @@ class Http2RulesTest {
                 .put("example-com", ca.leaf("localhost").hosts("localhost").issue());
         try (TestGateway gateway = TestGateway.start(
                         certificates.ports(TlsEngine.best(), TicketKeys.NODE_LOCAL),
-                        Documents.to(BACKEND).tls("", "example-com").toString());
+                        Documents.to(backend).tls("", "example-com").toString());
                 FrameClient client = FrameClient.agreed(gateway.address("public"), ca.trusting(), "localhost")) {
             client.raw("GET / HTTP/1.1\r\nHost: localhost\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
             assertThat(client.goneAway().code()).isEqualTo(PROTOCOL_ERROR);

@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 final class CertificateRulesTest {
     private static final TestCa SERVERS = TestCa.root("servers");
     private static final TestCa CLIENTS = TestCa.root("clients");
-    private static final TestBackend BACKEND = TestBackend.saying("ok");
+    private static TestBackend backend;
     private static final String RULES =
             """
               - { name: robots, match: { path: /robots }, policies: [robots], to: backend }
@@ -46,12 +46,13 @@ final class CertificateRulesTest {
 
     @BeforeAll
     static void start() throws Exception {
+        backend = TestBackend.saying("ok");
         Path trust = Files.writeString(folder.resolve("trust.pem"), CLIENTS.pem());
         TestCertificates certificates = new TestCertificates()
                 .put("example-com", SERVERS.leaf("example.com").issue());
         gateway = TestGateway.start(
                 certificates.ports(TlsEngine.best(), TicketKeys.NODE_LOCAL),
-                Documents.to(BACKEND)
+                Documents.to(backend)
                         .tls("client: { trust: \"file:%s\", mode: optional }".formatted(trust), "example-com")
                         .more(RULES)
                         .toString());
@@ -62,7 +63,7 @@ final class CertificateRulesTest {
         if (gateway != null) {
             gateway.close();
         }
-        BACKEND.close();
+        backend.close();
     }
 
     static Stream<Arguments> clients() {

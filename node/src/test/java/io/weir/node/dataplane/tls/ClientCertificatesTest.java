@@ -38,7 +38,7 @@ class ClientCertificatesTest {
     private static final TestCertificate GOOD = CLIENTS.leaf("robot").client().issue();
     private static final TestCertificate BELOW = MIDDLE.leaf("below").client().issue();
     private static final TestCertificate REVOKED = CLIENTS.leaf("lost").client().issue();
-    private static final TestBackend BACKEND = TestBackend.saying("hello");
+    private static TestBackend backend;
     private static final TestCertificates CERTIFICATES = new TestCertificates()
             .put("example-com", SERVERS.leaf("example.com").issue());
 
@@ -47,6 +47,7 @@ class ClientCertificatesTest {
 
     @BeforeAll
     static void writeFiles() throws Exception {
+        backend = TestBackend.saying("hello");
         Files.writeString(folder.resolve("trust.pem"), CLIENTS.pem());
         Files.writeString(folder.resolve("crl.pem"), CLIENTS.crl(REVOKED.leaf()));
         Files.writeString(folder.resolve("all.pem"), CLIENTS.crl(REVOKED.leaf()) + MIDDLE.crl());
@@ -59,7 +60,7 @@ class ClientCertificatesTest {
 
     @AfterAll
     static void close() {
-        BACKEND.close();
+        backend.close();
     }
 
     private static String client(String more) {
@@ -73,7 +74,7 @@ class ClientCertificatesTest {
     private static TestGateway gateway(TlsEngine engine, String more) {
         return TestGateway.start(
                 CERTIFICATES.ports(engine, TicketKeys.NODE_LOCAL),
-                Documents.to(BACKEND).tls(client(more), "example-com").toString());
+                Documents.to(backend).tls(client(more), "example-com").toString());
     }
 
     static Stream<Arguments> clients() {
@@ -141,13 +142,13 @@ class ClientCertificatesTest {
                     WireClient.secure(gateway.address("public"), SERVERS.trusting(BELOW), "example.com")) {
                 client.get("/", "Client-Cert: :AAAA:\r\nClient-Cert-Chain: :AAAA:\r\n");
             }
-            assertThat(BACKEND.request().values("client-cert")).containsExactly(item(BELOW, 0));
-            assertThat(BACKEND.request().values("client-cert-chain")).containsExactly(item(BELOW, 1));
+            assertThat(backend.request().values("client-cert")).containsExactly(item(BELOW, 0));
+            assertThat(backend.request().values("client-cert-chain")).containsExactly(item(BELOW, 1));
             try (WireClient client = WireClient.secure(gateway.address("public"), SERVERS.trusting(), "example.com")) {
                 client.get("/", "Client-Cert: :AAAA:\r\nclient-cert-chain: :AAAA:\r\n");
             }
-            assertThat(BACKEND.request().values("client-cert")).isEmpty();
-            assertThat(BACKEND.request().values("client-cert-chain")).isEmpty();
+            assertThat(backend.request().values("client-cert")).isEmpty();
+            assertThat(backend.request().values("client-cert-chain")).isEmpty();
         }
     }
 
@@ -176,7 +177,7 @@ class ClientCertificatesTest {
                 .formatted(folder.resolve(trust), crl == null ? "" : ", " + crl(crl));
         Assertions.assertThatThrownBy(() -> TestGateway.start(
                                 CERTIFICATES.ports(),
-                                Documents.to(BACKEND).tls(terms, "example-com").toString())
+                                Documents.to(backend).tls(terms, "example-com").toString())
                         .close())
                 .as(why)
                 .isInstanceOf(StagingException.class)
@@ -193,7 +194,7 @@ class ClientCertificatesTest {
         javax.net.ssl.SSLContext sessions = SERVERS.trusting(GOOD);
         try (TestGateway gateway = TestGateway.start(
                 CERTIFICATES.ports(),
-                Documents.to(BACKEND).tls(terms, "example-com").toString())) {
+                Documents.to(backend).tls(terms, "example-com").toString())) {
             assertThat(resumes(gateway, sessions, version)).isTrue();
             assertThat(resumes(gateway, sessions, version)).isTrue();
             assertThat(gateway.handshakes()).containsExactly(TlsHandshakeOutcome.FULL, TlsHandshakeOutcome.RESUMED);

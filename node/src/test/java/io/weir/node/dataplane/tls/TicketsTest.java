@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.util.List;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -26,13 +27,18 @@ import org.junit.jupiter.params.provider.ValueSource;
 class TicketsTest {
     private static final TestCa CA = TestCa.root("root");
     private static final TestCertificate CERTIFICATE = CA.leaf("example.com").issue();
-    private static final TestBackend BACKEND = TestBackend.saying("hello");
+    private static TestBackend backend;
 
     private final SharedTickets tickets = new SharedTickets();
 
+    @BeforeAll
+    static void start() {
+        backend = TestBackend.saying("hello");
+    }
+
     @AfterAll
     static void close() {
-        BACKEND.close();
+        backend.close();
     }
 
     private TestGateway node(String listener) {
@@ -49,7 +55,7 @@ class TicketsTest {
         TestCertificates certificates = new TestCertificates().put("example-com", CERTIFICATE);
         return TestGateway.start(
                 certificates.ports(TlsEngine.BORINGSSL, tickets),
-                Documents.to(BACKEND)
+                Documents.to(backend)
                         .tls("", "example-com")
                         .toString()
                         .replace(

@@ -39,7 +39,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** What a scanner would look at, by {@code openssl s_client}: versions, suites, renegotiation, names, protocols. */
 class TlsScanTest {
     private static final TestCa CA = TestCa.root("root");
-    private static final TestBackend BACKEND = TestBackend.saying("hello");
+    private static TestBackend backend;
     private static final Map<TlsEngine, TestGateway> GATEWAYS = new EnumMap<>(TlsEngine.class);
 
     @TempDir
@@ -47,6 +47,7 @@ class TlsScanTest {
 
     @BeforeAll
     static void start() throws Exception {
+        backend = TestBackend.saying("hello");
         assumeTrue(OpensslClient.isThere(), "openssl is not installed");
         Files.writeString(folder.resolve("ca.pem"), CA.pem());
         TestCertificates certificates = new TestCertificates()
@@ -62,7 +63,7 @@ class TlsScanTest {
 
     private static String document() {
         String strict = "certificates: [both-ec, both-rsa, other], strict-sni: true";
-        return Documents.to(BACKEND)
+        return Documents.to(backend)
                 .tls("", "both-rsa", "both-ec", "other")
                 .toString()
                 .replace(
@@ -77,7 +78,7 @@ class TlsScanTest {
     @AfterAll
     static void stop() {
         GATEWAYS.values().forEach(TestGateway::close);
-        BACKEND.close();
+        backend.close();
     }
 
     @ParameterizedTest(name = "{0} {1} {2}: {4}")
