@@ -1,5 +1,6 @@
 package io.weir.node.alerts;
 
+import io.weir.node.cluster.Election;
 import io.weir.node.cluster.NodeCalls;
 import io.weir.node.support.RecordFiles;
 import io.weir.node.support.Worker;
@@ -10,7 +11,6 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -35,18 +35,16 @@ final class AlertRegister implements AutoCloseable {
     /** @param newer null unless it is newer than the caller's */
     record Reply(Candidate candidate, @Nullable Ledger newer) {}
 
-    /**
-     * @param complete every core node that is reachable has replied and could decide
-     * @param decider empty without a majority
-     */
-    record View(Ledger ledger, boolean majority, boolean complete, Optional<Candidate> decider) {}
+    record View(Ledger ledger, Election.Result<Candidate> election) {}
 
     private final Worker disk = new Worker("weir-alerts-disk");
     private final Path file;
     private final NodeCalls calls;
+    private final Election<Candidate> election;
     private volatile Ledger ledger;
 
-    AlertRegister(Path file, NodeCalls calls, Supplier<Candidate> self) {
+    AlertRegister(Path file, NodeCalls calls, Election<Candidate> election, Supplier<Candidate> self) {
+        this.election = election;
         this.file = file;
         this.calls = calls;
         ledger = RecordFiles.read(file, Ledger.class).orElse(new Ledger(0, Map.of()));
@@ -84,32 +82,20 @@ final class AlertRegister implements AutoCloseable {
         return ledger.rules().isEmpty();
     }
 
-    /** Of the nodes with the latest configuration and its secrets, the one that has run longest decides: it has the most complete figures. */
+    /** The replies also elect the node that decides. */
     CompletionStage<View> read() {
         return callCores(READ, ledger.version()).thenCompose(replies -> {
             Collection<Reply> all = replies.byNode().values();
-            boolean majority = all.size() > replies.missing().size();
-            Optional<Candidate> decider = all.stream()
-                    .map(Reply::candidate)
-                    .filter(candidate -> majority && candidate.revision() > 0)
-                    .min(Comparator.comparingLong((Candidate candidate) -> -candidate.revision())
-                            .thenComparing(candidate -> !candidate.hasSecrets())
-                            .thenComparingLong(Candidate::startedMillis)
-                            .thenComparing(Candidate::node));
+            Election.Result<Candidate> result = election.count(
+                    all.stream().map(Reply::candidate).toList(),
+                    replies.missing().size());
             Ledger newest = all.stream()
                     .flatMap(reply -> Stream.ofNullable(reply.newer()))
                     .max(Comparator.comparingLong(Ledger::version))
                     .orElse(ledger);
-            long candidates = all.stream()
-                    .filter(reply -> reply.candidate().revision() > 0)
-                    .count();
-            boolean complete = candidates
-                    == calls.nodes().stream()
-                            .filter(node -> node.core() && node.reachable())
-                            .count();
             return calls.isCore()
-                    ? accept(newest).thenApply(accepted -> new View(ledger, majority, complete, decider))
-                    : CompletableFuture.completedFuture(new View(newest, majority, complete, decider));
+                    ? accept(newest).thenApply(accepted -> new View(ledger, result))
+                    : CompletableFuture.completedFuture(new View(newest, result));
         });
     }
 

@@ -6,6 +6,7 @@ import io.weir.node.alerts.AlertRegister.View;
 import io.weir.node.alerts.AlertSignals.Reading;
 import io.weir.node.alerts.AlertState.Delivery;
 import io.weir.node.alerts.AlertState.Notice;
+import io.weir.node.cluster.Election;
 import io.weir.node.cluster.NodeCalls;
 import io.weir.node.support.OnDemandTask;
 import io.weir.node.support.Worker;
@@ -13,6 +14,7 @@ import io.weir.protocol.admin.AlertsReport;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -42,6 +44,13 @@ public final class ClusterAlerts implements AutoCloseable {
 
     private static final Duration TEST_TIMEOUT = Duration.ofSeconds(12);
 
+    /** Of the nodes with the latest configuration and its secrets, the one that has run longest decides: it has the most complete figures. */
+    private static final Comparator<Candidate> RANK = Comparator.comparingLong(
+                    (Candidate candidate) -> -candidate.revision())
+            .thenComparing(candidate -> !candidate.hasSecrets())
+            .thenComparingLong(Candidate::startedMillis)
+            .thenComparing(Candidate::node);
+
     /** @param revision 0 while this node is not ready or is isolated */
     public record Rules(long revision, boolean hasSecrets, List<Alert> alerts) {}
 
@@ -52,6 +61,7 @@ public final class ClusterAlerts implements AutoCloseable {
     private final AlertSender sender;
     private final InstantSource clock;
     private final long startedMillis;
+    private final Election<Candidate> election;
     private final AlertRegister register;
     private final Map<String, String> values = new ConcurrentHashMap<>();
 
@@ -64,12 +74,10 @@ public final class ClusterAlerts implements AutoCloseable {
     private final OnDemandTask timer = new OnDemandTask("alerts", INTERVAL, worker.scheduler(), this::evaluate);
 
     /** What the last complete read of the register was based on. Confined to the worker, like {@link #decides}. */
-    private Optional<Election> election = Optional.empty();
+    private Optional<Election.Term> term = Optional.empty();
 
     private boolean decides;
     private volatile boolean started;
-
-    private record Election(Rules rules, List<NodeCalls.Node> cores, long period) {}
 
     /** Replies to other nodes at once; periodic work begins with {@link #start}. */
     public ClusterAlerts(
@@ -86,7 +94,8 @@ public final class ClusterAlerts implements AutoCloseable {
         this.calls = calls;
         self = calls.self();
         startedMillis = clock.millis();
-        register = new AlertRegister(file, calls, this::candidate);
+        election = new Election<>(calls, candidate -> candidate.revision() > 0, RANK);
+        register = new AlertRegister(file, calls, election, this::candidate);
     }
 
     private Candidate candidate() {
@@ -124,14 +133,12 @@ public final class ClusterAlerts implements AutoCloseable {
         if (leaving || !calls.isCore() || (live.alerts().isEmpty() && register.isEmpty())) {
             return !attempts.isEmpty();
         }
-        Election now = new Election(
-                live,
-                calls.nodes().stream().filter(NodeCalls.Node::core).toList(),
-                clock.millis() / READ_AGAIN.toMillis());
-        if (!election.equals(Optional.of(now)) || decides && !decide(register.ledger(), live.alerts(), false)) {
+        Election.Term now = election.term(live, clock, READ_AGAIN);
+        if (!term.equals(Optional.of(now)) || decides && !decide(register.ledger(), live.alerts(), false)) {
             View view = register.read().toCompletableFuture().join();
-            election = view.complete() && view.majority() ? Optional.of(now) : Optional.empty();
-            decides = view.decider()
+            Election.Result<Candidate> result = view.election();
+            term = result.complete() && result.majority() ? Optional.of(now) : Optional.empty();
+            decides = result.winner()
                     .filter(decider -> decider.node().equals(self))
                     .isPresent();
             if (decides) {
@@ -143,7 +150,7 @@ public final class ClusterAlerts implements AutoCloseable {
         if (started) {
             timer.wakeAfter(READ_AGAIN);
         }
-        return decides || election.isEmpty() || !attempts.isEmpty();
+        return decides || term.isEmpty() || !attempts.isEmpty();
     }
 
     /**
@@ -231,7 +238,7 @@ public final class ClusterAlerts implements AutoCloseable {
         View view = register.read().toCompletableFuture().join();
         Map<String, AlertState> next = new HashMap<>(view.ledger().rules());
         next.replaceAll((name, state) -> state.finished(results, clock.millis()));
-        if (view.majority()
+        if (view.election().majority()
                 && register.write(view.ledger(), next).toCompletableFuture().join()) {
             attempts.keySet().removeAll(results.keySet());
         }
@@ -239,7 +246,8 @@ public final class ClusterAlerts implements AutoCloseable {
 
     public CompletionStage<AlertsReport> report() {
         return register.read().thenApply(view -> {
-            Map<String, String> measured = view.decider().map(Candidate::values).orElse(Map.of());
+            Optional<Candidate> decider = view.election().winner();
+            Map<String, String> measured = decider.map(Candidate::values).orElse(Map.of());
             return new AlertsReport(
                     rules.get().alerts().stream()
                             .map(rule -> view.ledger()
@@ -247,7 +255,7 @@ public final class ClusterAlerts implements AutoCloseable {
                                     .getOrDefault(rule.name(), AlertState.initial(0))
                                     .report(rule, measured.getOrDefault(rule.name(), "")))
                             .toList(),
-                    view.decider().map(Candidate::node).orElse(""));
+                    decider.map(Candidate::node).orElse(""));
         });
     }
 
