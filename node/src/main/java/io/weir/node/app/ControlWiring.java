@@ -82,10 +82,10 @@ final class ControlWiring {
         this.snapshots = snapshots;
         calls = ClusterCalls.start(system);
         limits = ClusterLimits.start(system);
-        sessions = ClusterSessions.start(system, snapshots, settings.dataDir());
+        sessions = ClusterSessions.start(system, calls, snapshots, settings.dataDir());
         revocations = ClusterRevocations.start(system);
         replays = ClusterReplays.start(system);
-        cache = CacheWiring.start(system, settings.dataDir(), telemetry);
+        cache = CacheWiring.start(system, calls, settings.dataDir(), telemetry);
         traffic = new ClusterTraffic(system, calls, telemetry.versions());
         membership.afterDraining("version-callers", () -> traffic.handOver().thenApply(missing -> Done.getInstance()));
         dns = ClusterDns.start(system, settings.dns(), snapshots);

@@ -2,6 +2,7 @@ package io.weir.node.cache;
 
 import io.weir.config.formation.NodeSettings;
 import io.weir.config.model.HostPort;
+import io.weir.node.cluster.ClusterCalls;
 import io.weir.node.cluster.Periodic;
 import io.weir.node.dataplane.DataPlane;
 import io.weir.node.dataplane.tls.PeerTls;
@@ -28,13 +29,13 @@ public record CacheWiring(Caches caches, ClusterPurges purges, ClusterPeers peer
     private static final Duration LOOK_AT_FILES = Duration.ofSeconds(5);
 
     /** Call before the node joins. Blocks. */
-    public static CacheWiring start(ActorSystem<?> system, Path dataDir, Telemetry telemetry) {
+    public static CacheWiring start(ActorSystem<?> system, ClusterCalls calls, Path dataDir, Telemetry telemetry) {
         Caches caches = PolicyModule.all().stream()
                 .flatMap(module -> module.openCaches(dataDir).stream())
                 .findFirst()
                 .orElse(Caches.NONE);
         telemetry.watchCaches(caches::stats);
-        return new CacheWiring(caches, ClusterPurges.start(system, caches), ClusterPeers.start(system, caches));
+        return new CacheWiring(caches, ClusterPurges.start(system, caches), ClusterPeers.start(system, calls, caches));
     }
 
     /** Call once the node is a member. Peer caching is disabled if the listener cannot be opened. Blocks. */

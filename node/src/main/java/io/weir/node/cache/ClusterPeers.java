@@ -1,7 +1,9 @@
 package io.weir.node.cache;
 
+import io.weir.node.cluster.ClusterCalls;
 import io.weir.node.cluster.Members;
 import io.weir.node.cluster.MessageParts;
+import io.weir.node.cluster.NodeCalls;
 import io.weir.node.cluster.Periodic;
 import io.weir.node.cluster.SystemActors;
 import io.weir.node.state.EndpointPlan.BackendTls;
@@ -14,6 +16,7 @@ import io.weir.protocol.cluster.PeerMessage;
 import io.weir.protocol.cluster.PeerMessage.Changed;
 import io.weir.protocol.cluster.PeerMessage.There;
 import io.weir.protocol.cluster.PeerMessage.Where;
+import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -26,18 +29,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import org.apache.pekko.actor.Address;
-import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.Props;
-import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.cluster.Member;
 import org.apache.pekko.cluster.UniqueAddress;
@@ -46,7 +48,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Discovers peer caches. Each member replies to a query with its port and access token. Also broadcasts invalidations
+ * Discovers peer caches. Each member replies to a call with its port and access token. Also broadcasts invalidations
  * caused by unsafe methods. Thread-safe.
  */
 public final class ClusterPeers implements PeerDirectory {
@@ -56,7 +58,12 @@ public final class ClusterPeers implements PeerDirectory {
     private static final String WIRE = "weir-peers-wire";
     private static final int TOKEN_BYTES = 32;
 
+    /** The request is the member's id: a restarted node shares its name with its predecessor for a while. */
+    private static final NodeCalls.Topic<String, There> PORT =
+            new NodeCalls.Topic<>("cache-peer-port", String.class, There.class);
+
     private final ActorSystem<?> system;
+    private final ClusterCalls calls;
     private final Executor blocking;
     private final InvalidationBatcher changes;
     private final String token;
@@ -74,7 +81,8 @@ public final class ClusterPeers implements PeerDirectory {
     /** Available once the peer listener is open. */
     private record LocalListener(int port, EndpointStatuses statuses, Function<String, Optional<BackendTls>> tls) {}
 
-    private ClusterPeers(ActorSystem<?> system, Caches caches) {
+    private ClusterPeers(ActorSystem<?> system, ClusterCalls calls, Caches caches) {
+        this.calls = calls;
         this.system = system;
         this.blocking = system.dispatchers().lookup(DispatcherSelector.blocking());
         this.changes = new InvalidationBatcher(system, this::broadcast);
@@ -95,14 +103,15 @@ public final class ClusterPeers implements PeerDirectory {
     }
 
     /** Call before the node joins. */
-    public static ClusterPeers start(ActorSystem<?> system, Caches caches) {
-        ClusterPeers peers = new ClusterPeers(system, caches);
+    public static ClusterPeers start(ActorSystem<?> system, ClusterCalls calls, Caches caches) {
+        ClusterPeers peers = new ClusterPeers(system, calls, caches);
         caches.onInvalidation(peers.changes::add);
         return peers;
     }
 
     private void received(PeerMessage message, Caches caches) {
-        if (message instanceof Where where) {
+        if (message instanceof Where where) { // from release 0.2.0
+
             LocalListener open = listener;
             if (open != null) {
                 where.replyTo().tell(new There(open.port, token));
@@ -120,6 +129,11 @@ public final class ClusterPeers implements PeerDirectory {
      */
     public void open(int port, EndpointStatuses statuses, Function<String, Optional<BackendTls>> tls) {
         listener = new LocalListener(port, statuses, tls);
+        calls.serve(
+                PORT,
+                id -> id.equals(Members.id(Members.of(system).self()))
+                        ? CompletableFuture.completedFuture(new There(port, token))
+                        : CompletableFuture.failedFuture(new IOException("this node is not " + id)));
         Members.onChange(system, this::membersChanged);
     }
 
@@ -141,7 +155,7 @@ public final class ClusterPeers implements PeerDirectory {
                 members.add(plan.member());
                 reachable.put(plan.member(), plan);
             } else if (asked.add(member.uniqueAddress())) {
-                ask(member.uniqueAddress());
+                ask(member);
             }
         }
         known.keySet().retainAll(view.all().stream().map(Member::uniqueAddress).toList());
@@ -150,9 +164,11 @@ public final class ClusterPeers implements PeerDirectory {
         group = takesPart ? new Group(Members.hostPort(self.address()), members) : Group.ALONE;
     }
 
-    private void ask(UniqueAddress member) {
-        AskPattern.ask(wire(member.address()), Where::new, ASK_BOUND, system.scheduler())
-                .whenCompleteAsync((there, failure) -> onReply(member, there), blocking);
+    private void ask(Member member) {
+        CompletionStage<There> reply = member.hasRole(Members.QUIET_ROLE)
+                ? calls.call(Members.name(member), PORT, Members.id(member), ASK_BOUND)
+                : calls.<PeerMessage, There>ask(Members.name(member), WIRE, Where::new, ASK_BOUND);
+        reply.whenCompleteAsync((there, failure) -> onReply(member.uniqueAddress(), there), blocking);
     }
 
     /** Blocks while it looks up the host. */
@@ -182,11 +198,8 @@ public final class ClusterPeers implements PeerDirectory {
 
     private void broadcast(List<String> urls) {
         Changed changed = new Changed(urls);
-        Members.of(system).others().forEach(member -> wire(member.address()).tell(changed));
-    }
-
-    private <T> ActorRef<T> wire(Address address) {
-        return SystemActors.on(system, address, WIRE);
+        Members.of(system).others().forEach(member -> SystemActors.on(system, member.address(), WIRE)
+                .tell(changed));
     }
 
     @Override

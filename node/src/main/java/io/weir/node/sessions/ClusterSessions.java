@@ -2,6 +2,7 @@ package io.weir.node.sessions;
 
 import io.weir.config.model.Upstream.Sticky;
 import io.weir.node.cluster.Members;
+import io.weir.node.cluster.NodeCalls;
 import io.weir.node.cluster.PartitionExtractor;
 import io.weir.node.cluster.Periodic;
 import io.weir.node.cluster.Placement;
@@ -30,7 +31,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
-import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -51,7 +52,13 @@ public final class ClusterSessions implements SessionService, SessionQuery {
     private static final EntityTypeKey<SessionPartitionCommand> TYPE =
             EntityTypeKey.create(SessionPartitionCommand.class, "weir-session");
 
+    private static final NodeCalls.Topic<ListRequest, SessionDeskMessage.Owned> LIST =
+            new NodeCalls.Topic<>("sessions-list", ListRequest.class, SessionDeskMessage.Owned.class);
+
+    record ListRequest(String upstream, int max) {}
+
     private final ActorSystem<?> system;
+    private final NodeCalls calls;
     private final ToLongFunction<String> idleMillis;
     private final SessionCache cache;
     private final OwnedSessions owned;
@@ -62,9 +69,11 @@ public final class ClusterSessions implements SessionService, SessionQuery {
     private final SessionFile file;
     private volatile Set<ActorRef<SessionDeskMessage>> agents = Set.of();
 
-    private ClusterSessions(ActorSystem<?> system, ToLongFunction<String> idleMillis, SessionFile file) {
+    private ClusterSessions(
+            ActorSystem<?> system, NodeCalls calls, ToLongFunction<String> idleMillis, SessionFile file) {
         this.file = file;
         this.system = system;
+        this.calls = calls;
         this.idleMillis = idleMillis;
         saving = Periodic.onDemandBlocking(system, "session-file", SAVE_EVERY, () -> {
             save();
@@ -73,6 +82,7 @@ public final class ClusterSessions implements SessionService, SessionQuery {
         expiring = Periodic.onDemand(system, "session-expiry", EXPIRE, this::expire);
         cache = new SessionCache(MAX_CACHED, Periodic.onDemand(system, "session-use", REPORT_USE, this::onUse)::wake);
         owned = new OwnedSessions(expiring::wake);
+        calls.serve(LIST, request -> CompletableFuture.completedFuture(owned.list(request.upstream(), request.max())));
         Services.subscribe(system, SessionAgent.KEY, found -> agents = found);
         this.region = Placement.sharded(
                 system,
@@ -102,9 +112,10 @@ public final class ClusterSessions implements SessionService, SessionQuery {
     }
 
     /** Call before the node joins. Blocks. */
-    public static ClusterSessions start(ActorSystem<?> system, Snapshots snapshots, Path dataDir) {
+    public static ClusterSessions start(ActorSystem<?> system, NodeCalls calls, Snapshots snapshots, Path dataDir) {
         return start(
                 system,
+                calls,
                 upstream -> idleMillis(snapshots.current().upstreams().get(upstream)),
                 dataDir.resolve("sessions"));
     }
@@ -121,8 +132,8 @@ public final class ClusterSessions implements SessionService, SessionQuery {
      * @param idleMillis the session idle timeout by upstream name
      * @param file persists this node's sessions across restarts; need not exist
      */
-    static ClusterSessions start(ActorSystem<?> system, ToLongFunction<String> idleMillis, Path file) {
-        return new ClusterSessions(system, idleMillis, SessionFile.open(file));
+    static ClusterSessions start(ActorSystem<?> system, NodeCalls calls, ToLongFunction<String> idleMillis, Path file) {
+        return new ClusterSessions(system, calls, idleMillis, SessionFile.open(file));
     }
 
     /** Also runs every minute while sessions are used, in case the node is killed. Blocks. */
@@ -180,7 +191,15 @@ public final class ClusterSessions implements SessionService, SessionQuery {
 
     @Override
     public CompletionStage<SessionsView> sessions(String upstream, int max) {
-        return gather(upstream, max);
+        ListRequest request = new ListRequest(upstream, max);
+        Stream<CompletionStage<SessionDeskMessage.Owned>> parts = calls.nodes().stream()
+                .filter(node -> node.core() && node.reachable() && node.quiet())
+                .map(node -> calls.call(node.name(), LIST, request, OWNER_BOUND));
+        CompletionStage<SessionsView> sum = CompletableFuture.completedFuture(new SessionsView(upstream, 0, List.of()));
+        for (var part : Stream.concat(parts, listOnPreviousRelease(request)).toList()) {
+            sum = sum.thenCombine(part, (view, more) -> add(view, more, max));
+        }
+        return sum;
     }
 
     public void registerMetrics(Metrics metrics) {
@@ -188,23 +207,19 @@ public final class ClusterSessions implements SessionService, SessionQuery {
         metrics.gauge("weir.sessions.cached", "Learned sessions cached on this node", cache::size);
     }
 
-    private CompletionStage<SessionsView> gather(String upstream, int max) {
-        Set<Address> edges =
-                Members.of(system).edges().stream().map(Member::address).collect(Collectors.toSet());
-        CompletionStage<SessionsView> sum = CompletableFuture.completedFuture(new SessionsView(upstream, 0, List.of()));
-        for (ActorRef<SessionDeskMessage> sessionAgent : agents) {
-            if (edges.contains(sessionAgent.path().address())) {
-                continue; // it owns none
-            }
-            CompletionStage<SessionDeskMessage.Owned> part = AskPattern.ask(
-                    sessionAgent,
-                    (ActorRef<SessionDeskMessage.Owned> replyTo) ->
-                            new SessionDeskMessage.ListOwned(upstream, max, replyTo),
-                    OWNER_BOUND,
-                    system.scheduler());
-            sum = sum.thenCombine(part, (view, more) -> add(view, more, max));
-        }
-        return sum;
+    /** Nodes of release 0.2.0 reply only at their session agents. */
+    private Stream<CompletionStage<SessionDeskMessage.Owned>> listOnPreviousRelease(ListRequest request) {
+        List<Address> previous = Members.of(system).cores().stream()
+                .filter(member -> !member.hasRole(Members.QUIET_ROLE))
+                .map(Member::address)
+                .toList();
+        return agents.stream()
+                .filter(other -> previous.contains(other.path().address()))
+                .map(other -> AskPattern.ask(
+                        other,
+                        replyTo -> new SessionDeskMessage.ListOwned(request.upstream(), request.max(), replyTo),
+                        OWNER_BOUND,
+                        system.scheduler()));
     }
 
     private static SessionsView add(SessionsView view, SessionDeskMessage.Owned more, int max) {

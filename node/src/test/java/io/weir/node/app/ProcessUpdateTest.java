@@ -73,6 +73,10 @@ class ProcessUpdateTest {
                                 () -> "sessions " + sessions + " at node " + through,
                                 () -> endpoints(cluster, through).equals(sessions));
                         assertThat(get(cluster, asked, "/once", 0).status()).isEqualTo(429);
+                        Await.until(() -> "all sessions are listed at node " + through, () -> cluster.send(
+                                        through, "GET", "/v1/sessions?upstream=app", "")
+                                .body()
+                                .matches("(?s).*\"count\" ?: ?" + SESSIONS + "\\b.*"));
                     }
                     assertThat(cluster.get(node, "/v1/revocations")).contains("leaked");
                 }

@@ -3,6 +3,7 @@ package io.weir.node.cache;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.node.cache.PurgeService.Purged;
+import io.weir.node.cluster.ClusterCalls;
 import io.weir.node.testkit.FakePorts;
 import io.weir.node.testkit.InProcessCluster;
 import io.weir.node.testkit.TestBackend;
@@ -54,7 +55,7 @@ final class ClusterPeersTest {
         Node(ActorSystem<Void> system, String document) {
             name = Cluster.get(system).selfMember().address().hostPort().replaceFirst("^[^@]*@", "");
             purges = ClusterPurges.start(system, caches);
-            peers = ClusterPeers.start(system, caches);
+            peers = ClusterPeers.start(system, ClusterCalls.start(system), caches);
             gateway = TestGateway.start(ports -> FakePorts.caching(ports, caches), document);
             int port = gateway.openDoor(new PeerCacheServer(caches), null).getPort();
             peers.open(port, gateway.statuses(), host -> Optional.empty());
@@ -97,12 +98,13 @@ final class ClusterPeersTest {
     }
 
     @Test
-    @SuppressWarnings("try") // the members are used through what each was given
     void membersFindEachOtherAndShareWhatOneHasFetched() {
         try (TestBackend backend = TestBackend.answering(request -> answer("hello"))) {
             List<Node> nodes = new ArrayList<>();
             try (InProcessCluster cluster =
-                    InProcessCluster.of(3, directory, system -> nodes.add(new Node(system, document(backend))))) {
+                    InProcessCluster.of(2, directory, system -> nodes.add(new Node(system, document(backend))))) {
+                // Without roles it is asked as a node of release 0.2.0 is.
+                cluster.grow("pekko.cluster.roles = []");
                 awaitAll(nodes, 3);
                 for (int path = 0; path < 20; path++) {
                     for (Node node : nodes) {

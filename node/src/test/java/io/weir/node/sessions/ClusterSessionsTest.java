@@ -2,6 +2,7 @@ package io.weir.node.sessions;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weir.node.cluster.ClusterCalls;
 import io.weir.node.sessions.decide.SessionTable.SessionKey;
 import io.weir.node.state.EndpointStatus;
 import io.weir.node.state.EndpointStatus.EndpointStatuses;
@@ -17,6 +18,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -116,8 +118,9 @@ class ClusterSessionsTest {
             assign(node, "moved", "a:1", null);
             node.save();
             assertThat(assign(node, "moved", "b:1", "a:1")).isEqualTo("b:1");
-            ClusterSessions restarted =
-                    ClusterSessions.start(cluster.grow(), upstream -> 60_000, directory.resolve("sessions-0"));
+            ActorSystem<Void> grown = cluster.grow();
+            ClusterSessions restarted = ClusterSessions.start(
+                    grown, ClusterCalls.start(grown), upstream -> 60_000, directory.resolve("sessions-0"));
             assertThat(assign(restarted, "moved", "c:1", null)).isEqualTo("b:1");
         }
     }
@@ -143,7 +146,11 @@ class ClusterSessionsTest {
     }
 
     private static ClusterSessions start(InProcessCluster cluster, int index, Path directory) {
-        return ClusterSessions.start(cluster.system(index), upstream -> 60_000, directory.resolve("sessions-" + index));
+        return ClusterSessions.start(
+                cluster.system(index),
+                ClusterCalls.start(cluster.system(index)),
+                upstream -> 60_000,
+                directory.resolve("sessions-" + index));
     }
 
     /** The owner may still be on its way after a membership change, so a proposal that only echoes is asked again. */

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
+import io.weir.node.cluster.ClusterCalls;
 import io.weir.node.routing.CompilerPorts;
 import io.weir.node.testkit.Documents;
 import io.weir.node.testkit.FakePorts;
@@ -74,13 +75,21 @@ final class IssuedSessionsTest {
                 TestBackend b = server("b");
                 TestBackend c = server("c");
                 TestGateway one = gateway(
-                        ClusterSessions.start(cluster.system(0), any -> 600_000, directory.resolve("0")),
+                        ClusterSessions.start(
+                                cluster.system(0),
+                                ClusterCalls.start(cluster.system(0)),
+                                any -> 600_000,
+                                directory.resolve("0")),
                         key,
                         a,
                         b,
                         c);
                 TestGateway two = gateway(
-                        ClusterSessions.start(cluster.system(1), any -> 600_000, directory.resolve("1")),
+                        ClusterSessions.start(
+                                cluster.system(1),
+                                ClusterCalls.start(cluster.system(1)),
+                                any -> 600_000,
+                                directory.resolve("1")),
                         key,
                         c,
                         b,

@@ -9,6 +9,7 @@ import io.weir.node.auth.replay.ClusterReplays;
 import io.weir.node.auth.revocation.ClusterRevocations;
 import io.weir.node.auth.token.IdentityProviders;
 import io.weir.node.certificates.CertificateWiring;
+import io.weir.node.cluster.ClusterCalls;
 import io.weir.node.cluster.SentMessages;
 import io.weir.node.discovery.ClusterDns;
 import io.weir.node.limits.ClusterLimits;
@@ -69,7 +70,8 @@ class MetricsDocumentTest {
             SentMessages.of(system).registerMetrics(metrics);
             PeriodicWork.registerMetrics(metrics);
             ClusterLimits.start(system).registerMetrics(metrics);
-            ClusterSessions.start(system, snapshots, folder).registerMetrics(metrics);
+            ClusterSessions.start(system, ClusterCalls.start(system), snapshots, folder)
+                    .registerMetrics(metrics);
             ClusterRevocations.start(system).registerMetrics(metrics);
             ClusterReplays.start(system).registerMetrics(metrics);
             ClusterDns.start(system, settings.dns(), snapshots).registerMetrics(metrics);

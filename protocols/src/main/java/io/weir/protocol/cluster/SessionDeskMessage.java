@@ -24,7 +24,7 @@ public sealed interface SessionDeskMessage extends ClusterMessage {
     record Remember(SessionMessage.Session session, long number, ActorRef<SessionMessage> owner)
             implements SessionDeskMessage {}
 
-    /** Asks for the assignments that partitions on this node own, at most {@code most} of them. */
+    /** Asks for at most {@code most} of the assignments that this node owns. Only with nodes of release 0.2.0. */
     record ListOwned(String upstream, int most, ActorRef<Owned> replyTo) implements SessionDeskMessage {}
 
     record Owned(long count, List<SessionMessage.Session> sessions) implements ClusterMessage {}
