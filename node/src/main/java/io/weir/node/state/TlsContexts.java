@@ -59,7 +59,8 @@ public final class TlsContexts {
     }
 
     private static KeyStore emptyStore() throws GeneralSecurityException, IOException {
-        KeyStore store = KeyStore.getInstance("PKCS12");
+        // Only in memory. PKCS #12 would derive a key from the password in 10,000 rounds, in each handshake.
+        KeyStore store = KeyStore.getInstance("JKS");
         store.load(null, null);
         return store;
     }
