@@ -161,15 +161,15 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.5.4</version>
           <configuration>
-            <argLine>@{argLine} ${weir.jvm.opens} -Djdk.tls.rejectClientInitiatedRenegotiation=true -Xms512m -Xmx1500m -XX:ReservedCodeCacheSize=160m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -XX:+UseSerialGC -XX:TieredStopAtLevel=${weir.test.jit}</argLine>
+            <argLine>@{argLine} ${weir.jvm.opens} -Djdk.tls.rejectClientInitiatedRenegotiation=true -Xms512m -Xmx1500m -XX:ReservedCodeCacheSize=160m -XX:MetaspaceSize=256m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -XX:+UseSerialGC -XX:TieredStopAtLevel=${weir.test.jit}</argLine>
             <systemPropertyVariables>
               <weir.long>${weir.long}</weir.long>
               <weir.fork>0${surefire.forkNumber}</weir.fork>
               <!-- A leak is reported with the place of its allocation; a stack trace for each access is slow. -->
               <io.netty.leakDetection.targetRecords>0</io.netty.leakDetection.targetRecords>
             </systemPropertyVariables>
-            <!-- The tests with processes, in the package app, come late: by then the linters are done. -->
-            <runOrder>reversealphabetical</runOrder>
+            <!-- The long tests with processes, in the package app, come early: the linters use their pauses, and the forks end together. -->
+            <runOrder>alphabetical</runOrder>
             <trimStackTrace>false</trimStackTrace>
             <!-- Tests in Java, specs in Scala. -->
             <includes><include>**/*Test.class</include><include>**/*Spec.class</include></includes>
