@@ -14,6 +14,7 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.core.importer.Location;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
+import com.tngtech.archunit.junit.ArchTests;
 import com.tngtech.archunit.lang.ArchRule;
 import io.weir.policy.api.Filter;
 
@@ -32,6 +33,9 @@ final class ArchitectureTest {
     private static final String WIRE = NODE + "control.session";
 
     private static final String[] FOUNDATION = {STATE, NODE + "support..", NODE + "cluster..", ADMIN};
+
+    @ArchTest
+    static final ArchTests actors = ArchTests.in(ActorRules.class);
 
     @ArchTest
     static final ArchRule protocolsSeeNothingOfTheRest = noClasses()

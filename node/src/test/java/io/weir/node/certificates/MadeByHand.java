@@ -1,5 +1,6 @@
 package io.weir.node.certificates;
 
+import io.weir.node.testkit.RsaKeys;
 import io.weir.node.testkit.TestCa;
 import io.weir.node.testkit.TestCertificate;
 import java.io.IOException;
@@ -115,9 +116,7 @@ public final class MadeByHand {
 
     private static KeyPair keys(String kind) throws GeneralSecurityException {
         if (kind.startsWith("RSA-")) {
-            KeyPairGenerator rsa = KeyPairGenerator.getInstance("RSA");
-            rsa.initialize(Integer.parseInt(kind.substring(4)));
-            return rsa.generateKeyPair();
+            return RsaKeys.generate(Integer.parseInt(kind.substring(4)));
         }
         if (kind.equals("Ed25519")) {
             return KeyPairGenerator.getInstance("Ed25519").generateKeyPair();

@@ -231,10 +231,7 @@ final class LimitPoliciesOverThreeNodesTest {
                 admitted.addAndGet(nodes.admitted(30));
                 return hot.admit(new byte[] {'k'}, 0, 1, 0, new Limiter.LimitStatus()) == Limiter.Admission.ADMITTED;
             });
-            CoordinatedShutdown.get(nodes.cluster.system(2))
-                    .runAll(CoordinatedShutdown.unknownReason())
-                    .toCompletableFuture()
-                    .join();
+            CoordinatedShutdown.get(nodes.cluster.system(2)).runAll(CoordinatedShutdown.unknownReason());
             Await.until(() -> "the exact count", () -> used(nodes.view(policy)) == admitted.get());
         }
     }

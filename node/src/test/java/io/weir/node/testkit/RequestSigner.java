@@ -53,11 +53,7 @@ public final class RequestSigner {
     private static KeyPair pair(SignatureAlgorithm algorithm) {
         try {
             return switch (algorithm) {
-                case RSA_PSS_SHA512, RSA_V1_5_SHA256 -> {
-                    KeyPairGenerator rsa = KeyPairGenerator.getInstance("RSA");
-                    rsa.initialize(2048);
-                    yield rsa.generateKeyPair();
-                }
+                case RSA_PSS_SHA512, RSA_V1_5_SHA256 -> RsaKeys.generate(2048);
                 case ECDSA_P256_SHA256 -> curve("secp256r1");
                 case ECDSA_P384_SHA384 -> curve("secp384r1");
                 default -> KeyPairGenerator.getInstance("Ed25519").generateKeyPair();

@@ -183,6 +183,9 @@ public final class TestCa {
 
     static KeyPair keys(String algorithm, int rsaBits) {
         try {
+            if (algorithm.equals("RSA")) {
+                return RsaKeys.generate(rsaBits);
+            }
             KeyPairGenerator generator = KeyPairGenerator.getInstance(algorithm);
             if (algorithm.equals("EC")) {
                 generator.initialize(new ECGenParameterSpec("secp256r1"), RANDOM);

@@ -57,7 +57,8 @@ public record TestCertificate(List<X509Certificate> chain, PrivateKey key) {
 
     /** With an empty password. */
     KeyStore keyStore() throws GeneralSecurityException, IOException {
-        KeyStore store = KeyStore.getInstance("PKCS12");
+        // PKCS #12 would derive a key from the password in 10,000 rounds, at each write and read.
+        KeyStore store = KeyStore.getInstance("JKS");
         store.load(null, null);
         store.setKeyEntry("own", key, new char[0], chain.toArray(Certificate[]::new));
         return store;

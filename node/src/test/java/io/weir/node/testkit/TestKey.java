@@ -45,14 +45,14 @@ public final class TestKey {
     /** @param algorithm one of RS, PS and ES with 256, 384 or 512, or EdDSA */
     public static TestKey of(String algorithm, String kid) {
         try {
-            KeyPairGenerator generator = KeyPairGenerator.getInstance(
-                    algorithm.equals("EdDSA") ? "Ed25519" : algorithm.startsWith("ES") ? "EC" : "RSA");
+            if (algorithm.startsWith("RS") || algorithm.startsWith("PS")) {
+                return new TestKey(kid, algorithm, RsaKeys.generate(2048));
+            }
+            KeyPairGenerator generator = KeyPairGenerator.getInstance(algorithm.equals("EdDSA") ? "Ed25519" : "EC");
             if (algorithm.startsWith("ES")) {
                 generator.initialize(
                         new ECGenParameterSpec(Map.of("ES256", "secp256r1", "ES384", "secp384r1", "ES512", "secp521r1")
                                 .get(algorithm)));
-            } else if (!algorithm.equals("EdDSA")) {
-                generator.initialize(2048);
             }
             return new TestKey(kid, algorithm, generator.generateKeyPair());
         } catch (GeneralSecurityException e) {

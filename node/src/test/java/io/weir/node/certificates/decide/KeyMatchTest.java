@@ -12,6 +12,9 @@ class KeyMatchTest {
     @ValueSource(strings = {"RSA", "EC", "Ed25519"})
     void aKeyBelongsToItsOwnPublicKeyAlone(String algorithm) throws Exception {
         KeyPairGenerator generator = KeyPairGenerator.getInstance(algorithm);
+        if (algorithm.equals("RSA")) {
+            generator.initialize(1024); // the default size takes seconds
+        }
         KeyPair one = generator.generateKeyPair();
         KeyPair other = generator.generateKeyPair();
         assertThat(KeyMatch.isPair(one.getPrivate(), one.getPublic())).isTrue();

@@ -1,4 +1,4 @@
-package io.weir.node.cluster;
+package io.weir.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -6,8 +6,7 @@ import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
-import com.tngtech.archunit.core.importer.ClassFileImporter;
-import com.tngtech.archunit.core.importer.ImportOption;
+import com.tngtech.archunit.junit.ArchTest;
 import io.weir.protocol.cluster.ClusterMessage;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -15,22 +14,20 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import org.junit.jupiter.api.Test;
 
 /**
  * Typed actors drop what they do not match without a word. So each kind of command must be asked for by some class of
  * its actor's package: by {@code onMessage(Command.class)}, by {@code instanceof}, or by naming the constant of an enum.
  * (What is done then is for each actor's own test.)
  */
-final class CommandsTest {
-    private static final JavaClasses NODE =
-            new ClassFileImporter(List.of(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)).importPackages("io.weir");
+final class ActorRules {
+    private ActorRules() {}
 
-    @Test
-    void everyCommandOfEveryTypedActorIsHandled() {
+    @ArchTest
+    static void everyCommandOfEveryTypedActorIsHandled(JavaClasses classes) {
         Set<String> unhandled = new TreeSet<>();
-        for (JavaClass protocol : protocols()) {
-            Set<String> handled = handledIn(protocol.getPackageName());
+        for (JavaClass protocol : protocols(classes)) {
+            Set<String> handled = handledIn(classes, protocol.getPackageName());
             leaves(protocol.reflect()).stream()
                     .filter(path -> path.stream().map(Class::getName).noneMatch(handled::contains))
                     .forEach(path -> unhandled.add(path.get(path.size() - 1).getName()));
@@ -38,11 +35,11 @@ final class CommandsTest {
         assertThat(unhandled).isEmpty();
     }
 
-    @Test
-    void everyMessageBetweenNodesIsHandledBySomeActor() {
-        Set<String> handled = handledIn("io.weir.node");
+    @ArchTest
+    static void everyMessageBetweenNodesIsHandledBySomeActor(JavaClasses classes) {
+        Set<String> handled = handledIn(classes, "io.weir.node");
         Set<String> unhandled = new TreeSet<>();
-        for (JavaClass message : NODE.that(isSealedMessage())) {
+        for (JavaClass message : classes.that(isSealedMessage())) {
             leaves(message.reflect()).stream()
                     .filter(path -> path.stream().map(Class::getName).noneMatch(handled::contains))
                     .forEach(path -> unhandled.add(path.get(path.size() - 1).getName()));
@@ -51,9 +48,9 @@ final class CommandsTest {
     }
 
     /** Jackson reads a field of a sealed type by the names in its annotation only. */
-    @Test
-    void everyMessageBetweenNodesHasANameOnTheWire() {
-        for (JavaClass message : NODE.that(isSealedMessage())) {
+    @ArchTest
+    static void everyMessageBetweenNodesHasANameOnTheWire(JavaClasses classes) {
+        for (JavaClass message : classes.that(isSealedMessage())) {
             JsonSubTypes named = message.reflect().getAnnotation(JsonSubTypes.class);
             if (named != null) {
                 assertThat(Arrays.stream(named.value()).map(JsonSubTypes.Type::value))
@@ -65,18 +62,18 @@ final class CommandsTest {
         }
     }
 
-    @Test
-    void everyProtocolOfAnActorIsSealed() {
-        assertThat(protocols()).hasSizeGreaterThanOrEqualTo(4);
-        assertThat(protocols())
+    @ArchTest
+    static void everyProtocolOfAnActorIsSealed(JavaClasses classes) {
+        assertThat(protocols(classes)).hasSizeGreaterThanOrEqualTo(4);
+        assertThat(protocols(classes))
                 .allSatisfy(protocol -> assertThat(protocol.reflect().isSealed())
                         .as("%s is sealed", protocol.getName())
                         .isTrue());
     }
 
     /** Interfaces that are called commands, wherever an actor lives. */
-    private static List<JavaClass> protocols() {
-        return NODE.stream()
+    private static List<JavaClass> protocols(JavaClasses classes) {
+        return classes.stream()
                 .filter(type -> type.getPackageName().startsWith("io.weir.node"))
                 .filter(type -> type.isInterface() && type.getSimpleName().endsWith("Command"))
                 .toList();
@@ -91,9 +88,9 @@ final class CommandsTest {
     }
 
     /** The names of all classes that code in this package or below asks for. */
-    private static Set<String> handledIn(String packageName) {
+    private static Set<String> handledIn(JavaClasses classes, String packageName) {
         Set<String> handled = new HashSet<>();
-        NODE.stream()
+        classes.stream()
                 .filter(type -> type.getPackageName().equals(packageName)
                         || type.getPackageName().startsWith(packageName + "."))
                 .forEach(type -> {
