@@ -19,6 +19,7 @@ import java.util.function.Supplier;
 final class BatchReader {
 
     private static final BatchWriter.Kind[] KINDS = BatchWriter.Kind.values();
+    private static final MemberMessage.Mode[] MODES = MemberMessage.Mode.values();
 
     private final byte[] bytes;
     private final String sender;
@@ -54,7 +55,16 @@ final class BatchReader {
                 new LeaseMessage.Grant(key(), number(), number(), number(), number(), number(), number(), number());
             case PINGS ->
                 new MemberMessage.Pings(
-                        flag(), flag(), flag(), number(), number(), number(), number(), flag() ? claim() : null);
+                        flag(),
+                        flag(),
+                        flag(),
+                        number(),
+                        number(),
+                        number(),
+                        number(),
+                        flag() ? claim() : null,
+                        flag(),
+                        number());
             case PONGS -> pongs();
             case STORE -> new CopyMessage.Store(count(), number(), flag(), copy());
             case STORED -> new CopyMessage.Stored(count(), number(), number());
@@ -65,7 +75,7 @@ final class BatchReader {
 
     private MemberMessage.Claim claim() {
         return new MemberMessage.Claim(
-                list(this::text), list(() -> new MemberMessage.Claimed(count(), number(), flag())));
+                list(this::text), list(() -> new MemberMessage.Claimed(count(), number(), flag(), MODES[count()])));
     }
 
     private MemberMessage.Pongs pongs() {
@@ -88,7 +98,10 @@ final class BatchReader {
                 pingSent,
                 pongSent,
                 list(() -> new LeaseMessage.Held(key(), number(), number(), number()))));
-        return new MemberMessage.Pongs(fenced, rest, pingSent, version, member, retired, pongSent, refused, reports);
+        var spent = new MemberMessage.Spent(number(), list(this::key), flag());
+        List<MemberMessage.Unheard> unheard = list(() -> new MemberMessage.Unheard(text(), number()));
+        return new MemberMessage.Pongs(
+                fenced, rest, pingSent, version, member, retired, pongSent, refused, reports, spent, unheard);
     }
 
     private CopyMessage.Copy copy() {
@@ -96,7 +109,7 @@ final class BatchReader {
     }
 
     private HandoverState state() {
-        return new HandoverState(count(), number(), list(this::segment), list(this::segment), list(this::bucket));
+        return new HandoverState(count(), number(), list(this::segment), list(this::segment), list(this::bucket), 0);
     }
 
     private HandoverState.Aged segment() {

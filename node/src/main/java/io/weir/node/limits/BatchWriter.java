@@ -88,6 +88,7 @@ final class BatchWriter {
         }
     }
 
+    @SuppressWarnings("EnumOrdinal")
     private void pings(MemberMessage.Pings pings) {
         flag(pings.fenced()).flag(pings.rest()).flag(pings.retired());
         number(pings.pingSent()).number(pings.echo()).number(pings.lagNanos()).number(pings.version());
@@ -95,10 +96,12 @@ final class BatchWriter {
         flag(claim != null);
         if (claim != null) {
             list(claim.members(), this::text);
-            list(
-                    claim.partitions(),
-                    one -> number(one.partition()).number(one.incarnation()).flag(one.report()));
+            list(claim.partitions(), one -> number(one.partition())
+                    .number(one.incarnation())
+                    .flag(one.report())
+                    .number(one.mode().ordinal()));
         }
+        flag(pings.credit()).number(pings.confirmed());
     }
 
     private void pongs(MemberMessage.Pongs pongs) {
@@ -113,6 +116,9 @@ final class BatchWriter {
                     .number(held.left())
                     .number(held.lifeNanos()));
         });
+        number(pongs.spent().first()).list(pongs.spent().keys(), this::key);
+        flag(pongs.spent().complete())
+                .list(pongs.unheard(), one -> text(one.member()).number(one.nanos()));
     }
 
     private BatchWriter owner(CopyMessage message) {

@@ -117,6 +117,10 @@ public final class ClusterLimits implements Limiters, LimitQuery {
                 "Requests that a limit in shadow mode would have denied",
                 "policy",
                 this::shadowDenials);
+        metrics.counter(
+                "weir.limit.credit.admissions",
+                "Requests admitted on credit, without asking the owner",
+                counts::onCredit);
         metrics.counter("weir.limit.share.admissions", "Requests admitted from fallback shares", counts::byShare);
         metrics.gauge(
                 "weir.limit.shares.awake",
@@ -133,7 +137,9 @@ public final class ClusterLimits implements Limiters, LimitQuery {
 
     @Override
     public Limiter of(Policy.RateLimit policy) {
-        return new ClusterLimiter(nodeLeases, nodeLeases.table(LimitSpec.of(policy)), waiting, this::wakeAgent);
+        // A cost from a response must reach the owner before the key's next request is decided.
+        boolean credit = policy.cost().responseHeader().isEmpty();
+        return new ClusterLimiter(nodeLeases, nodeLeases.table(LimitSpec.of(policy)), credit, waiting, this::wakeAgent);
     }
 
     @Override
@@ -215,10 +221,17 @@ public final class ClusterLimits implements Limiters, LimitQuery {
     static final class ClusterLimiter implements Limiter {
         private final NodeLeases nodeLeases;
         private final LimitCellTable table;
+        private final boolean credit;
         private final LeaseWaitQueue waiting;
         private final Runnable wakeAgent;
 
-        ClusterLimiter(NodeLeases nodeLeases, LimitCellTable table, LeaseWaitQueue waiting, Runnable wakeAgent) {
+        ClusterLimiter(
+                NodeLeases nodeLeases,
+                LimitCellTable table,
+                boolean credit,
+                LeaseWaitQueue waiting,
+                Runnable wakeAgent) {
+            this.credit = credit;
             this.nodeLeases = nodeLeases;
             this.table = table;
             this.waiting = waiting;
@@ -228,11 +241,12 @@ public final class ClusterLimits implements Limiters, LimitQuery {
         @Override
         public Admission admit(byte[] key, int start, int end, long nowNanos, LimitStatus reply) {
             LimitCell cell = table.find(key, start, end);
-            if (cell == null) {
-                return Admission.WAIT;
-            }
             // Read the clock afresh: a paused process must find its leases expired.
-            long admission = cell.admit(System.nanoTime());
+            long now = System.nanoTime();
+            long admission = cell == null ? LimitCell.WAIT : cell.admit(now);
+            if (admission == LimitCell.WAIT && credit) {
+                admission = table.admitOnCredit(key, start, end, now);
+            }
             if (admission >= 0) {
                 reply.set(admission, fillNanos(table.limit(), admission));
                 return Admission.ADMITTED;

@@ -75,7 +75,8 @@ final class LimitWire {
                 silences(carry.timeline()),
                 silences(carry.slowTimeline()),
                 terms.list(),
-                buckets);
+                buckets,
+                carry.debtors());
     }
 
     private static List<LimitCarry.Silence> silences(List<HandoverState.Aged> timeline) {
@@ -106,7 +107,8 @@ final class LimitWire {
                 carry.incarnation(),
                 timeline(carry.silences()),
                 timeline(slow == null ? carry.silences() : slow),
-                buckets);
+                buckets,
+                carry.debtors());
     }
 
     private static List<HandoverState.Aged> timeline(List<LimitCarry.Silence> silences) {

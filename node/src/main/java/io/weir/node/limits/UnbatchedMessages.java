@@ -198,11 +198,14 @@ final class UnbatchedMessages implements Consumer<MemberMessage> {
         Set<Integer> reporting = Arrays.stream(pings.reporting()).boxed().collect(Collectors.toSet());
         List<Claimed> owned = IntStream.range(0, pings.partitions().length)
                 .mapToObj(i -> new Claimed(
-                        pings.partitions()[i], pings.incarnations()[i], reporting.contains(pings.partitions()[i])))
+                        pings.partitions()[i],
+                        pings.incarnations()[i],
+                        reporting.contains(pings.partitions()[i]),
+                        MemberMessage.Mode.USUAL))
                 .toList();
         Claim claim = pings.fenced() ? null : new Claim(List.copyOf(pings.members()), owned);
         return new MemberMessage.Pings(
-                pings.fenced(), false, false, pings.pingSent(), pings.echo(), pings.lagNanos(), 0, claim);
+                pings.fenced(), false, false, pings.pingSent(), pings.echo(), pings.lagNanos(), 0, claim, false, 0);
     }
 
     private static MemberMessage read(LimitDeskMessage.Pongs pongs) {
@@ -236,6 +239,8 @@ final class UnbatchedMessages implements Consumer<MemberMessage> {
                 pongs.retired(),
                 pongs.pongSent(),
                 refused,
-                reports);
+                reports,
+                MemberMessage.Spent.NOTHING,
+                List.of());
     }
 }

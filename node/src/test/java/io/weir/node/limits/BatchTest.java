@@ -26,17 +26,29 @@ final class BatchTest {
     private static List<MemberMessage> messages() {
         var silent = new HandoverState.Aged(5, List.of(new HandoverState.Silent("b", List.of("a", "b"), 6)));
         var bucket = new HandoverState.Carried(KEY, -1.5, List.of(new HandoverState.CarriedLease(1, "c", 2, 3)));
-        var state = new HandoverState(9, 4, List.of(), List.of(silent), List.of(bucket));
-        var claim = new MemberMessage.Claim(List.of("a", "b"), List.of(new MemberMessage.Claimed(1023, 2, true)));
+        var state = new HandoverState(9, 4, List.of(), List.of(silent), List.of(bucket), 0);
+        var claim = new MemberMessage.Claim(
+                List.of("a", "b"), List.of(new MemberMessage.Claimed(1023, 2, true, MemberMessage.Mode.EXCEEDED)));
         var report = new LeaseMessage.Pong(
                 1, 2, "a", false, true, 3, true, 4, 6, List.of(new LeaseMessage.Held(OTHER, 7, 8, 9)));
         return List.of(
                 new LeaseMessage.Ask(KEY, "a", 1, 2, 3, 4, Long.MIN_VALUE, 6),
                 new LeaseMessage.Return(OTHER, "a", 1, Long.MAX_VALUE),
                 new LeaseMessage.Grant(KEY, 1, 2, 3, -4, -5, 6, 7),
-                new MemberMessage.Pings(true, false, true, 1, 2, 3, 4, claim),
-                new MemberMessage.Pings(false, true, true, 1, 2, 3, 4, null),
-                new MemberMessage.Pongs(false, true, 4, 5, false, true, 6, List.of(7), List.of(report)),
+                new MemberMessage.Pings(true, false, true, 1, 2, 3, 4, claim, true, 5),
+                new MemberMessage.Pings(false, true, true, 1, 2, 3, 4, null, false, 0),
+                new MemberMessage.Pongs(
+                        false,
+                        true,
+                        4,
+                        5,
+                        false,
+                        true,
+                        6,
+                        List.of(7),
+                        List.of(report),
+                        new MemberMessage.Spent(8, List.of(KEY, OTHER, KEY), false),
+                        List.of(new MemberMessage.Unheard("c", 9))),
                 new CopyMessage.Store(1, 2, true, new CopyMessage.Copy(3, List.of("b"), Optional.of(state))),
                 new CopyMessage.Stored(1, 2, 3),
                 new CopyMessage.Fetch(1, 2),

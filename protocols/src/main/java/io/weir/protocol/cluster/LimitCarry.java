@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param incarnation of the stopped owner
  * @param slowSilences those that apply to slow buckets; null from owners that use {@code silences} for all
+ * @param debtors the number of members whose credit counts as spent; 0 from owners that grant none
  */
 public record LimitCarry(
         int partition,
@@ -16,7 +17,8 @@ public record LimitCarry(
         List<Silence> silences,
         @Nullable List<Silence> slowSilences,
         List<LimitTerms> terms,
-        List<Bucket> buckets)
+        List<Bucket> buckets,
+        int debtors)
         implements ClusterMessage {
     /** Members that have been unresponsive for {@code ageNanos}. */
     public record Silence(long ageNanos, List<Member> members) {}

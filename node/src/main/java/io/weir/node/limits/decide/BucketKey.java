@@ -14,7 +14,7 @@ public final class BucketKey {
     private final byte[] bytes;
     private final long hash;
 
-    private BucketKey(LimitSpec limit, byte[] bytes, long hash) {
+    BucketKey(LimitSpec limit, byte[] bytes, long hash) {
         this.limit = limit;
         this.bytes = bytes;
         this.hash = hash;
@@ -53,6 +53,10 @@ public final class BucketKey {
 
     /** The partition that owns the bucket, 0 to {@link #PARTITIONS} - 1; the same on every node. */
     public int partition() {
+        return partition(hash);
+    }
+
+    static int partition(long hash) {
         return (int) (hash >>> 32) & (PARTITIONS - 1);
     }
 

@@ -8,9 +8,15 @@ import java.util.List;
  *
  * @param incarnation of the stopping owner; only the next incarnation may use this state
  * @param slowTimeline the timeline of {@linkplain LimitSpec#isSlow slow} buckets
+ * @param debtors the number of members whose {@linkplain OwnerCredit credit} counts as spent
  */
 public record HandoverState(
-        int partition, long incarnation, List<Aged> timeline, List<Aged> slowTimeline, List<Carried> buckets) {
+        int partition,
+        long incarnation,
+        List<Aged> timeline,
+        List<Aged> slowTimeline,
+        List<Carried> buckets,
+        int debtors) {
     /** Keeps a message below the frame size of the transport. */
     static final long MAX_BYTES = 150_000;
 
@@ -25,7 +31,7 @@ public record HandoverState(
 
     /** With one timeline for all buckets. */
     public HandoverState(int partition, long incarnation, List<Aged> timeline, List<Carried> buckets) {
-        this(partition, incarnation, timeline, timeline, buckets);
+        this(partition, incarnation, timeline, timeline, buckets, 0);
     }
 
     /** A copy of slow buckets for or from a witness. */
@@ -36,7 +42,8 @@ public record HandoverState(
                 incarnation,
                 List.of(),
                 timeline.aged(nowNanos),
-                buckets.stream().map(bucket -> bucket.carry(nowNanos)).toList());
+                buckets.stream().map(bucket -> bucket.carry(nowNanos)).toList(),
+                0);
     }
 
     public boolean fitsInMessage() {

@@ -1,10 +1,12 @@
 package io.weir.node.limits.decide;
 
+import static io.weir.node.limits.decide.LimitTimes.later;
+
 import io.weir.config.model.Policy;
 import io.weir.node.limits.decide.BucketKey.StandingShares;
-import io.weir.node.limits.decide.OwnerTracker.MembershipState;
 import io.weir.node.limits.decide.OwnerTracker.OwnerWatch;
 import io.weir.node.limits.decide.OwnerTracker.OwnerWatch.LastPing;
+import io.weir.node.limits.decide.OwnerTracker.OwnerWatch.Share;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import org.jspecify.annotations.Nullable;
@@ -114,8 +116,7 @@ public final class LimitCell {
 
     private long withoutLease(long nowNanos) {
         LastPing heard = owner.heard;
-        if (OwnerWatch.isLost(heard, nodeLeases.times(), nowNanos)
-                || heard == null && nodeLeases.membership().isIsolated(nowNanos)) {
+        if (isOwnerMissing(heard, nowNanos)) {
             return whileLost(heard, nowNanos);
         }
         if (nowNanos - denyUntilNanos < 0) {
@@ -124,13 +125,23 @@ public final class LimitCell {
         return WAIT;
     }
 
+    private boolean isOwnerMissing(@Nullable LastPing heard, long nowNanos) {
+        if (heard == null) {
+            return nodeLeases.membership().isIsolated(nowNanos);
+        }
+        return key.limit().whenOwnerLost() == Policy.WhenOwnerLost.SHARE
+                ? OwnerWatch.mayHaveShare(heard, nodeLeases.times(), nowNanos)
+                : OwnerWatch.isLost(heard, nodeLeases.times(), nowNanos);
+    }
+
     private long whileLost(@Nullable LastPing heard, long nowNanos) {
         return switch (key.limit().whenOwnerLost()) {
             case ADMIT -> key.limit().burst() - 1;
             case DENY -> deny(LOOK_AGAIN_NANOS);
             case SHARE -> {
-                if (hasShare(heard, nowNanos)) {
-                    yield takeOfShare(heard, nowNanos);
+                Share share = share(heard, nowNanos);
+                if (share != null) {
+                    yield takeOfShare(share, nowNanos);
                 }
                 yield tokenAtNanos - nowNanos > 0 ? deny(tokenAtNanos - nowNanos) : WAIT;
             }
@@ -138,10 +149,18 @@ public final class LimitCell {
     }
 
     /** Owners reserve no shares of slow limits, so only an isolated node has one, in excess of the limit. */
-    private boolean hasShare(@Nullable LastPing heard, long nowNanos) {
-        MembershipState standing = nodeLeases.membership();
-        return !key.limit().isSlow()
-                || standing.isIsolated(nowNanos) && (heard == null || !standing.isShareCounted(heard, nowNanos));
+    private @Nullable Share share(@Nullable LastPing heard, long nowNanos) {
+        Share share = owner.share(heard, nodeLeases.membership(), nowNanos);
+        boolean usable = share != null
+                && (!key.limit().isSlow()
+                        || !share.counted() && nodeLeases.membership().isIsolated(nowNanos));
+        return usable ? share : null;
+    }
+
+    /** The number of equal shares, one of which is this node's; 0 if it has none. */
+    private int slots(Share share) {
+        int slots = StandingShares.slots(key, nodeLeases.membership().self, share.members());
+        return share.withoutOwner() ? Math.min(slots, share.members().size() - 1) : slots;
     }
 
     /**
@@ -164,15 +183,10 @@ public final class LimitCell {
      * A token bucket stored as the time at which it was empty (compare GCRA, ITU-T I.371). It starts empty when the
      * share activates, and holds at most what it gains in the whole bucket's fill time.
      */
-    private long takeOfShare(@Nullable LastPing heard, long nowNanos) {
+    private long takeOfShare(Share share, long nowNanos) {
         LimitSpec limit = key.limit();
-        MembershipState standing = nodeLeases.membership();
-        long wakes = heard == null
-                ? standing.isolatedSince()
-                : heard.lastNanos() + nodeLeases.times().wake();
-        int slots = standing.retired
-                ? 0
-                : StandingShares.slots(key, standing.self, heard == null ? standing.members : heard.members());
+        long wakes = share.fromNanos();
+        int slots = nodeLeases.membership().retired ? 0 : slots(share);
         if (slots == 0) {
             // This node is leaving, or the bucket is too small to give it a share. The owner may return soon.
             return nowNanos - wakes < WORTH_WAITING_NANOS ? WAIT : deny(LOOK_AGAIN_NANOS);
@@ -187,31 +201,26 @@ public final class LimitCell {
             }
             long empty = later(seen, later(wakes, fullSince));
             long next = empty + interval;
-            if (nowNanos - next < 0) {
+            if (share.untilNanos() - next < 0) {
                 // A newly active share is empty whatever the client did, and the owner may return soon.
                 boolean isFirst = seen - wakes <= 0 && next - nowNanos < WORTH_WAITING_NANOS;
-                return isFirst || nowNanos - wakes < WORTH_WAITING_NANOS ? WAIT : deny(next - nowNanos);
+                return isFirst || nowNanos - wakes < WORTH_WAITING_NANOS ? WAIT : deny(next - share.untilNanos());
             }
             if (SHARE_EMPTY.compareAndSet(this, seen, next)) {
-                nodeLeases.shareUsed(heard != null && standing.isShareCounted(heard, nowNanos));
-                return (nowNanos - next) / interval;
+                nodeLeases.shareUsed(share.counted());
+                return (share.untilNanos() - next) / interval;
             }
         }
     }
 
     /** Deducts tokens from the share if the owner is missing, and returns whether it is. Control side only. */
     boolean chargeShare(long tokens, long nowNanos) {
-        LastPing heard = owner.heard;
-        MembershipState standing = nodeLeases.membership();
-        boolean lost =
-                heard == null ? standing.isIsolated(nowNanos) : OwnerWatch.isLost(heard, nodeLeases.times(), nowNanos);
-        if (!lost || !key.limit().shared() || !hasShare(heard, nowNanos)) {
+        Share share = key.limit().shared() ? share(owner.heard, nowNanos) : null;
+        if (share == null) {
             return false;
         }
-        long wakes = heard == null
-                ? standing.isolatedSince()
-                : heard.lastNanos() + nodeLeases.times().wake();
-        int slots = StandingShares.slots(key, standing.self, heard == null ? standing.members : heard.members());
+        long wakes = share.fromNanos();
+        int slots = slots(share);
         double nanos = 1e9 * tokens * slots / key.limit().ratePerSecond();
         while (slots > 0) {
             long seen = (long) SHARE_EMPTY.getVolatile(this);
@@ -228,10 +237,6 @@ public final class LimitCell {
     boolean canDefer(long tokens, long nowNanos) {
         Lease held = lease;
         return held != null && held.isLive(nowNanos) && held.left() > 0 && tokens < held.rest / 100;
-    }
-
-    private static long later(long one, long other) {
-        return one - other > 0 ? one : other;
     }
 
     private long deny(long resetNanos) {

@@ -42,6 +42,15 @@ public final class LimitCellTable {
         }
     }
 
+    /** Takes a token on the owner's credit. Any thread. Returns the estimated tokens left, or {@link LimitCell#WAIT}. */
+    public long admitOnCredit(byte[] bytes, int start, int end, long nowNanos) {
+        long left = nodeLeases.credits().take(limit, seed, bytes, start, end, nowNanos);
+        if (left >= 0) {
+            nodeLeases.counts().onCredit.increment();
+        }
+        return left;
+    }
+
     /** Control side only; takes ownership of {@code bytes}. */
     LimitCell add(byte[] bytes, long nowNanos) {
         BucketKey key = BucketKey.of(limit, seed, bytes);

@@ -7,10 +7,15 @@ import io.weir.node.limits.decide.LeaseMessage.Pong;
 import io.weir.node.limits.decide.LeaseMessage.Return;
 import io.weir.node.limits.decide.MemberMessage.Claim;
 import io.weir.node.limits.decide.MemberMessage.Claimed;
+import io.weir.node.limits.decide.MemberMessage.Mode;
 import io.weir.node.limits.decide.MemberMessage.Pings;
 import io.weir.node.limits.decide.MemberMessage.Pongs;
+import io.weir.node.limits.decide.MemberMessage.Spent;
 import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -28,6 +33,7 @@ public final class LimitNode {
 
     private static final long SWEEP_NANOS = 1_000_000_000;
     private static final long START_AGAIN_NANOS = 400_000_000;
+    private static final long SEEK_AGAIN_NANOS = 400_000_000;
 
     /** Where messages go. None of the methods may call the node back. */
     public interface Network {
@@ -51,6 +57,11 @@ public final class LimitNode {
     private final LocalOwners owners;
     private final OwnerDirectory directory = new OwnerDirectory();
     private final WitnessCopies copies = new WitnessCopies();
+    private final CreditReports reports = new CreditReports();
+    private final AbsentOwners absent;
+
+    /** When a request was last sent to each partition whose owner is unknown. */
+    private final Map<Integer, Long> sought = new HashMap<>();
 
     private LimitMembers members = LimitMembers.NONE;
 
@@ -70,16 +81,25 @@ public final class LimitNode {
         this.network = network;
         this.onGrant = onGrant;
         this.heartbeats = new MemberHeartbeats(self, times, nowNanos);
-        this.owners = new LocalOwners(times, heartbeats, network::send, this::claimChanged);
-        this.pings = new PingSender(self, times, heartbeats, owners::claim, network::send, nowNanos);
+        this.absent = new AbsentOwners(self, times);
+        this.owners = new LocalOwners(times, heartbeats, network::send, reports, new OwnerListener());
+        this.pings = new PingSender(self, times, heartbeats, reports, owners::claim, network::send, nowNanos);
         this.sweptNanos = nowNanos;
         this.watchedNanos = nowNanos;
         this.startedNanos = nowNanos - START_AGAIN_NANOS;
         this.sweepUntilNanos = nowNanos;
     }
 
-    private void claimChanged() {
-        pings.claimChanged();
+    private final class OwnerListener implements LocalOwners.Listener {
+        @Override
+        public long claimChanged(boolean awaited, long nowNanos) {
+            return pings.claimChanged(awaited, nowNanos);
+        }
+
+        @Override
+        public void withhold(int partition, long untilNanos) {
+            leases.owner(partition).withheldUntil = untilNanos;
+        }
     }
 
     public void members(LimitMembers current, long nowNanos) {
@@ -89,6 +109,7 @@ public final class LimitNode {
         if (owners.count() > 0 && !current.joined().containsAll(members.joined())) {
             sweepUntilNanos = nowNanos + times.shareEnd() + 2 * SWEEP_NANOS;
         }
+        members.all().stream().filter(member -> !current.all().contains(member)).forEach(leases.credits()::remove);
         members = current;
         leases.members(current.all());
         if (current.departing()) {
@@ -98,7 +119,9 @@ public final class LimitNode {
         heartbeats.members(current.joined(), current.edges(), nowNanos);
         pings.members(current, nowNanos);
         directory.members(current);
-        owners.sweep(nowNanos);
+        absent.members(current);
+        reports.members(current.joined(), nowNanos);
+        owners.members(current, nowNanos);
     }
 
     /**
@@ -186,7 +209,8 @@ public final class LimitNode {
             heartbeats.retire(member);
         }
         List<Integer> refused = new ArrayList<>();
-        List<Pong> reports = new ArrayList<>();
+        List<Pong> held = new ArrayList<>();
+        BitSet onCredit = new BitSet();
         if (claim != null && !fenced) {
             for (Claimed one : claim.partitions()) {
                 Ping ping = new Ping(
@@ -198,15 +222,23 @@ public final class LimitNode {
                         received.echo(),
                         received.lagNanos(),
                         claim.members());
-                Optional<Pong> pong = leases.ping(ping, received.rest(), nowNanos);
+                String exceededAt = one.mode() == Mode.EXCEEDED ? member : null;
+                Optional<Pong> pong = leases.ping(ping, received.rest(), exceededAt, nowNanos);
                 if (pong.isEmpty()) {
                     refused.add(one.partition());
-                } else if (one.report()) {
-                    reports.add(pong.get());
+                    continue;
+                }
+                leases.credits().ownedBy(member, one.partition());
+                onCredit.set(one.partition(), received.credit() && one.mode() == Mode.CREDIT);
+                if (one.report()) {
+                    held.add(pong.get());
                 }
                 watching |= !received.rest();
             }
         }
+        int count = claim == null ? 0 : claim.members().size();
+        Spent spent = leases.credits()
+                .onPings(member, onCredit, count, received.echo() + times.lease(), received.confirmed());
         network.send(
                 member,
                 new Pongs(
@@ -218,17 +250,24 @@ public final class LimitNode {
                         leases.isRetired(),
                         nowNanos,
                         refused,
-                        reports));
+                        held,
+                        spent,
+                        absent.onPings(member, nowNanos)));
     }
 
     private void onPongs(String member, Pongs pongs, long nowNanos) {
-        pongs.refused().forEach(partition -> owners.refused(partition, pongs.pingSent()));
+        pongs.refused().forEach(partition -> owners.refused(partition, pongs.pingSent(), nowNanos));
         pings.onPongs(member, pongs, nowNanos);
+        if (!pongs.spent().keys().isEmpty()) {
+            pings.usedBy(member, nowNanos);
+        }
+        reports.onPongs(member, pongs, key -> owners.spent(key, nowNanos));
         pongs.reports().forEach(report -> owners.onReport(report, nowNanos));
         owners.proceed(nowNanos);
         long age = heartbeats.confirmedAge(nowNanos);
         if (age < times.confirmed()) {
             leases.confirmed(nowNanos - age);
+            leases.absent(absent.onPongs(member, pongs, nowNanos - age, nowNanos), nowNanos);
         }
     }
 
@@ -239,17 +278,28 @@ public final class LimitNode {
             String host = directory.host(partition);
             if (host != null) {
                 network.send(host, message);
-            } else {
+            } else if (message instanceof Return || seeks(partition, nowNanos)) {
                 network.route(partition, message);
             }
         }
-        pings.send(leases.isInDoubt() || owners.isWaiting(), nowNanos);
+        pings.send(leases.isInDoubt() || owners.isWaiting(), leases.isInDoubt() || owners.hasExceeded(), nowNanos);
         if (nowNanos - sweptNanos >= SWEEP_NANOS) {
             sweptNanos = nowNanos;
             leases.forgetIdle(nowNanos);
             copies.forgetIdle(nowNanos);
             owners.sweep(nowNanos);
+            sought.values().removeIf(last -> nowNanos - last >= SEEK_AGAIN_NANOS);
         }
+    }
+
+    /** Whether to send a request through sharding. One is enough to find the owner, see {@link #receiveRouted}. */
+    private boolean seeks(int partition, long nowNanos) {
+        Long last = sought.get(partition);
+        boolean due = last == null || nowNanos - last >= SEEK_AGAIN_NANOS;
+        if (due) {
+            sought.put(partition, nowNanos);
+        }
+        return due || !members.restless().isEmpty() || !members.joined().contains(self);
     }
 
     /** Repeats requests, returns leases, and starts successors of missing owners. */

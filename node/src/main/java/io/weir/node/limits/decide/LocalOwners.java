@@ -5,6 +5,7 @@ import io.weir.node.limits.decide.LeaseMessage.Grant;
 import io.weir.node.limits.decide.LeaseMessage.Pong;
 import io.weir.node.limits.decide.LeaseMessage.Return;
 import io.weir.node.limits.decide.MemberMessage.Claimed;
+import io.weir.node.limits.decide.MemberMessage.Mode;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -20,15 +21,32 @@ import org.jspecify.annotations.Nullable;
 /** The owners of the partitions that are placed on this node. Not thread-safe. */
 final class LocalOwners {
 
+    /** A partition stays exceeded for this long after a bucket was found empty. */
+    private static final long EXCEEDED_NANOS = 5_000_000_000L;
+
     private final LimitTimes times;
     private final MemberHeartbeats heartbeats;
     private final BiConsumer<String, MemberMessage> network;
-    private final Runnable claimChanged;
+    private final CreditReports reports;
+    private final Listener listener;
     private final @Nullable Owner[] owners = new Owner[BucketKey.PARTITIONS];
     /** Those that wait for something: reports, a majority, or a witness. */
     private final Set<Owner> waiting = new LinkedHashSet<>();
 
     private int count;
+    private int exceeded;
+
+    /** Whether all members understand the modes; those of release 0.2.0 do not. */
+    private boolean hasModes;
+
+    /** The rest of the node. */
+    interface Listener {
+        /** See {@link PingSender#claimChanged}. */
+        long claimChanged(boolean awaited, long nowNanos);
+
+        /** This node must not use its share of the partition before then. */
+        void withhold(int partition, long untilNanos);
+    }
 
     private static final class Owner {
         final OwnerState state;
@@ -40,10 +58,24 @@ final class LocalOwners {
         /** A member has seen a newer incarnation. */
         boolean outdated;
 
+        /** Pings sent from {@link #modeNanos} on have this mode. */
+        Mode mode = Mode.USUAL;
+
+        long modeNanos;
+
+        /** The period in which pings last granted credit. */
+        long creditFromNanos;
+
+        long creditUntilNanos;
+
+        /** Until then, members may still treat the partition as exceeded. */
+        long exceededUntilNanos;
+
         Owner(OwnerState state, long sinceNanos) {
             this.state = state;
             this.sinceNanos = sinceNanos;
             this.reporting = state.isRecovering();
+            this.exceededUntilNanos = sinceNanos - 1;
         }
     }
 
@@ -53,11 +85,18 @@ final class LocalOwners {
             LimitTimes times,
             MemberHeartbeats heartbeats,
             BiConsumer<String, MemberMessage> network,
-            Runnable claimChanged) {
+            CreditReports reports,
+            Listener listener) {
         this.times = times;
         this.heartbeats = heartbeats;
         this.network = network;
-        this.claimChanged = claimChanged;
+        this.reports = reports;
+        this.listener = listener;
+    }
+
+    void members(LimitMembers members, long nowNanos) {
+        hasModes = members.restless().isEmpty();
+        sweep(nowNanos);
     }
 
     void add(OwnerState state, long sinceNanos, long nowNanos) {
@@ -76,6 +115,7 @@ final class LocalOwners {
             return Optional.empty();
         }
         update(owner, nowNanos);
+        setMode(owner, Mode.USUAL, nowNanos);
         owners[partition] = null;
         count--;
         waiting.remove(owner);
@@ -90,7 +130,8 @@ final class LocalOwners {
         List<Claimed> claimed = new ArrayList<>();
         forEach(owner -> {
             if (!owner.outdated) {
-                claimed.add(new Claimed(owner.state.partition(), owner.state.incarnation(), owner.reporting));
+                claimed.add(
+                        new Claimed(owner.state.partition(), owner.state.incarnation(), owner.reporting, owner.mode));
             }
         });
         return claimed;
@@ -115,6 +156,16 @@ final class LocalOwners {
         Optional<Grant> grant = owner.state.ask(ask, nowNanos);
         if (grant.isPresent()) {
             network.accept(ask.node(), grant.get());
+        }
+    }
+
+    /** Counts a request that a member has admitted on credit. */
+    void spent(BucketKey key, long nowNanos) {
+        Owner owner = owners[key.partition()];
+        if (owner != null) {
+            update(owner, nowNanos);
+            owner.state.spent(key, nowNanos);
+            chooseMode(owner, nowNanos);
         }
     }
 
@@ -151,12 +202,12 @@ final class LocalOwners {
     }
 
     /** Stops an owner that has a successor. Call before the reply that says so reaches the heartbeats. */
-    void refused(int partition, long pingSent) {
+    void refused(int partition, long pingSent, long nowNanos) {
         Owner owner = owners[partition];
         if (owner != null && !owner.outdated && pingSent - owner.sinceNanos >= 0) {
             owner.outdated = true;
             owner.state.freeze();
-            claimChanged.run();
+            listener.claimChanged(false, nowNanos);
         }
     }
 
@@ -174,6 +225,10 @@ final class LocalOwners {
             owner.state.onCopyReply(witness, reply, nowNanos);
             proceed(owner, nowNanos);
         }
+    }
+
+    boolean hasExceeded() {
+        return exceeded > 0;
     }
 
     boolean isWaiting() {
@@ -195,6 +250,10 @@ final class LocalOwners {
         forEach(owner -> {
             update(owner, nowNanos);
             owner.state.forgetIdle(nowNanos);
+            chooseMode(owner, nowNanos);
+            if (hasModes) {
+                owner.state.offerCredit(nowNanos);
+            }
             proceed(owner, nowNanos);
         });
     }
@@ -205,11 +264,58 @@ final class LocalOwners {
     }
 
     private void update(Owner owner, long nowNanos) {
+        if (owner.mode == Mode.EXCEEDED) {
+            heartbeats.feedMajority(owner.state, owner.modeNanos, nowNanos);
+        }
         heartbeats.feed(owner.state, owner.sinceNanos, nowNanos);
         boolean recovering = owner.state.isRecovering();
         owner.state.advance(nowNanos);
         if (recovering && !owner.state.isRecovering()) {
             heartbeats.feed(owner.state, owner.sinceNanos, nowNanos);
+        }
+        OwnerCredit credit = owner.state.credit();
+        if (credit.isOutstanding() && !credit.isOpen() && owner.mode != Mode.CREDIT) {
+            if (reports.isComplete(owner.creditFromNanos, owner.creditUntilNanos)) {
+                credit.settled();
+            } else if (nowNanos - owner.creditUntilNanos >= LimitTimes.longer(times.lease())) {
+                owner.state.writeOff(credit.members(), nowNanos);
+            }
+        }
+    }
+
+    /** Call after each change of the buckets, so that the next ping has its result. */
+    private void chooseMode(Owner owner, long nowNanos) {
+        OwnerState state = owner.state;
+        long sinceEmpty = state.sinceEmpty(nowNanos);
+        boolean isExceeded = hasModes
+                && sinceEmpty < EXCEEDED_NANOS
+                && (owner.mode == Mode.EXCEEDED || sinceEmpty < times.ping() && heartbeats.canBeMissed(nowNanos));
+        if (isExceeded || !hasModes) {
+            state.credit().close();
+        }
+        setMode(owner, isExceeded ? Mode.EXCEEDED : state.credit().isOpen() ? Mode.CREDIT : Mode.USUAL, nowNanos);
+        state.setExceeded(isExceeded || nowNanos - owner.exceededUntilNanos < 0, nowNanos);
+    }
+
+    private void setMode(Owner owner, Mode next, long nowNanos) {
+        Mode before = owner.mode;
+        if (next == before) {
+            return;
+        }
+        owner.mode = next;
+        owner.modeNanos = listener.claimChanged(before == Mode.CREDIT, nowNanos);
+        if (next == Mode.CREDIT) {
+            owner.creditFromNanos = nowNanos;
+        } else if (before == Mode.CREDIT) {
+            owner.creditUntilNanos = owner.modeNanos;
+        }
+        if (next == Mode.EXCEEDED) {
+            exceeded++;
+            listener.withhold(owner.state.partition(), nowNanos + SilenceTimeline.LONG_AGO);
+        } else if (before == Mode.EXCEEDED) {
+            exceeded--;
+            owner.exceededUntilNanos = nowNanos + LimitTimes.longer(times.exceededEnd());
+            listener.withhold(owner.state.partition(), owner.exceededUntilNanos);
         }
     }
 
@@ -218,7 +324,7 @@ final class LocalOwners {
         OwnerState state = owner.state;
         if (owner.reporting && !state.isRecovering()) {
             owner.reporting = false;
-            claimChanged.run();
+            listener.claimChanged(false, nowNanos);
         }
         sendPending(state, nowNanos);
         while (!owner.deferred.isEmpty()) {
@@ -231,6 +337,7 @@ final class LocalOwners {
                 break;
             }
         }
+        chooseMode(owner, nowNanos);
         if (!owner.outdated && (state.isRecovering() || state.isCopying() || !owner.deferred.isEmpty())) {
             waiting.add(owner);
         } else if (!waiting.isEmpty()) {

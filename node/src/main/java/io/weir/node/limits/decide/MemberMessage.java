@@ -13,6 +13,8 @@ public sealed interface MemberMessage permits LeaseMessage, CopyMessage, MemberM
      * @param retired the sender is leaving and will never activate a share again
      * @param version of the sender's claim
      * @param claim null if the receiver has confirmed this version
+     * @param credit whether the receiver has credit in the partitions of that mode, for one lease from {@code echo} on
+     * @param confirmed the receiver's requests on credit with lower numbers have been counted
      */
     record Pings(
             boolean fenced,
@@ -22,14 +24,42 @@ public sealed interface MemberMessage permits LeaseMessage, CopyMessage, MemberM
             long echo,
             long lagNanos,
             long version,
-            @Nullable Claim claim)
+            @Nullable Claim claim,
+            boolean credit,
+            long confirmed)
             implements MemberMessage {}
 
     /** @param members all that may have a share */
     record Claim(List<String> members, List<Claimed> partitions) {}
 
     /** @param report the owner is new, so the receiver reports its leases */
-    record Claimed(int partition, long incarnation, boolean report) {}
+    record Claimed(int partition, long incarnation, boolean report, Mode mode) {}
+
+    /** What members may admit in a partition without a lease. The ordinals are part of the wire format. */
+    enum Mode {
+        /** Their fallback shares, when pings end. The owner reserves the share of each member that does not reply. */
+        USUAL,
+        /** Also a few requests of each key, see {@link OwnerCredit}. */
+        CREDIT,
+        /**
+         * A bucket is empty, so a reserved share would be missed. Members use their shares only while the owner is known to be
+         * {@linkplain AbsentOwners absent}, and the owner's node has none.
+         */
+        EXCEEDED
+    }
+
+    /**
+     * The requests on credit that the owners' node has not confirmed.
+     *
+     * @param first the number of the first one
+     * @param complete false if further ones did not fit
+     */
+    record Spent(long first, List<BucketKey> keys, boolean complete) {
+        public static final Spent NOTHING = new Spent(0, List.of(), true);
+    }
+
+    /** A core node that has sent no ping for so long. */
+    record Unheard(String member, long nanos) {}
 
     /**
      * The reply to {@link Pings}, whose first four fields it echoes. Unless {@code fenced}, the sender has dropped its shares.
@@ -47,6 +77,8 @@ public sealed interface MemberMessage permits LeaseMessage, CopyMessage, MemberM
             boolean retired,
             long pongSent,
             List<Integer> refused,
-            List<LeaseMessage.Pong> reports)
+            List<LeaseMessage.Pong> reports,
+            Spent spent,
+            List<Unheard> unheard)
             implements MemberMessage {}
 }

@@ -10,6 +10,7 @@ public final class NodeCounts {
     final LongAdder refusals = new LongAdder();
     final LongAdder ignored = new LongAdder();
     final LongAdder denied = new LongAdder();
+    final LongAdder onCredit = new LongAdder();
     final LongAdder byShare = new LongAdder();
     final LongAdder isolated = new LongAdder();
 
@@ -41,6 +42,11 @@ public final class NodeCounts {
     /** Requests denied on this node. */
     public long denied() {
         return denied.sum();
+    }
+
+    /** Requests admitted on credit. */
+    public long onCredit() {
+        return onCredit.sum();
     }
 
     /** Requests admitted from standing shares. */

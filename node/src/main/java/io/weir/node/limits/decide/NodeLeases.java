@@ -1,5 +1,6 @@
 package io.weir.node.limits.decide;
 
+import io.weir.node.limits.decide.AbsentOwners.Absence;
 import io.weir.node.limits.decide.LeaseMessage.Ask;
 import io.weir.node.limits.decide.LeaseMessage.Grant;
 import io.weir.node.limits.decide.LeaseMessage.Held;
@@ -53,6 +54,7 @@ public final class NodeLeases {
     private final LimitTimes times;
     private final Runnable wakeUp;
     private final OwnerTracker owners;
+    private final NodeCredits credits;
     private final ConcurrentHashMap<LimitSpec, LimitCellTable> tables = new ConcurrentHashMap<>();
     private final ConcurrentLinkedQueue<LimitCell> calls = new ConcurrentLinkedQueue<>();
     private final Set<LimitCell> asking = new LinkedHashSet<>();
@@ -80,6 +82,7 @@ public final class NodeLeases {
         this.membership = new MembershipState(self, times);
         this.times = times;
         this.owners = new OwnerTracker(membership, times);
+        this.credits = new NodeCredits(membership);
         this.wakeUp = poke;
         this.charges = new PendingCharges(self, times);
     }
@@ -399,17 +402,12 @@ public final class NodeLeases {
                 && nowNanos - cell.denyUntilNanos >= 0
                 && (lease == null || !lease.isLive(nowNanos))
                 && !membership.isIsolated(nowNanos)
-                && !OwnerWatch.isLost(cell.owner.heard, times, nowNanos);
+                && !OwnerWatch.mayHaveShare(cell.owner.heard, times, nowNanos);
     }
 
-    /** Handles a ping, dropping the share before creating the pong. Empty if the owner is outdated. */
-    public Optional<Pong> ping(Ping ping, long nowNanos) {
-        return ping(ping, false, nowNanos);
-    }
-
-    /** @param rest see {@link MemberMessage.Pings#rest} */
-    Optional<Pong> ping(Ping ping, boolean rest, long nowNanos) {
-        if (!owners.onPing(ping, rest, nowNanos)) {
+    /** Drops the share before it creates the pong. Empty if the owner is outdated. See {@link OwnerTracker#onPing}. */
+    Optional<Pong> ping(Ping ping, boolean rest, @Nullable String exceededAt, long nowNanos) {
+        if (!owners.onPing(ping, rest, exceededAt, nowNanos)) {
             return Optional.empty();
         }
         boolean report = ping.report() && !ping.fenced();
@@ -448,6 +446,16 @@ public final class NodeLeases {
         }
     }
 
+    /** Adds to the known absences, and forgets those that no longer matter. */
+    void absent(Map<String, Absence> found, long nowNanos) {
+        if (!found.isEmpty()) {
+            Map<String, Absence> all = new HashMap<>(membership.absences);
+            all.values().removeIf(old -> nowNanos - old.untilNanos() > 2 * times.exceededEnd());
+            all.putAll(found);
+            membership.absences = all;
+        }
+    }
+
     /** Marks this node as leaving. It never uses a share again and reports that in each pong. */
     public void retire() {
         membership.retired = true;
@@ -468,6 +476,10 @@ public final class NodeLeases {
 
     OwnerWatch owner(int partition) {
         return owners.of(partition);
+    }
+
+    NodeCredits credits() {
+        return credits;
     }
 
     MembershipState membership() {

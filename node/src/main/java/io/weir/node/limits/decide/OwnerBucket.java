@@ -31,6 +31,9 @@ final class OwnerBucket {
 
     private static final int MAX_RECALLS = 2;
 
+    /** The retry delay while the remaining tokens are kept back for credit. */
+    private static final long REPORTS_NANOS = 10_000_000;
+
     /** How long a full bucket is kept to recognize a resent charge. */
     private static final long CHARGE_NANOS = 5_000_000_000L;
 
@@ -180,10 +183,17 @@ final class OwnerBucket {
         return key.limit().ratePerSecond() * (1 - deducted) / 1e9;
     }
 
-    /** Takes available tokens for {@code node}, up to its fair share of demand. Call {@link #settle} first. */
-    Decision take(String node, long wanted, long nowNanos) {
+    /**
+     * Takes available tokens for {@code node}, up to its fair share of demand. Call {@link #settle} first.
+     *
+     * @param reserve tokens that must stay
+     */
+    Decision take(String node, long wanted, long reserve, long nowNanos) {
         demands.put(node, new Demand(wanted, nowNanos));
-        long whole = (long) tokens;
+        long whole = (long) tokens - reserve;
+        if (whole <= 0 && reserve > 0) {
+            return new Decision(0, -REPORTS_NANOS);
+        }
         if (whole <= 0) {
             return new Decision(0, pause());
         }
@@ -211,6 +221,11 @@ final class OwnerBucket {
         long next = (long) Math.min(Long.MAX_VALUE / 4.0, Math.ceil((1 - tokens) / rate));
         long batch = (long) Math.min(BATCH_NANOS, key.limit().burst() / rate / 4);
         return Math.max(next, batch);
+    }
+
+    /** Deducts tokens that were spent on credit. Call {@link #settle} first. */
+    void spend(long count) {
+        tokens -= (double) count;
     }
 
     /** Deducts a charge, unless it is a resend. Call {@link #settle} first. */
@@ -339,6 +354,10 @@ final class OwnerBucket {
                         .map(loan -> new HandoverState.CarriedLease(
                                 loan.id(), loan.node(), loan.tokens(), loan.endNanos() - nowNanos))
                         .toList());
+    }
+
+    BucketKey key() {
+        return key;
     }
 
     double tokens() {

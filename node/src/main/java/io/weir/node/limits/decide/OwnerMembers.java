@@ -29,6 +29,12 @@ final class OwnerMembers {
 
     private long changedNanos;
 
+    /** Whether members may treat the partition as exceeded: their shares then begin sooner, and are larger. */
+    private boolean exceeded;
+
+    private Set<String> lastView = Set.of();
+    private Set<String> lastWithoutOwner = Set.of();
+
     /**
      * The members as the owner's node sees them.
      *
@@ -55,8 +61,8 @@ final class OwnerMembers {
         // An earlier owner may have pinged a member that is new to this node.
         boolean maybeKnown = !first && nowNanos - begunNanos < LimitTimes.longer(times.shareEnd());
         return maybeKnown
-                ? new MemberWatch(member, current, times, nowNanos)
-                : MemberWatch.unpinged(member, current, times, nowNanos);
+                ? new MemberWatch(member, current, nowNanos)
+                : new MemberWatch(member, current, nowNanos).unpinged();
     }
 
     /** @param members each with the earliest time it may have been pinged */
@@ -86,6 +92,14 @@ final class OwnerMembers {
         voters = roster.voters();
         known = roster.known();
         watches.values().stream().filter(watch -> !watch.isGone()).forEach(watch -> watch.membersChanged(known));
+    }
+
+    void setExceeded(boolean value) {
+        exceeded = value;
+    }
+
+    boolean isExceeded() {
+        return exceeded;
     }
 
     Set<String> voters() {
@@ -125,6 +139,14 @@ final class OwnerMembers {
             if (sentNanos - changedNanos >= 0 && !watch.isGone()) {
                 watch.setKnownMembers(known);
             }
+            silent.remove(member);
+        }
+    }
+
+    /** The member has no share, but may not have seen the current members. */
+    void excused(String member, long sureNanos) {
+        MemberWatch watch = watches.get(member);
+        if (watch != null && watch.hasReplied() && watch.replied(sureNanos, false, 0)) {
             silent.remove(member);
         }
     }
@@ -212,7 +234,11 @@ final class OwnerMembers {
         for (MemberWatch watch : watches.values()) {
             if (watch.isSilent(nowNanos)) {
                 silent.add(watch.name());
-                found.add(new SilenceTimeline.Silent(watch.name(), watch.knownMembers(), watch.gainsFrom(nowNanos)));
+                // A member that has not replied may still follow an earlier owner, for which the partition was
+                // exceeded.
+                Set<String> view =
+                        exceeded || !watch.hasReplied() ? withoutOwner(watch.knownMembers()) : watch.knownMembers();
+                found.add(new SilenceTimeline.Silent(watch.name(), view, watch.gainsFrom(nowNanos)));
             } else {
                 silent.remove(watch.name());
             }
@@ -225,9 +251,21 @@ final class OwnerMembers {
     List<SilenceTimeline.Silent> notSurelyDormant() {
         return watches.values().stream()
                 .filter(watch -> watch.wasAwake() || !watch.hasReplied() && !watch.isRetired())
-                .map(watch ->
-                        new SilenceTimeline.Silent(watch.name(), watch.knownMembers(), watch.gainedFrom(begunNanos)))
+                .map(watch -> new SilenceTimeline.Silent(
+                        watch.name(), withoutOwner(watch.knownMembers()), watch.gainedFrom(begunNanos)))
                 .toList();
+    }
+
+    /** The view by which the shares of an exceeded partition are sized. Any member can stand for the owner that has none. */
+    @SuppressWarnings("ReferenceEquality") // most members have the same view
+    private Set<String> withoutOwner(Set<String> view) {
+        if (view != lastView) {
+            lastView = view;
+            lastWithoutOwner = view.size() < 2
+                    ? view
+                    : view.stream().filter(member -> !member.equals(self)).collect(Collectors.toUnmodifiableSet());
+        }
+        return lastWithoutOwner;
     }
 
     Set<String> silentNames(long nowNanos) {
@@ -272,9 +310,8 @@ final class OwnerMembers {
      * received. So it has none until T2 after the last acknowledged ping was sent; the owner stops relying on that after
      * T1.
      */
-    private static final class MemberWatch {
+    private final class MemberWatch {
         private final String name;
-        private final LimitTimes times;
         private final long begunNanos;
         private Set<String> knownMembers;
         /** Whether {@link #sureNanos} is valid. */
@@ -294,21 +331,19 @@ final class OwnerMembers {
         private long goneNanos;
 
         /** A member in an unknown state: its share may be active from an earlier owner. */
-        MemberWatch(String name, Set<String> members, LimitTimes times, long nowNanos) {
+        MemberWatch(String name, Set<String> members, long nowNanos) {
             this.name = name;
             this.knownMembers = members;
-            this.times = times;
             this.begunNanos = nowNanos;
             this.contactHeardNanos = nowNanos;
         }
 
         /** A member never pinged by an owner of this partition. It can have no share before its first ping. */
-        static MemberWatch unpinged(String name, Set<String> members, LimitTimes times, long nowNanos) {
-            MemberWatch watch = new MemberWatch(name, members, times, nowNanos);
-            watch.known = true;
-            watch.sureNanos = nowNanos;
-            watch.replied = true;
-            return watch;
+        MemberWatch unpinged() {
+            known = true;
+            sureNanos = begunNanos;
+            replied = true;
+            return this;
         }
 
         String name() {
@@ -395,7 +430,7 @@ final class OwnerMembers {
 
         /** When it may start using its share, unless it replies first. */
         long silentFrom() {
-            return known ? sureNanos + times.silent() : begunNanos;
+            return known ? sureNanos + (exceeded ? times.exceededSilent() : times.silent()) : begunNanos;
         }
 
         /** Whether its share may be active now. */
@@ -418,7 +453,7 @@ final class OwnerMembers {
 
         /** The earliest time its share can be active. Valid only if the member's state is known. */
         long wakesAfter() {
-            return sureNanos + LimitTimes.shorter(times.wake());
+            return sureNanos + LimitTimes.shorter(exceeded ? times.exceededWake() : times.wake());
         }
 
         boolean isContacted() {

@@ -1,5 +1,6 @@
 package io.weir.node.limits.decide;
 
+import io.weir.config.model.Policy.WhenOwnerLost;
 import io.weir.node.limits.decide.LeaseMessage.Ask;
 import io.weir.node.limits.decide.LeaseMessage.Grant;
 import io.weir.node.limits.decide.LeaseMessage.Held;
@@ -52,6 +53,14 @@ public final class OwnerState {
     private SilenceTimeline slowTimeline;
 
     private final CopyWriter copies;
+
+    private final OwnerCredit credit = new OwnerCredit();
+
+    /** See {@link HandoverState#debtors}; until this owner serves. */
+    private int debtors;
+
+    /** When a bucket with fallback shares was last found empty. */
+    private long emptyNanos;
     /** Set until the slow buckets of a crashed predecessor are restored or given up. */
     private @Nullable CopyReader restoring;
 
@@ -95,6 +104,7 @@ public final class OwnerState {
         this.restoring = recovering && !resumed ? new CopyReader(partition, incarnation, nowNanos) : null;
         this.begunNanos = nowNanos;
         this.grantsSince = nowNanos;
+        this.emptyNanos = nowNanos - FULL_NANOS;
         this.recovering = recovering;
         this.resumed = resumed;
         this.nextLease = incarnation << INCARNATION_SHIFT;
@@ -134,6 +144,7 @@ public final class OwnerState {
         OwnerState ownerState =
                 new OwnerState(carry.partition(), incarnation, times, list, timeline, nowNanos, true, true);
         ownerState.stoppedNanos = stoppedNanos;
+        ownerState.debtors = carry.debtors();
         ownerState.slowTimeline = SilenceTimeline.of(carry.slowTimeline(), stoppedNanos);
         carry.buckets().forEach(bucket -> ownerState.buckets.put(bucket.key(), new OwnerBucket(bucket, stoppedNanos)));
         return ownerState;
@@ -161,6 +172,7 @@ public final class OwnerState {
         boolean changed = !members.current().equals(current.since().keySet());
         if (changed) {
             advance(nowNanos);
+            credit.close();
             members.set(current.since(), nowNanos);
         }
         members.setRoles(current);
@@ -241,6 +253,18 @@ public final class OwnerState {
         }
     }
 
+    /** Like {@link #dropped(String, long, long)}, for a member that has not replied but is known to have no share. */
+    void excused(String member, long sureNanos, long sinceNanos) {
+        boolean wasSilent = !recovering && members.wasSilent(member, sinceNanos);
+        if (wasSilent) {
+            change(sinceNanos);
+        }
+        members.excused(member, sureNanos);
+        if (wasSilent) {
+            silenceChanged(sinceNanos, members.silent(sinceNanos));
+        }
+    }
+
     private void adopt(Pong pong, long nowNanos) {
         if (!recovering || resumed || members.hasReplied(pong.node())) {
             return;
@@ -271,6 +295,7 @@ public final class OwnerState {
         bucket.settle(timeline(ask.key()), nowNanos);
         if (ask.charge() > 0) {
             bucket.charge(ask, nowNanos);
+            credit.check(bucket);
             copies.changed(ask.key());
             if (bucket.tokens() < 0) {
                 bucket.awaitsReturns(0, nowNanos, loan -> recall(ask.key(), loan));
@@ -298,7 +323,15 @@ public final class OwnerState {
         if (life <= 0) {
             return Optional.empty();
         }
-        OwnerBucket.Decision decision = bucket.take(ask.node(), ask.wanted(), nowNanos);
+        LimitSpec limit = ask.key().limit();
+        OwnerBucket.Decision decision = bucket.take(ask.node(), ask.wanted(), credit.reserve(limit), nowNanos);
+        if (decision.pauseNanos() > 0 && limit.whenOwnerLost() == WhenOwnerLost.SHARE && !limit.isSlow()) {
+            emptyNanos = nowNanos;
+        }
+        credit.asked(limit, members.current().size());
+        if (decision.tokens() < ask.wanted() && credit.reserve(limit) > 0) {
+            credit.close();
+        }
         if (decision.pauseNanos() > 0 && ask.left() > 0) {
             // A prefetch must not cause denials.
             decision = new OwnerBucket.Decision(decision.tokens(), 0);
@@ -325,9 +358,10 @@ public final class OwnerState {
                 nowNanos + LimitTimes.longer(life),
                 ask.askSent(),
                 decision.tokens() > ask.waiting()));
+        credit.check(bucket);
         Grant grant = grant(ask, id, decision, life, (long) bucket.tokens());
-        boolean held = ask.key().limit().isSlow()
-                && copies.hold(new Reply(ask.node(), grant), nowNanos + Math.min(life, times.askAnew()));
+        boolean held =
+                limit.isSlow() && copies.hold(new Reply(ask.node(), grant), nowNanos + Math.min(life, times.askAnew()));
         return held ? Optional.empty() : Optional.of(grant);
     }
 
@@ -453,12 +487,68 @@ public final class OwnerState {
     private OwnerBucket bucket(BucketKey key) {
         OwnerBucket known = buckets.get(key);
         if (known == null) {
-            known = new OwnerBucket(key, timeline(key));
+            known = unused(key);
             if (buckets.size() <= MAX_BUCKETS) {
                 buckets.put(key, known);
             }
         }
         return known;
+    }
+
+    private OwnerBucket unused(BucketKey key) {
+        OwnerBucket bucket = new OwnerBucket(key, timeline(key));
+        credit.adjust(bucket, timeline(key));
+        return bucket;
+    }
+
+    /** Counts a request that a member has admitted on credit. */
+    void spent(BucketKey key, long nowNanos) {
+        if (credit.isOutstanding()) {
+            OwnerBucket bucket = buckets.computeIfAbsent(key, this::unused);
+            bucket.settle(timeline, nowNanos);
+            bucket.spend(1);
+            credit.check(bucket);
+            if (buckets.size() > MAX_BUCKETS / 2) {
+                credit.close();
+            }
+        }
+    }
+
+    /** Begins to grant credit if members would use it and all buckets are nearly full. Call after {@link #forgetIdle}. */
+    void offerCredit(long nowNanos) {
+        int count = members.current().size();
+        if (credit.refilled(timeline, nowNanos)
+                && credit.isWanted()
+                && !recovering
+                && !frozen
+                && !members.isExceeded()
+                && buckets.size() < MAX_BUCKETS / 4
+                && buckets.values().stream().noneMatch(bucket -> OwnerCredit.isLow(bucket, count))) {
+            credit.open(count);
+        }
+    }
+
+    /** Counts the whole credit of so many members as spent, because a report is missing. */
+    void writeOff(int count, long nowNanos) {
+        buckets.forEach((key, bucket) -> bucket.settle(timeline(key), nowNanos));
+        credit.writeOff(count, buckets.values(), nowNanos);
+    }
+
+    OwnerCredit credit() {
+        return credit;
+    }
+
+    /** How long ago a bucket with fallback shares was found empty. */
+    long sinceEmpty(long nowNanos) {
+        return nowNanos - emptyNanos;
+    }
+
+    /** Sets whether members may treat the partition as {@linkplain MemberMessage.Mode#EXCEEDED exceeded}. */
+    void setExceeded(boolean exceeded, long nowNanos) {
+        if (exceeded != members.isExceeded()) {
+            members.setExceeded(exceeded);
+            membersChanged(nowNanos);
+        }
     }
 
     public void returned(Return back, long nowNanos) {
@@ -505,6 +595,9 @@ public final class OwnerState {
             buckets.values().forEach(bucket -> bucket.beginAt(nowNanos));
         }
         silenceChanged(nowNanos, members.silent(nowNanos));
+        if (debtors > 0) {
+            writeOff(debtors, nowNanos);
+        }
     }
 
     /** Applies each member's silence from the time it began, however late it is noticed. */
@@ -548,7 +641,8 @@ public final class OwnerState {
                 incarnation,
                 timeline.aged(nowNanos),
                 slowTimeline.aged(nowNanos),
-                buckets.values().stream().map(bucket -> bucket.carry(nowNanos)).toList()));
+                buckets.values().stream().map(bucket -> bucket.carry(nowNanos)).toList(),
+                credit.inherited()));
     }
 
     /** Fills a bucket. Returns false if this owner may not decide now. */
@@ -608,7 +702,7 @@ public final class OwnerState {
     /** A bucket's state, for operators and invariant tests. */
     public View view(BucketKey key, long nowNanos) {
         advance(nowNanos);
-        OwnerBucket bucket = buckets.getOrDefault(key, new OwnerBucket(key, timeline(key)));
+        OwnerBucket bucket = buckets.getOrDefault(key, unused(key));
         bucket.settle(timeline(key), nowNanos);
         List<View.Lease> leases = bucket.loans().stream()
                 .map(loan -> new View.Lease(loan.node(), loan.tokens(), loan.endNanos() - nowNanos))

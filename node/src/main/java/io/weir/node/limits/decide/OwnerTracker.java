@@ -1,10 +1,14 @@
 package io.weir.node.limits.decide;
 
+import static io.weir.node.limits.decide.LimitTimes.later;
+
+import io.weir.node.limits.decide.AbsentOwners.Absence;
 import io.weir.node.limits.decide.LeaseMessage.Held;
 import io.weir.node.limits.decide.LeaseMessage.Ping;
 import io.weir.node.limits.decide.LeaseMessage.Pong;
 import io.weir.node.limits.decide.OwnerTracker.OwnerWatch.LastPing;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -37,22 +41,24 @@ final class OwnerTracker {
      * Records a ping and drops the share. Returns false if the owner is outdated and gets no reply.
      *
      * @param rest no further pings will come, and the share stays inactive
+     * @param exceededAt the owner's node if the partition is exceeded
      */
-    boolean onPing(Ping ping, boolean rest, long nowNanos) {
+    boolean onPing(Ping ping, boolean rest, @Nullable String exceededAt, long nowNanos) {
         OwnerWatch owner = watches[ping.partition()];
         if (ping.incarnation() < owner.incarnation) {
             return false;
         }
         if (!ping.fenced()) {
             owner.incarnation = ping.incarnation();
-            owner.onPing(rest ? null : heard(ping, nowNanos), times, nowNanos);
+            owner.onPing(rest ? null : heard(ping, exceededAt, nowNanos), membership, nowNanos);
         }
         return true;
     }
 
-    private LastPing heard(Ping ping, long nowNanos) {
+    private LastPing heard(Ping ping, @Nullable String exceededAt, long nowNanos) {
         long base = ping.echo() == Long.MIN_VALUE ? nowNanos - times.shareEnd() : ping.echo() - ping.lagNanos();
-        return new LastPing(nowNanos, base, union(ping.members()));
+        long echo = ping.echo() == Long.MIN_VALUE ? nowNanos - times.exceededEnd() : ping.echo();
+        return new LastPing(nowNanos, base, echo, union(ping.members()), exceededAt);
     }
 
     /** Reuses one set for all partitions that report the same members. */
@@ -132,6 +138,9 @@ final class OwnerTracker {
         /** The last ping; null while this node has no share: before the first ping, and while it rests. */
         volatile @Nullable LastPing heard;
 
+        /** This node has no share before then, because others size theirs without it. */
+        volatile @Nullable Long withheldUntil;
+
         /** Of the newest owner that has pinged. Control side only. */
         long incarnation;
 
@@ -146,24 +155,76 @@ final class OwnerTracker {
         /**
          * @param lastNanos when the last ping was received
          * @param baseNanos the start of T3: the node's last majority contact through the owner
+         * @param echoNanos the ping was sent after this time
          * @param members all that may have a share, in the owner's or this node's view
+         * @param exceededAt the owner's node if the partition is exceeded
          */
-        record LastPing(long lastNanos, long baseNanos, Set<String> members) {
+        record LastPing(
+                long lastNanos, long baseNanos, long echoNanos, Set<String> members, @Nullable String exceededAt) {
             LastPing seeing(Set<String> more) {
                 Set<String> all = new TreeSet<>(members);
                 all.addAll(more);
-                return new LastPing(lastNanos, baseNanos, all);
+                return new LastPing(lastNanos, baseNanos, echoNanos, all, exceededAt);
             }
         }
 
+        /**
+         * A share gains tokens in a period.
+         *
+         * @param withoutOwner whether it is sized without the owner's node
+         * @param counted whether it is within the limit
+         */
+        record Share(long fromNanos, long untilNanos, Set<String> members, boolean withoutOwner, boolean counted) {}
+
+        /** The share that this node may use now, if any. */
+        @Nullable
+        Share share(@Nullable LastPing last, MembershipState node, long nowNanos) {
+            if (last == null) {
+                return isolated(node.members, node, nowNanos);
+            }
+            LimitTimes times = node.times;
+            Long withheld = withheldUntil;
+            Absence absence = absence(last, node);
+            if (absence != null
+                    && nowNanos - absence.untilNanos() < times.confirmed()
+                    && nowNanos - last.echoNanos() < times.exceededEnd()
+                    && (withheld == null || absence.fromNanos() - withheld >= 0)) {
+                long from = later(absence.fromNanos(), last.lastNanos() + times.exceededWake());
+                return new Share(from, absence.untilNanos(), last.members(), true, true);
+            }
+            long from = last.lastNanos() + (last.exceededAt() == null ? times.wake() : times.exceededEnd());
+            from = withheld == null ? from : later(from, withheld);
+            if (nowNanos - from >= 0) {
+                return new Share(from, nowNanos, last.members(), false, node.isShareCounted(last, nowNanos));
+            }
+            return isLost(last, times, nowNanos) ? isolated(last.members(), node, nowNanos) : null;
+        }
+
+        private static @Nullable Share isolated(Set<String> members, MembershipState node, long nowNanos) {
+            return node.isIsolated(nowNanos) ? new Share(node.isolatedSince(), nowNanos, members, false, false) : null;
+        }
+
+        /** The absence of an exceeded partition's owner since its last ping. */
+        private static @Nullable Absence absence(LastPing last, MembershipState node) {
+            Absence absence = last.exceededAt() == null ? null : node.absences.get(last.exceededAt());
+            boolean since = absence != null && absence.untilNanos() - last.lastNanos() > node.times.exceededWake();
+            return since ? absence : null;
+        }
+
         /** Control side. Records a ping and drops any active share. */
-        void onPing(@Nullable LastPing next, LimitTimes times, long nowNanos) {
+        void onPing(@Nullable LastPing next, MembershipState node, long nowNanos) {
             LastPing before = heard;
-            if (before != null && isLost(before, times, nowNanos)) {
-                long earlier = wasAwakeLately(times, nowNanos) ? awakeNanos : 0;
-                awakeNanos = earlier + nowNanos - before.lastNanos() - times.wake() + 1;
-                dropped = true;
-                droppedNanos = nowNanos;
+            if (before != null) {
+                LimitTimes times = node.times;
+                long wake = before.exceededAt() == null
+                        ? times.wake()
+                        : absence(before, node) == null ? times.exceededEnd() : times.exceededWake();
+                if (nowNanos - before.lastNanos() >= wake) {
+                    long earlier = wasAwakeLately(times, nowNanos) ? awakeNanos : 0;
+                    awakeNanos = earlier + nowNanos - before.lastNanos() - wake + 1;
+                    dropped = true;
+                    droppedNanos = nowNanos;
+                }
             }
             heard = next;
         }
@@ -178,6 +239,13 @@ final class OwnerTracker {
 
         long awakeNanos() {
             return awakeNanos;
+        }
+
+        /** Whether a share may be active. */
+        static boolean mayHaveShare(@Nullable LastPing heard, LimitTimes times, long nowNanos) {
+            return heard != null
+                    && nowNanos - heard.lastNanos()
+                            >= (heard.exceededAt() == null ? times.wake() : times.exceededWake());
         }
 
         /** No ping for T2. */
@@ -204,6 +272,9 @@ final class OwnerTracker {
         volatile boolean inDoubt;
 
         volatile long doubtNanos;
+
+        /** The last known absence of each owners' node. */
+        volatile Map<String, Absence> absences = Map.of();
 
         /** The node is leaving and never activates a share again. */
         volatile boolean retired;

@@ -28,12 +28,14 @@ final class PingSender {
     private final String self;
     private final LimitTimes times;
     private final MemberHeartbeats heartbeats;
+    private final CreditReports reports;
     private final Supplier<List<Claimed>> owned;
     private final BiConsumer<String, Pings> network;
     private final Map<String, Peer> peers = new TreeMap<>();
     private LimitMembers members = LimitMembers.NONE;
 
     private @Nullable Claim claim;
+    private boolean claimHasCredit;
     private long version = 1;
     /** Whether there has been something to announce; pings since {@link #announcedNanos} have all of it. */
     private boolean announces;
@@ -61,12 +63,14 @@ final class PingSender {
             String self,
             LimitTimes times,
             MemberHeartbeats heartbeats,
+            CreditReports reports,
             Supplier<List<Claimed>> owned,
             BiConsumer<String, Pings> network,
             long nowNanos) {
         this.self = self;
         this.times = times;
         this.heartbeats = heartbeats;
+        this.reports = reports;
         this.owned = owned;
         this.network = network;
         this.lastSentNanos = nowNanos - ANNOUNCE_NANOS;
@@ -79,8 +83,7 @@ final class PingSender {
             urgent = true;
         }
         if (!current.joined().equals(members.joined())) {
-            claimChanged();
-            urgent |= announces;
+            claimChanged(announces, nowNanos);
         }
         members = current;
         peers.keySet().retainAll(current.joined());
@@ -95,15 +98,21 @@ final class PingSender {
      */
     long ownedChanged(boolean awaited, long nowNanos) {
         everOwned = true;
-        urgent |= awaited;
-        claimChanged();
+        claimChanged(awaited, nowNanos);
         announce(nowNanos);
         return announcedNanos;
     }
 
-    void claimChanged() {
+    /**
+     * Returns the time from which on pings have the new claim.
+     *
+     * @param awaited whether requests may be waiting for the replies
+     */
+    long claimChanged(boolean awaited, long nowNanos) {
         claim = null;
         version++;
+        urgent |= awaited;
+        return stamp(nowNanos);
     }
 
     private void announce(long nowNanos) {
@@ -156,8 +165,9 @@ final class PingSender {
      * Sends the pings that are due.
      *
      * @param needsMajority whether this node wants to hear from the core nodes in any case
+     * @param often whether the core nodes get a ping in every round, also if they have no shares
      */
-    void send(boolean needsMajority, long nowNanos) {
+    void send(boolean needsMajority, boolean often, long nowNanos) {
         boolean all = urgent && nowNanos - lastSentNanos >= ANNOUNCE_NANOS;
         if (!all && nowNanos - nextNanos < 0 && (active || !needsMajority)) {
             return;
@@ -174,11 +184,11 @@ final class PingSender {
         fenced = busy && heartbeats.isFenced(nowNanos);
         nextNanos = nowNanos + (busy ? times.ping() : Long.MAX_VALUE / 4);
         if (busy) {
-            round(all, stamp(nowNanos));
+            round(all, often, stamp(nowNanos));
         }
     }
 
-    private void round(boolean all, long nowNanos) {
+    private void round(boolean all, boolean often, long nowNanos) {
         long contactAge = heartbeats.contactAge(nowNanos);
         peers.forEach((member, peer) -> {
             boolean owed = isOwed(member, peer, nowNanos);
@@ -187,7 +197,7 @@ final class PingSender {
             }
             // A member whose replies are late gets fewer pings, so that its queues can drain.
             boolean hasShares = hasShares(member, peer, nowNanos);
-            int rounds = hasShares && !heartbeats.isLate(member, nowNanos) ? 1 : 2;
+            int rounds = (hasShares || often) && !heartbeats.isLate(member, nowNanos) ? 1 : 2;
             if (all && owed || !peer.pinged || nowNanos - peer.pingedNanos > rounds * times.ping() - times.ping() / 2) {
                 peer.pinged = true;
                 peer.seeking = false;
@@ -206,6 +216,11 @@ final class PingSender {
         if (current == null) {
             current = new Claim(List.copyOf(peers.keySet()), owned.get());
             claim = current;
+            claimHasCredit = current.partitions().stream().anyMatch(one -> one.mode() == MemberMessage.Mode.CREDIT);
+        }
+        boolean credit = claimHasCredit && !rest && !fenced && heartbeats.echo(member) != Long.MIN_VALUE;
+        if (credit) {
+            reports.granted(member, nowNanos);
         }
         network.accept(
                 member,
@@ -217,7 +232,9 @@ final class PingSender {
                         heartbeats.echo(member),
                         heartbeats.lag(member, contactAge, nowNanos),
                         version,
-                        peer.confirmedVersion == version ? null : current));
+                        peer.confirmedVersion == version ? null : current,
+                        credit,
+                        reports.confirmed(member)));
     }
 
     private boolean hasShares(String member, Peer peer, long nowNanos) {

@@ -73,6 +73,11 @@ final class SilenceTimeline {
         return !segments.get(segments.size() - 1).silent().isEmpty();
     }
 
+    /** Whether buckets have filled at their whole rate since then. */
+    boolean isUndisturbedSince(long sinceNanos) {
+        return !hasSilentMembers() && segments.get(segments.size() - 1).fromNanos() - sinceNanos <= 0;
+    }
+
     /** Whether more than half of a bucket's rate was reserved for silent members at some time since then. */
     boolean wasMostlyDeducted(BucketKey key, long sinceNanos) {
         for (int index = indexOf(sinceNanos); index < segments.size(); index++) {

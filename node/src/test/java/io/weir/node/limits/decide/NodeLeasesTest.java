@@ -208,7 +208,7 @@ class NodeLeasesTest {
         ping(next, ms(2), a, b, c);
         assertThat(a.granted(late, ms(3))).isNull();
         assertThat(cell.admit(ms(3))).isEqualTo(LimitCell.WAIT);
-        assertThat(a.ping(owner.ping("a", ms(3)), ms(3)))
+        assertThat(a.ping(owner.ping("a", ms(3)), false, null, ms(3)))
                 .as("an outdated owner gets no answer")
                 .isEmpty();
     }

@@ -67,19 +67,19 @@ class OwnerBucketTest {
     @Test
     void twoNodesThatWantEverythingShareByDemand() {
         OwnerBucket bucket = settled(full, 0);
-        bucket.take("a", 20, 0);
+        bucket.take("a", 20, 0, 0);
         bucket.giveBack(0, 0);
-        assertThat(bucket.take("b", 40, ms(1)).tokens())
+        assertThat(bucket.take("b", 40, 0, ms(1)).tokens())
                 .as("two thirds of what is left")
                 .isEqualTo(6);
-        assertThat(bucket.take("a", 20, ms(1)).tokens()).as("one third of 4").isEqualTo(1);
+        assertThat(bucket.take("a", 20, 0, ms(1)).tokens()).as("one third of 4").isEqualTo(1);
     }
 
     @Test
     void anEmptyBucketSaysUntilWhen() {
         OwnerBucket bucket = settled(full, 0);
-        bucket.take("a", 30, 0);
-        OwnerBucket.Decision denied = bucket.take("a", 1, 0);
+        bucket.take("a", 30, 0, 0);
+        OwnerBucket.Decision denied = bucket.take("a", 1, 0, 0);
         assertThat(denied.tokens()).isZero();
         assertThat(denied.pauseNanos()).as("one token at 100/s").isEqualTo(ms(10));
     }
@@ -90,7 +90,7 @@ class OwnerBucketTest {
         timeline.change(0, List.of(new SilenceTimeline.Silent("c", Set.of("a", "b", "c"), -SilenceTimeline.LONG_AGO)));
         OwnerBucket bucket = settled(timeline, ms(1000));
         assertThat(bucket.tokens()).as("30 less a third").isCloseTo(20, within());
-        bucket.take("a", 20, ms(1000));
+        bucket.take("a", 20, 0, ms(1000));
         bucket.settle(timeline, ms(1150));
         assertThat(bucket.tokens()).as("150 ms at two thirds of 100/s").isCloseTo(10, within());
         timeline.change(ms(1200), List.of());
@@ -112,7 +112,7 @@ class OwnerBucketTest {
                 lease(
                         bucket,
                         id,
-                        bucket.take("n" + random.nextInt(3), 1 + random.nextInt(20), now)
+                        bucket.take("n" + random.nextInt(3), 1 + random.nextInt(20), 0, now)
                                 .tokens(),
                         now);
             } else if (what == 2) {
@@ -138,7 +138,7 @@ class OwnerBucketTest {
     }
 
     private static void lease(OwnerBucket bucket, long id, long tokens, long now) {
-        long taken = tokens == 30 ? bucket.take("a", 30, now).tokens() : tokens;
+        long taken = tokens == 30 ? bucket.take("a", 30, 0, now).tokens() : tokens;
         if (taken > 0) {
             bucket.adopt(new OwnerBucket.GrantedLease(id, "a", taken, now + LEASE, now, true));
         }

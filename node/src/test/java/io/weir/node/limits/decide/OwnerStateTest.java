@@ -184,7 +184,7 @@ class OwnerStateTest {
         OwnerState after = OwnerState.resume(carry, 2, "b", ABC, TIMES, ms(700_000), ms(700_000));
         for (NodeLeases node : List.of(a, b, c)) {
             LeaseMessage.Ping ping = after.ping(node.membership().self, ms(700_001));
-            after.onPong(node.ping(ping, ms(12)).orElseThrow(), ms(700_001));
+            after.onPong(node.ping(ping, false, null, ms(12)).orElseThrow(), ms(700_001));
         }
         OwnerState.View view = after.view(KEY, ms(700_001));
         assertThat(view.tokens()).isBetween(20.0, 20.2);
@@ -203,8 +203,8 @@ class OwnerStateTest {
         OwnerState after = OwnerState.resume(carry, 2, "b", ABC, TIMES, ms(900), ms(900));
         ping(after, ms(900), a, b, c);
         assertThat(after.view(KEY, ms(900)).tokens())
-                .as("all shares had gained for 100 ms")
-                .isBetween(19.0, 20.0);
+                .as("all shares had gained for 100 ms, each as if the partition had been exceeded")
+                .isBetween(14.0, 15.0);
     }
 
     @Test
@@ -214,12 +214,12 @@ class OwnerStateTest {
         ping(before, ms(300), a, c);
         HandoverState carry = before.carry(ms(310)).orElseThrow();
         OwnerState after = OwnerState.resume(carry, 2, "c", ABC, TIMES, ms(850), ms(850));
-        b.ping(late, ms(900));
+        b.ping(late, false, null, ms(900));
         ping(after, ms(901), a, b, c);
         assertThat(after.isRecovering()).isFalse();
         assertThat(after.view(KEY, ms(901)).tokens())
                 .as("b's share was awake for 100 ms")
-                .isBetween(24.0, 27.0);
+                .isBetween(22.0, 25.0);
     }
 
     @Test
@@ -303,7 +303,18 @@ class OwnerStateTest {
     }
 
     private static MemberMessage.Pongs pongs(long millis, boolean retired) {
-        return new MemberMessage.Pongs(false, false, ms(millis), 1, true, retired, millis, List.of(), List.of());
+        return new MemberMessage.Pongs(
+                false,
+                false,
+                ms(millis),
+                1,
+                true,
+                retired,
+                millis,
+                List.of(),
+                List.of(),
+                MemberMessage.Spent.NOTHING,
+                List.of());
     }
 
     private static org.assertj.core.data.Offset<Double> offset() {

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a limit allows is used: under more demand than it allows nearly all of it, also while its owner is missing. */
@@ -60,6 +61,18 @@ class LeaseUseTest {
             assertThat(between(admissions, (end - 3) * SECOND, end * SECOND))
                     .as("seed %d, %d nodes: the last 3 s", seed, nodes)
                     .isGreaterThanOrEqualTo((long) (0.95 * 3 * rate));
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"CRASH", "OWNER_CRASH", "PAUSE", "OWNER_PAUSE", "OWNER_CUT_OFF"})
+    void anExceededLimitLosesLessThanASecondWhenANodeFails(Fault fault) {
+        for (long seed = 0; seed < Scale.of(8, 200); seed++) {
+            Planned failure = new Planned(fault, 4 * SECOND + seed % 10 * 10 * MS, 20 * SECOND);
+            List<Long> admissions = admissions(setting(seed, 50, 50, 3, 18, List.of(failure)));
+            assertThat(between(admissions, 2 * SECOND, 18 * SECOND))
+                    .as("seed %d", seed)
+                    .isGreaterThanOrEqualTo(16 * 50 * 95 / 100);
         }
     }
 

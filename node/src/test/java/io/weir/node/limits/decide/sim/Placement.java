@@ -157,6 +157,7 @@ final class Placement {
     private OwnerState state(SimNode node, long incarnation) {
         long now = node.now();
         Optional<HandoverState> carry = left.filter(one -> one.incarnation() == incarnation - 1)
+                .map(world.slip()::handedOver)
                 .or(() -> world.slip().afterCrash(partition, incarnation - 1));
         return node.limits().successor(partition, incarnation, carry, now, now);
     }

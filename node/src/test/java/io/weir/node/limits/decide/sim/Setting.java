@@ -104,7 +104,7 @@ record Setting(
         return keys;
     }
 
-    private static WireSetting wire(SplittableRandom random) {
+    static WireSetting wire(SplittableRandom random) {
         if (random.nextInt(4) == 0) {
             return WireSetting.QUIET;
         }

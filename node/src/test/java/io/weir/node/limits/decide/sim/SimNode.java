@@ -194,6 +194,7 @@ final class SimNode implements LimitNode.Network {
             world.trace(this, "ends");
             alive = false;
             world.tally().byShare.add(leases.counts().byShare());
+            world.tally().onCredit.add(leases.counts().onCredit());
         }
     }
 

@@ -20,6 +20,11 @@ interface Slip {
         return Optional.empty();
     }
 
+    /** What a successor gets of the state that was handed over. */
+    default HandoverState handedOver(HandoverState state) {
+        return state;
+    }
+
     /** As a message arrives at its node. */
     default MemberMessage arriving(MemberMessage message, long now) {
         return message;

@@ -7,10 +7,13 @@ import io.weir.node.limits.decide.LeaseMessage.Return;
 import io.weir.node.limits.decide.MemberMessage;
 import io.weir.node.limits.decide.MemberMessage.Pings;
 import io.weir.node.limits.decide.MemberMessage.Pongs;
+import io.weir.node.limits.decide.MemberMessage.Spent;
+import io.weir.node.limits.decide.MemberMessage.Unheard;
 import io.weir.node.limits.decide.OwnerState;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 
 /** The mistakes that the design names. A simulator that does not see them sees nothing. */
 enum Slips implements Slip {
@@ -49,12 +52,24 @@ enum Slips implements Slip {
                         pings.echo(),
                         pings.lagNanos(),
                         pings.version(),
-                        pings.claim());
+                        pings.claim(),
+                        pings.credit(),
+                        pings.confirmed());
             }
             return message instanceof Pongs pongs ? altered(pongs, true, 0, pongs.refused()) : message;
         }
     },
 
+    /** A member that misses an owner takes the other core nodes' word for granted. */
+    AN_OWNER_IS_TAKEN_FOR_ABSENT {
+        @Override
+        public MemberMessage arriving(MemberMessage message, long now) {
+            List<Unheard> all = IntStream.range(0, 5)
+                    .mapToObj(i -> new Unheard("node" + i, 10 * Setting.SECOND))
+                    .toList();
+            return message instanceof Pongs pongs ? reporting(pongs, pongs.spent(), all) : message;
+        }
+    },
     /** The lease lives as long as it should, but from when the answer comes. */
     A_NODE_COUNTS_FROM_THE_REPLY {
         @Override
@@ -136,6 +151,23 @@ enum Slips implements Slip {
                 pongs.retired(),
                 pongs.pongSent(),
                 refused,
-                pongs.reports());
+                pongs.reports(),
+                pongs.spent(),
+                pongs.unheard());
+    }
+
+    static Pongs reporting(Pongs pongs, Spent spent, List<Unheard> unheard) {
+        return new Pongs(
+                pongs.fenced(),
+                pongs.rest(),
+                pongs.pingSent(),
+                pongs.version(),
+                pongs.member(),
+                pongs.retired(),
+                pongs.pongSent(),
+                pongs.refused(),
+                pongs.reports(),
+                spent,
+                unheard);
     }
 }

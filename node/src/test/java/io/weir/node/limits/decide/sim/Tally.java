@@ -14,6 +14,7 @@ final class Tally {
 
     final LongAdder admissions = new LongAdder();
     final LongAdder byShare = new LongAdder();
+    final LongAdder onCredit = new LongAdder();
     /** From shares of isolated nodes, beside the limit. */
     final LongAdder apart = new LongAdder();
 

@@ -103,6 +103,9 @@ final class Traffic {
         LimitCell cell = cell(now);
         for (long i = 0; i < count; i++) {
             long reply = waiting.isEmpty() ? cell.admit(now) : LimitCell.WAIT;
+            if (reply == LimitCell.WAIT && !world.reportsCosts()) {
+                reply = node.leases().table(key.limit()).admitOnCredit(key.bytes(), 0, key.bytes().length, now);
+            }
             if (reply == LimitCell.WAIT) {
                 long rest = count - i;
                 node.leases().await(cell, rest);

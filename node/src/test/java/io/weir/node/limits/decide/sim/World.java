@@ -130,6 +130,10 @@ final class World {
         edges = count;
     }
 
+    List<SimNode> nodes() {
+        return all;
+    }
+
     int edges() {
         return edges;
     }
@@ -183,6 +187,10 @@ final class World {
     /** The cluster is new: the partition gets its first owner so much later than the nodes begin. */
     void placeAfter(long nanos) {
         placedAfter = nanos;
+    }
+
+    boolean reportsCosts() {
+        return cost > 1;
     }
 
     /** Each response reports this cost. */
