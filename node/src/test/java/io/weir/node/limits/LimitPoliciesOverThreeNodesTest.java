@@ -228,10 +228,11 @@ final class LimitPoliciesOverThreeNodesTest {
             Limiter hot = nodes.limits.get(2).quota(policy);
             AtomicLong admitted = new AtomicLong(1);
             Await.until(() -> "a local admission", () -> {
-                admitted.addAndGet(nodes.admitted(30));
+                // Only on the node that stops: the others would keep their reserves until they are idle.
+ for (int i = 0; i < 30; i++) { nodes.turn = 2; admitted.addAndGet(nodes.admitted(1)); }
                 return hot.admit(new byte[] {'k'}, 0, 1, 0, new Limiter.LimitStatus()) == Limiter.Admission.ADMITTED;
             });
-            CoordinatedShutdown.get(nodes.cluster.system(2)).runAll(CoordinatedShutdown.unknownReason());
+            CoordinatedShutdown.get(nodes.cluster.system(2)).runAll(CoordinatedShutdown.unknownReason()).toCompletableFuture().join();
             Await.until(() -> "the exact count", () -> used(nodes.view(policy)) == admitted.get());
         }
     }
