@@ -28,11 +28,6 @@ public record Consumer(
         signatureKeys = List.copyOf(signatureKeys);
     }
 
-    /** With API keys only. */
-    public static Consumer of(String name, List<String> groups, List<ApiKey> apiKeys) {
-        return new Consumer(name, groups, Optional.empty(), apiKeys, Optional.empty(), List.of(), List.of(), List.of());
-    }
-
     /**
      * @param sha256 lower-case hex of the key's SHA-256; the key itself is never stored
      * @param name a display name
@@ -53,11 +48,6 @@ public record Consumer(
         /** For messages: the name in quotes, or else the start of the hash. */
         public String label() {
             return name.map(text -> '"' + text + '"').orElseGet(() -> sha256.substring(0, 8));
-        }
-
-        /** A key that never expires. */
-        public static ApiKey of(String sha256) {
-            return new ApiKey(sha256, Optional.empty(), Optional.empty(), Optional.empty(), List.of());
         }
     }
 
@@ -93,11 +83,6 @@ public record Consumer(
 
         public SignatureKey {
             scopes = List.copyOf(scopes);
-        }
-
-        /** A key without expiry or scopes. */
-        public static SignatureKey of(String id, SignatureAlgorithm algorithm, SecretRef material) {
-            return new SignatureKey(id, algorithm, material, Optional.empty(), Optional.empty(), List.of());
         }
     }
 }

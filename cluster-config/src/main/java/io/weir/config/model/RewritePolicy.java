@@ -28,11 +28,6 @@ public record RewritePolicy(String name, RequestEdits request, List<AnswerEdits>
         public static final RequestEdits NONE = new RequestEdits(
                 Optional.empty(), Optional.empty(), TemplateEdits.NONE, TemplateEdits.NONE, FieldEdits.NONE);
 
-        public RequestEdits(
-                Optional<String> method, Optional<Template> path, TemplateEdits query, TemplateEdits headers) {
-            this(method, path, query, headers, FieldEdits.NONE);
-        }
-
         /** Part of cache keys, which must stay the same between releases. */
         @Override
         public String toString() {

@@ -173,11 +173,7 @@ public record Upstream(
         }
         /** Active checks: unhealthy after {@code fall} consecutive failures, healthy after {@code rise} successes. */
         public record Active(
-                Probe probe, Duration interval, Duration timeout, int rise, int fall, int probers, Target target) {
-            public Active(Probe probe, Duration interval, Duration timeout, int rise, int fall, int probers) {
-                this(probe, interval, timeout, rise, fall, probers, Target.TRAFFIC);
-            }
-        }
+                Probe probe, Duration interval, Duration timeout, int rise, int fall, int probers, Target target) {}
 
         /**
          * How probes connect.
@@ -213,11 +209,7 @@ public record Upstream(
                     String method,
                     FieldEdits headers,
                     String body)
-                    implements Probe {
-                public Http(String path, Optional<String> host, int statusFrom, int statusTo) {
-                    this(path, host, statusFrom, statusTo, "GET", FieldEdits.NONE, "");
-                }
-            }
+                    implements Probe {}
 
             /** Healthy: {@code grpc.health.v1} reports {@code service} as serving. An empty name checks the whole server. */
             record Grpc(String service, Optional<String> host, FieldEdits headers) implements Probe {

@@ -16,22 +16,18 @@ public final class ConfigChecker {
     private ConfigChecker() {}
 
     /**
-     * Prints one line per error, or a summary and one line per warning.
-     *
-     * @return the exit status: 0 valid, 1 invalid, 2 unreadable
-     */
-    public static int run(Path file, PrintStream out) {
-        return run(file, out, document -> new Findings(List.of(), List.of()));
-    }
-
-    /**
      * Further findings about a configuration that parsed without errors, one line each.
      *
      * @param mistakes errors that would make nodes reject it
      */
     public record Findings(List<String> mistakes, List<String> warnings) {}
 
-    /** @param files checks the files that the configuration refers to */
+    /**
+     * Prints one line per error, or a summary and one line per warning.
+     *
+     * @param files checks the files that the configuration refers to
+     * @return the exit status: 0 valid, 1 invalid, 2 unreadable
+     */
     public static int run(Path file, PrintStream out, Function<GatewayConfig, Findings> files) {
         String text;
         try {

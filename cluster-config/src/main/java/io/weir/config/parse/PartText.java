@@ -61,11 +61,6 @@ public final class PartText {
         return offsets.text();
     }
 
-    /** As JSON. */
-    public String defaults() {
-        return defaults;
-    }
-
     public List<Item> items(String section) {
         return Collections.unmodifiableList(list(section));
     }

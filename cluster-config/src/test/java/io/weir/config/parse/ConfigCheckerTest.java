@@ -7,6 +7,7 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -114,7 +115,10 @@ class ConfigCheckerTest {
     }
 
     private int run(Path file) {
-        return ConfigChecker.run(file, new PrintStream(printed, true, StandardCharsets.UTF_8));
+        return ConfigChecker.run(
+                file,
+                new PrintStream(printed, true, StandardCharsets.UTF_8),
+                document -> new ConfigChecker.Findings(List.of(), List.of()));
     }
 
     private String text() {

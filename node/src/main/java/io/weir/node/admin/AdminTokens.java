@@ -22,10 +22,6 @@ public interface AdminTokens {
      */
     CompletionStage<Issued> create(String name, AdminRole role, Optional<Instant> expires, String by, String part);
 
-    default CompletionStage<Issued> create(String name, AdminRole role, Optional<Instant> expires, String by) {
-        return create(name, role, expires, by, "");
-    }
-
     /** Revokes a token. Nodes in {@link ReplicationResult#applied} already reject it. */
     CompletionStage<ReplicationResult> revoke(String id);
 

@@ -23,6 +23,7 @@ import io.weir.node.routing.decide.VersionSelector;
 import io.weir.node.state.RoutePlan;
 import io.weir.node.state.RoutePlan.WeightedTargets;
 import io.weir.node.state.Routing;
+import io.weir.node.state.SecretHeaders;
 import io.weir.node.state.UpstreamPlan;
 import io.weir.node.versions.AdaptedVersion;
 import io.weir.node.versions.DeprecationHeaders;
@@ -138,7 +139,8 @@ final class RouteCompiler {
                 NO_LINES,
                 List.of(),
                 null,
-                null);
+                null,
+                SecretHeaders.NONE);
     }
 
     /** Records the access restrictions of the next route. */
@@ -204,7 +206,8 @@ final class RouteCompiler {
                 NO_LINES,
                 RouteTable.parameterNames(route.match().path()),
                 null,
-                null));
+                null,
+                SecretHeaders.NONE));
     }
 
     /** Header edits may override the content type of a fixed response. */
@@ -305,7 +308,8 @@ final class RouteCompiler {
                 DeprecationHeaders.lines(api, version),
                 List.of(),
                 api.name(),
-                version.name());
+                version.name(),
+                SecretHeaders.NONE);
     }
 
     /** Adds a check of the requested version, unless versioning is by path. */
@@ -352,7 +356,8 @@ final class RouteCompiler {
                 DeprecationHeaders.lines(api, version),
                 List.of(),
                 api.name(),
-                version.name());
+                version.name(),
+                SecretHeaders.NONE);
     }
 
     private RoutePlan unknownVersion(Api api, List<String> names) {
@@ -374,7 +379,8 @@ final class RouteCompiler {
                 NO_LINES,
                 List.of(),
                 api.name(),
-                null);
+                null,
+                SecretHeaders.NONE);
     }
 
     private Map<String, String> missing(Api api, List<String> policies, FieldEdits response) {

@@ -66,11 +66,6 @@ public record EndpointPlan(
         this(upstream, id, address, weight, status, protocol, tls, new Origin(id, id, id, false, 0, "", 1, null), null);
     }
 
-    /** A plaintext HTTP/1.1 endpoint. */
-    public EndpointPlan(String upstream, String id, InetSocketAddress address, int weight, EndpointStatus status) {
-        this(upstream, id, address, weight, status, UpstreamProtocol.HTTP_1_1, null);
-    }
-
     /** Whether it has active checks, and no probe has passed yet. */
     public boolean isNew() {
         return probe != null && !status.hasPassed();

@@ -45,39 +45,6 @@ public record RoutePlan(
         SecretHeaders secrets)
         implements FilterContext.RouteInfo {
 
-    public RoutePlan(
-            int id,
-            String name,
-            String path,
-            Filter[] filters,
-            Action action,
-            WeightedTargets targets,
-            Optional<Rewrite> rewrite,
-            FieldEdits request,
-            FieldEdits response,
-            Map<String, String> missing,
-            byte[] responseLines,
-            List<String> parameterNames,
-            @Nullable String api,
-            @Nullable String version) {
-        this(
-                id,
-                name,
-                path,
-                filters,
-                action,
-                targets,
-                rewrite,
-                request,
-                response,
-                missing,
-                responseLines,
-                parameterNames,
-                api,
-                version,
-                SecretHeaders.NONE);
-    }
-
     public Upstream.Overrides overrides() {
         return action instanceof Action.Forward forward ? forward.overrides() : Upstream.Overrides.NONE;
     }

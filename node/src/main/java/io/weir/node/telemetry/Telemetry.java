@@ -202,12 +202,10 @@ public final class Telemetry implements TrafficRecorder.Factory, Metrics, AutoCl
                 to -> rising.feed(to.counter(name, help, MeasurementUnit.none()).withoutTags()));
     }
 
-    /** All metrics in Prometheus text format. Takes a few milliseconds, or a few hundred the first time. */
-    public String metricsText() {
-        return metricsText(false);
-    }
-
-    /** In OpenMetrics format if that is accepted and tracing is on, since only exemplars need it. */
+    /**
+     * All metrics in Prometheus text format, or in OpenMetrics format if that is accepted and tracing is on, since only exemplars
+     * need it. Takes a few milliseconds, or a few hundred the first time.
+     */
     public synchronized String metricsText(boolean acceptsOpenMetrics) {
         Instruments current = updatedInstruments();
         return acceptsOpenMetrics && otlp.traces().isPresent()

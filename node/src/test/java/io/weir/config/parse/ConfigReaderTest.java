@@ -3,6 +3,7 @@ package io.weir.config.parse;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.config.model.Credential;
+import io.weir.config.model.FieldEdits;
 import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.HostPort;
 import io.weir.config.model.Policy;
@@ -100,12 +101,14 @@ class ConfigReaderTest {
                 .contains(new Sticky.Learned(new RequestKey(RequestKey.Kind.QUERY, "sid"), Duration.ofMinutes(10)));
         assertThat(orders.health().active())
                 .contains(new Health.Active(
-                        new Health.Probe.Http("/healthz?full=1", Optional.of("a.example.com"), 200, 299),
+                        new Health.Probe.Http(
+                                "/healthz?full=1", Optional.of("a.example.com"), 200, 299, "GET", FieldEdits.NONE, ""),
                         Duration.ofSeconds(2),
                         Duration.ofSeconds(1),
                         1,
                         4,
-                        2));
+                        2,
+                        Upstream.Health.Target.TRAFFIC));
         assertThat(orders.health().panicPercent()).isEqualTo(30);
         assertThat(orders.timeouts().response()).isEqualTo(Duration.ofMillis(1500));
         assertThat(orders.retry())

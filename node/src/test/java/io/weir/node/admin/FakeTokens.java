@@ -15,7 +15,7 @@ public final class FakeTokens implements AdminTokens {
     public volatile ReplicationResult spread = new ReplicationResult(List.of("node-1", "node-2"), List.of(), true);
 
     public String secretOf(String name, AdminRole role) {
-        return create(name, role, Optional.empty(), "test")
+        return create(name, role, Optional.empty(), "test", "")
                 .toCompletableFuture()
                 .join()
                 .secret();

@@ -23,8 +23,24 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class AuthenticateFilterTest {
     private static final ConsumerIndex CONSUMERS = new ConsumerIndex(
             List.of(
-                    Consumer.of("acme", List.of("gold", "eu"), List.of(key("acme-key"), key("acme+2&key"))),
-                    Consumer.of("beta", List.of(), List.of(key("beta-key")))),
+                    new Consumer(
+                            "acme",
+                            List.of("gold", "eu"),
+                            Optional.empty(),
+                            List.of(key("acme-key"), key("acme+2&key")),
+                            Optional.empty(),
+                            List.of(),
+                            List.of(),
+                            List.of()),
+                    new Consumer(
+                            "beta",
+                            List.of(),
+                            Optional.empty(),
+                            List.of(key("beta-key")),
+                            Optional.empty(),
+                            List.of(),
+                            List.of(),
+                            List.of())),
             Revocations.NONE);
 
     private static final CompilerPorts PORTS =
@@ -99,6 +115,6 @@ final class AuthenticateFilterTest {
     }
 
     private static Consumer.ApiKey key(String text) {
-        return Consumer.ApiKey.of(Sha256.hex(text));
+        return new Consumer.ApiKey(Sha256.hex(text), Optional.empty(), Optional.empty(), Optional.empty(), List.of());
     }
 }

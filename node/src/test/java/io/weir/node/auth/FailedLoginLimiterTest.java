@@ -47,7 +47,17 @@ final class FailedLoginLimiterTest {
     private static final String PASSWORD = hash("secret");
 
     private static final List<Consumer> DECLARED = List.of(
-            Consumer.of("acme", List.of(), List.of(key("acme-key"))), basic("alice", PASSWORD), basic("bob", PASSWORD));
+            new Consumer(
+                    "acme",
+                    List.of(),
+                    Optional.empty(),
+                    List.of(key("acme-key")),
+                    Optional.empty(),
+                    List.of(),
+                    List.of(),
+                    List.of()),
+            basic("alice", PASSWORD),
+            basic("bob", PASSWORD));
 
     private final AuthenticateFilter filter = filter(Optional.of(TERMS), new Buckets());
 
@@ -209,7 +219,8 @@ final class FailedLoginLimiterTest {
     }
 
     private static Consumer.ApiKey key(String text) {
-        return Consumer.ApiKey.of(Hashes.sha256(text));
+        return new Consumer.ApiKey(
+                Hashes.sha256(text), Optional.empty(), Optional.empty(), Optional.empty(), List.of());
     }
 
     private static Consumer basic(String name, String hash) {

@@ -36,7 +36,13 @@ final class SignedFilters {
                         Revocations.NONE,
                         Runnable::run)
                 .apply(FakePorts.compiler(new EndpointStatuses(), limiters, HostResolver.NONE));
-        SignatureKey key = SignatureKey.of(ID, HMAC, new SecretRef(SecretRef.Kind.FILE, HMAC.word()));
+        SignatureKey key = new SignatureKey(
+                ID,
+                HMAC,
+                new SecretRef(SecretRef.Kind.FILE, HMAC.word()),
+                Optional.empty(),
+                Optional.empty(),
+                List.of());
         Consumer acme = new Consumer(
                 "acme", List.of(), Optional.empty(), List.of(), Optional.empty(), List.of(), List.of(), List.of(key));
         Credential signature = new Credential.Signature(

@@ -39,7 +39,15 @@ class TokenAuthenticatorTest {
     private static final Secrets KEYS = ref ->
             JSONObjectUtils.toJSONString(Map.of("keys", List.of(KEY.jwk()))).getBytes(StandardCharsets.UTF_8);
     private static final List<Consumer> CONSUMERS = List.of(
-            Consumer.of("acme", List.of("gold"), List.of()),
+            new Consumer(
+                    "acme",
+                    List.of("gold"),
+                    Optional.empty(),
+                    List.of(),
+                    Optional.empty(),
+                    List.of(),
+                    List.of(),
+                    List.of()),
             new Consumer(
                     "beta",
                     List.of(),

@@ -3,6 +3,8 @@ package io.weir.node.dataplane;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.weir.config.model.FieldEdits;
+import io.weir.config.model.Upstream;
 import io.weir.config.model.Upstream.Health;
 import io.weir.node.dataplane.tls.TlsEngine;
 import io.weir.node.state.Probes;
@@ -427,8 +429,9 @@ final class BackendTlsConnectionsTest {
     @CsvSource({"true , true , ''", "false, false, TLS: its certificate was not issued by a trusted CA"})
     void aProbeTrustsWhomTrafficTrusts(boolean known, boolean healthy, String reason) {
         trust(known ? CA : OTHER);
-        for (Health.Probe what :
-                List.of(new Health.Probe.Tcp(), new Health.Probe.Http("/", Optional.empty(), 200, 299))) {
+        for (Health.Probe what : List.of(
+                new Health.Probe.Tcp(),
+                new Health.Probe.Http("/", Optional.empty(), 200, 299, "GET", FieldEdits.NONE, ""))) {
             try (TestBackend backend = TestBackend.secure(SERVER, connection -> {
                         connection.request();
                         connection.write(TestBackend.ok("well"));
@@ -439,7 +442,7 @@ final class BackendTlsConnectionsTest {
                 gateway.plane()
                         .probe(
                                 gateway.endpoint("backend", 0),
-                                new Health.Active(what, time, time, 1, 1, 1),
+                                new Health.Active(what, time, time, 1, 1, 1, Upstream.Health.Target.TRAFFIC),
                                 result::complete);
                 assertThat(result.join()).isEqualTo(new Probes.Result(healthy, reason));
             }

@@ -3,6 +3,7 @@ package io.weir.node.dataplane;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.config.formation.NodeSettings.Transport;
+import io.weir.config.model.FieldEdits;
 import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.Upstream;
 import io.weir.config.parse.ConfigReader;
@@ -73,7 +74,14 @@ final class EndpointsOnTheWireTest {
                 .probe(
                         gateway.endpoint("backend", 0),
                         new Upstream.Health.Active(
-                                new Upstream.Health.Probe.Http("/", Optional.empty(), 200, 200), time, time, 1, 1, 1),
+                                new Upstream.Health.Probe.Http(
+                                        "/", Optional.empty(), 200, 200, "GET", FieldEdits.NONE, ""),
+                                time,
+                                time,
+                                1,
+                                1,
+                                1,
+                                Upstream.Health.Target.TRAFFIC),
                         result::complete);
         return result.join().healthy();
     }

@@ -2,6 +2,8 @@ package io.weir.node.dataplane;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weir.config.model.FieldEdits;
+import io.weir.config.model.Upstream;
 import io.weir.config.model.Upstream.Health;
 import io.weir.node.state.Probes;
 import io.weir.node.testkit.Documents;
@@ -32,7 +34,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Probes of endpoints that speak HTTP/2. */
 @ExtendWith(NoLeaks.class)
 final class Http2ProbesTest {
-    private static final Health.Probe PAGE = new Health.Probe.Http("/healthz", Optional.of("probe.example"), 200, 299);
+    private static final Health.Probe PAGE =
+            new Health.Probe.Http("/healthz", Optional.of("probe.example"), 200, 299, "GET", FieldEdits.NONE, "");
     private static final Health.Probe CALL = new Health.Probe.Grpc("demo.Greeter", Optional.empty());
 
     private static Probes.Result probe(TestBackend.Script script, Health.Probe what) {
@@ -47,7 +50,8 @@ final class Http2ProbesTest {
 
     private static Probes.Result probe(TestGateway gateway, Health.Probe what) {
         CompletableFuture<Probes.Result> result = new CompletableFuture<>();
-        Health.Active settings = new Health.Active(what, Duration.ofSeconds(10), Duration.ofSeconds(10), 1, 1, 1);
+        Health.Active settings = new Health.Active(
+                what, Duration.ofSeconds(10), Duration.ofSeconds(10), 1, 1, 1, Upstream.Health.Target.TRAFFIC);
         gateway.plane().probe(gateway.endpoint("backend", 0), settings, result::complete);
         return result.join();
     }

@@ -3,6 +3,8 @@ package io.weir.node.dataplane;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.config.formation.NodeSettings.Transport;
+import io.weir.config.model.FieldEdits;
+import io.weir.config.model.Upstream;
 import io.weir.config.model.Upstream.Health;
 import io.weir.node.state.EndpointObservations.EndpointObservation;
 import io.weir.node.state.EndpointStatus;
@@ -27,11 +29,13 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** What the control plane asks of the data plane: probes, and what traffic showed. */
 @ExtendWith(NoLeaks.class)
 final class PortsOfTheDataPlaneTest {
-    private static final Health.Probe PAGE = new Health.Probe.Http("/healthz", Optional.of("probe.example"), 200, 299);
+    private static final Health.Probe PAGE =
+            new Health.Probe.Http("/healthz", Optional.of("probe.example"), 200, 299, "GET", FieldEdits.NONE, "");
 
     private static Probes.Result probe(TestGateway gateway, Health.Probe what, Duration timeout) {
         CompletableFuture<Probes.Result> result = new CompletableFuture<>();
-        Health.Active settings = new Health.Active(what, Duration.ofSeconds(1), timeout, 1, 1, 1);
+        Health.Active settings =
+                new Health.Active(what, Duration.ofSeconds(1), timeout, 1, 1, 1, Upstream.Health.Target.TRAFFIC);
         gateway.plane().probe(gateway.endpoint("backend", 0), settings, result::complete);
         return result.join();
     }

@@ -127,7 +127,8 @@ class ClusterHealthTest {
         WatchedEndpoint endpoint = new WatchedEndpoint(
                 TestUpstream.weights(1).plan().endpoints()[0],
                 new Health(
-                        Optional.of(new Health.Active(new Health.Probe.Tcp(), hour, hour, 2, 2, 1)),
+                        Optional.of(new Health.Active(
+                                new Health.Probe.Tcp(), hour, hour, 2, 2, 1, Upstream.Health.Target.TRAFFIC)),
                         new Health.Passive(5, hour),
                         50),
                 0);
@@ -295,8 +296,14 @@ class ClusterHealthTest {
 
         private UpstreamPlan upstream(int id, String name, List<HostPort> addresses, Duration interval, int probers) {
             Health checks = new Health(
-                    Optional.of(
-                            new Health.Active(new Health.Probe.Tcp(), interval, Duration.ofMillis(100), 2, 2, probers)),
+                    Optional.of(new Health.Active(
+                            new Health.Probe.Tcp(),
+                            interval,
+                            Duration.ofMillis(100),
+                            2,
+                            2,
+                            probers,
+                            Upstream.Health.Target.TRAFFIC)),
                     new Health.Passive(5, Duration.ofMillis(300)),
                     50);
             List<Endpoint> endpoints = new ArrayList<>();
@@ -309,7 +316,9 @@ class ClusterHealthTest {
                         endpoint.id(),
                         InetSocketAddress.createUnresolved(address.host(), address.port()),
                         1,
-                        statuses.of(name, endpoint.id())));
+                        statuses.of(name, endpoint.id()),
+                        UpstreamProtocol.HTTP_1_1,
+                        null));
             }
             Upstream model = new Upstream(
                     name,

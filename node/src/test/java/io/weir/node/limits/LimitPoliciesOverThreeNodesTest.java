@@ -229,10 +229,16 @@ final class LimitPoliciesOverThreeNodesTest {
             AtomicLong admitted = new AtomicLong(1);
             Await.until(() -> "a local admission", () -> {
                 // Only on the node that stops: the others would keep their reserves until they are idle.
- for (int i = 0; i < 30; i++) { nodes.turn = 2; admitted.addAndGet(nodes.admitted(1)); }
+                for (int i = 0; i < 30; i++) {
+                    nodes.turn = 2;
+                    admitted.addAndGet(nodes.admitted(1));
+                }
                 return hot.admit(new byte[] {'k'}, 0, 1, 0, new Limiter.LimitStatus()) == Limiter.Admission.ADMITTED;
             });
-            CoordinatedShutdown.get(nodes.cluster.system(2)).runAll(CoordinatedShutdown.unknownReason()).toCompletableFuture().join();
+            CoordinatedShutdown.get(nodes.cluster.system(2))
+                    .runAll(CoordinatedShutdown.unknownReason())
+                    .toCompletableFuture()
+                    .join();
             Await.until(() -> "the exact count", () -> used(nodes.view(policy)) == admitted.get());
         }
     }

@@ -106,7 +106,7 @@ class StatusResourceTest {
             if (revoked) {
                 node.tokens.revoke("id-ann");
             } else {
-                node.tokens.create("ann", AdminRole.VIEWER, Optional.of(Instant.EPOCH), "test");
+                node.tokens.create("ann", AdminRole.VIEWER, Optional.of(Instant.EPOCH), "test", "");
             }
             lines.forEachRemaining(line -> {});
         }

@@ -50,7 +50,7 @@ class AccessLogTest {
         List<String> lines = Files.readAllLines(path);
         assertThat(lines).hasSize(600).allMatch(line -> line.startsWith("{\"time\":") && line.endsWith("}"));
         assertThat(lines).filteredOn(line -> line.contains("no-route")).hasSize(300);
-        assertThat(telemetry.metricsText()).contains("weir_access_log_dropped_total 0.0");
+        assertThat(telemetry.metricsText(false)).contains("weir_access_log_dropped_total 0.0");
     }
 
     @Test

@@ -196,7 +196,7 @@ class LogResourceTest {
     void anIdleStreamEndsWhenItsTokenExpires() throws Exception {
         Iterator<String> lines = follow("limit=1", "text/event-stream");
         assertThat(lines.next()).startsWith("data: {").contains("/gone");
-        node.tokens.create("reader", AdminRole.VIEWER, Optional.of(Instant.now()), "test");
+        node.tokens.create("reader", AdminRole.VIEWER, Optional.of(Instant.now()), "test", "");
         assertThat(lines.hasNext()).isFalse();
     }
 

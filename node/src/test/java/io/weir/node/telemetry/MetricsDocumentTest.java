@@ -84,8 +84,8 @@ class MetricsDocumentTest {
                             FakePorts.NO_ENDS)
                     .registerMetrics(metrics);
 
-            assertThat(all(TYPE, telemetry.metricsText())).isEqualTo(all(ROW, document));
-            assertThat(telemetry.metricsText())
+            assertThat(all(TYPE, telemetry.metricsText(false))).isEqualTo(all(ROW, document));
+            assertThat(telemetry.metricsText(false))
                     .contains(
                             "weir_limit_shadow_denials_total{policy=\"one\"} 2.0",
                             "weir_certificate_expiry_days{certificate=\"one\"} 12.5");

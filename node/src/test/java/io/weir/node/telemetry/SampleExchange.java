@@ -2,11 +2,13 @@ package io.weir.node.telemetry;
 
 import io.weir.config.model.FieldEdits;
 import io.weir.config.model.Route.Action;
+import io.weir.config.model.Upstream.UpstreamProtocol;
 import io.weir.node.state.EndpointPlan;
 import io.weir.node.state.EndpointStatus.EndpointStatuses;
 import io.weir.node.state.ExchangeRecord;
 import io.weir.node.state.RoutePlan;
 import io.weir.node.state.RoutePlan.WeightedTargets;
+import io.weir.node.state.SecretHeaders;
 import io.weir.policy.api.ConsumerPlan;
 import io.weir.policy.api.DenialReason;
 import io.weir.policy.api.Filter;
@@ -57,11 +59,19 @@ public final class SampleExchange extends ExchangeRecord {
                 new byte[0],
                 List.of(),
                 api,
-                version);
+                version,
+                SecretHeaders.NONE);
     }
 
     public static EndpointPlan endpoint(EndpointStatuses statuses, String upstream, String id) {
-        return new EndpointPlan(upstream, id, InetSocketAddress.createUnresolved("h", 1), 1, statuses.of(upstream, id));
+        return new EndpointPlan(
+                upstream,
+                id,
+                InetSocketAddress.createUnresolved("h", 1),
+                1,
+                statuses.of(upstream, id),
+                UpstreamProtocol.HTTP_1_1,
+                null);
     }
 
     SampleExchange on(@Nullable RoutePlan plan) {

@@ -82,7 +82,7 @@ class TelemetryTest {
         TrafficRecorder loop = telemetry.forLoop(0);
         RoutePlan orders = SampleExchange.route(0, "orders");
         loop.exchangeEnded(new SampleExchange().on(orders));
-        telemetry.metricsText();
+        telemetry.metricsText(false);
         assertShows("weir_requests_total{status=\"2xx\",route=\"orders\"} 1.0");
         loop.exchangeEnded(new SampleExchange().on(orders));
         assertShows("weir_requests_total{status=\"2xx\",route=\"orders\"} 2.0");
@@ -127,7 +127,7 @@ class TelemetryTest {
         assertShows(
                 "weir_requests_total{status=\"2xx\",route=\"r1999\"} 1.0",
                 "weir_requests_total{status=\"2xx\",route=\"(other)\"} 10.0");
-        assertThat(telemetry.metricsText()).doesNotContain("r2000");
+        assertThat(telemetry.metricsText(false)).doesNotContain("r2000");
     }
 
     @Test
@@ -146,7 +146,7 @@ class TelemetryTest {
                 "weir_consumer_requests_total{consumer=\"acme\",status=\"4xx\"} 1.0",
                 "weir_consumer_requests_total{consumer=\"(undeclared)\",status=\"2xx\"} 2.0",
                 "weir_consumer_request_body_bytes_total{consumer=\"acme\"} 20.0");
-        assertThat(telemetry.metricsText()).doesNotContain("alice").doesNotContain("bob");
+        assertThat(telemetry.metricsText(false)).doesNotContain("alice").doesNotContain("bob");
     }
 
     @Test
@@ -154,7 +154,7 @@ class TelemetryTest {
         TrafficRecorder loop = telemetry.forLoop(0);
         loop.connectionOpened();
         loop.connectionOpened();
-        telemetry.metricsText();
+        telemetry.metricsText(false);
         loop.connectionClosed();
         assertShows("weir_connections 1.0", "weir_connections_opened_total 2.0");
     }
@@ -166,7 +166,7 @@ class TelemetryTest {
         loop.http2Stream(true);
         loop.http2Stream(true);
         loop.http2Stream(true);
-        telemetry.metricsText();
+        telemetry.metricsText(false);
         loop.http2Stream(false);
         assertShows(
                 "weir_http2_connections 1.0",
@@ -201,7 +201,7 @@ class TelemetryTest {
                 "weir_endpoint_in_flight{upstream=\"orders\",endpoint=\"10.0.0.1:80\"} 3.0");
         node.endpoints = List.of();
         node.members = node.members.subList(0, 2);
-        assertThat(telemetry.metricsText()).doesNotContain("10.0.0.1:80").doesNotContain("reachable=\"false\"");
+        assertThat(telemetry.metricsText(false)).doesNotContain("10.0.0.1:80").doesNotContain("reachable=\"false\"");
     }
 
     @Test
@@ -251,11 +251,11 @@ class TelemetryTest {
     @Test
     void twoNodesInOneProcessDoNotAddUp() {
         telemetry.forLoop(0).exchangeEnded(new SampleExchange());
-        assertThat(Telemetry.start(SampleNode.OFF).metricsText()).doesNotContain("weir_requests_total");
+        assertThat(Telemetry.start(SampleNode.OFF).metricsText(false)).doesNotContain("weir_requests_total");
     }
 
     private void assertShows(String... lines) {
-        assertThat(telemetry.metricsText().lines()).contains(lines);
+        assertThat(telemetry.metricsText(false).lines()).contains(lines);
     }
 
     @Test

@@ -324,7 +324,7 @@ class TracingTest {
             for (int i = 0; i < 20; i++) {
                 assertThat(node.get("public", "/plain/a", "").status()).isEqualTo(200);
             }
-            assertThat(node.telemetry.metricsText()).containsPattern("weir_traces_dropped_total 1[678]\\.0");
+            assertThat(node.telemetry.metricsText(false)).containsPattern("weir_traces_dropped_total 1[678]\\.0");
         }
     }
 

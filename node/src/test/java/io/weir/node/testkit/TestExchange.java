@@ -7,6 +7,7 @@ import io.weir.node.state.CoreContext;
 import io.weir.node.state.EndpointPlan;
 import io.weir.node.state.RoutePlan;
 import io.weir.node.state.RoutePlan.WeightedTargets;
+import io.weir.node.state.SecretHeaders;
 import io.weir.node.state.UpstreamPlan;
 import io.weir.node.state.decide.LocationRewriter;
 import io.weir.policy.api.ClientTls;
@@ -90,7 +91,8 @@ public final class TestExchange implements StubContext, CoreContext {
                 new byte[0],
                 List.of(),
                 null,
-                null);
+                null,
+                SecretHeaders.NONE);
     }
 
     /** What {@link #propose} answers. */

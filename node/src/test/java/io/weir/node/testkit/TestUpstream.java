@@ -72,7 +72,13 @@ public final class TestUpstream {
             InetSocketAddress address =
                     InetSocketAddress.createUnresolved(endpoint.address().host(), 80);
             EndpointPlan plan = new EndpointPlan(
-                    "orders", endpoint.id(), address, weights[i], statuses.of("orders", endpoint.id()));
+                    "orders",
+                    endpoint.id(),
+                    address,
+                    weights[i],
+                    statuses.of("orders", endpoint.id()),
+                    UpstreamProtocol.HTTP_1_1,
+                    null);
             plans[i] = new EndpointPlan(
                     plan.upstream(),
                     plan.id(),

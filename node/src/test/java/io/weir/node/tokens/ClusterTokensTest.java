@@ -49,7 +49,7 @@ class ClusterTokensTest {
             AdminTokens one = ClusterTokens.start(cluster.system(0));
             AdminTokens other = ClusterTokens.start(cluster.system(1));
             Await.until(() -> "both have caught up", () -> one.caughtUp() && other.caughtUp());
-            Issued issued = done(one.create("ci", AdminRole.OPERATOR, Optional.empty(), "admin"));
+            Issued issued = done(one.create("ci", AdminRole.OPERATOR, Optional.empty(), "admin", ""));
             assertThat(issued.spread()).matches(ReplicationResult::everywhere);
             assertThat(issued.secret()).hasSize(5 + 16 + 1 + 43);
             assertThat(issued.toString()).doesNotContain(issued.secret());
@@ -121,7 +121,7 @@ class ClusterTokensTest {
         try (InProcessCluster cluster = InProcessCluster.of(1, directory)) {
             AdminTokens tokens = started(cluster, 0);
             Instant end = Instant.now().plus(Duration.ofMinutes(1)).truncatedTo(java.time.temporal.ChronoUnit.MILLIS);
-            String secret = done(tokens.create("t", AdminRole.ADMIN, Optional.of(end), "admin"))
+            String secret = done(tokens.create("t", AdminRole.ADMIN, Optional.of(end), "admin", ""))
                     .secret();
             assertThat(tokens.find(secret, end.minusMillis(1))).isPresent();
             assertThat(tokens.find(secret, end)).isEmpty();
@@ -132,7 +132,7 @@ class ClusterTokensTest {
     void nothingThatIsNearATokenIsOne() throws Exception {
         try (InProcessCluster cluster = InProcessCluster.of(1, directory)) {
             AdminTokens tokens = started(cluster, 0);
-            String secret = done(tokens.create("t", AdminRole.ADMIN, Optional.empty(), "admin"))
+            String secret = done(tokens.create("t", AdminRole.ADMIN, Optional.empty(), "admin", ""))
                     .secret();
             Instant now = Instant.now();
             List<String> wrong = List.of(
@@ -157,7 +157,7 @@ class ClusterTokensTest {
     void tokensSurviveTheEndOfTheClusterAndTheirSecretsAreNotOnDisk() throws Exception {
         String secret;
         try (InProcessCluster cluster = InProcessCluster.of(1, directory)) {
-            secret = done(started(cluster, 0).create("t", AdminRole.VIEWER, Optional.empty(), "admin"))
+            secret = done(started(cluster, 0).create("t", AdminRole.VIEWER, Optional.empty(), "admin", ""))
                     .secret();
         }
         try (Stream<Path> files = Files.walk(directory)) {

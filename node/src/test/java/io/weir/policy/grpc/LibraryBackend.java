@@ -141,7 +141,7 @@ final class LibraryBackend {
         try {
             Message parsed = DynamicMessage.parseFrom(Library.type(type), message);
             return MessageJsonTest.tree(
-                    new String(new MessageWriter(Library.TYPES).json(parsed), StandardCharsets.UTF_8));
+                    new String(new MessageWriter(Library.TYPES, false).json(parsed), StandardCharsets.UTF_8));
         } catch (InvalidProtocolBufferException | MessageWriter.UnrepresentableException e) {
             throw new IllegalArgumentException(type, e);
         }

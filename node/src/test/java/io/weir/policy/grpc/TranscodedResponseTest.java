@@ -44,7 +44,7 @@ final class TranscodedResponseTest {
         MethodBinding binding = ((Found<MethodBinding>) BINDINGS.find("GET", path)).value();
         return new TranscodedResponse(
                 binding,
-                new MessageWriter(Library.TYPES),
+                new MessageWriter(Library.TYPES, false),
                 100_000,
                 JsonStreamFormat.LINES,
                 new RequestIds("request-1", "trace-1"),
@@ -90,7 +90,7 @@ final class TranscodedResponseTest {
         BoundedWork busy = new BoundedWork(Runnable::run, 1, 0);
         TranscodedResponse response = new TranscodedResponse(
                 binding,
-                new MessageWriter(Library.TYPES),
+                new MessageWriter(Library.TYPES, false),
                 100_000,
                 JsonStreamFormat.LINES,
                 new RequestIds("request-1", "trace-1"),

@@ -245,7 +245,7 @@ final class TranscodingTest {
     void anyMessageGoesThereAndComesBack() throws Exception {
         long seed = System.nanoTime();
         RandomMessages messages = new RandomMessages(new Random(seed));
-        MessageWriter writer = new MessageWriter(Library.TYPES);
+        MessageWriter writer = new MessageWriter(Library.TYPES, false);
         try (WireClient client = gateway.client()) {
             for (int i = 0; i < 200; i++) {
                 byte[] json = writer.json(messages.of(Library.type("Everything"), 4));
@@ -265,7 +265,7 @@ final class TranscodingTest {
         long seed = System.nanoTime();
         Random random = new Random(seed);
         RandomMessages messages = new RandomMessages(random);
-        MessageWriter writer = new MessageWriter(Library.TYPES);
+        MessageWriter writer = new MessageWriter(Library.TYPES, false);
         String targets =
                 "/v1/echo /v1/books:get /v1/shelves/1/books /v1/books/a /v1/upload /v1/shelves/%ff/books /v1/echo:x";
         try (WireClient client = gateway.client()) {

@@ -1,7 +1,5 @@
 package io.weir.protocol.grpc;
 
-import org.jspecify.annotations.Nullable;
-
 /** gRPC status codes (google.rpc.Code), in numeric order. */
 public enum GrpcCode {
     OK(200),
@@ -62,16 +60,6 @@ public enum GrpcCode {
             number = number * NUMBER_OF_TWO_DIGITS + buffer[i] - '0';
         }
         return of(number);
-    }
-
-    /** Looks up an upper-case name; null if unknown. */
-    public static @Nullable GrpcCode named(String name) {
-        for (GrpcCode code : ALL) {
-            if (code.name().equals(name)) {
-                return code;
-            }
-        }
-        return null;
     }
 
     /**

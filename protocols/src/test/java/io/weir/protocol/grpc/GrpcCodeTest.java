@@ -34,7 +34,6 @@ final class GrpcCodeTest {
         byte[] text = String.valueOf(number).getBytes(StandardCharsets.US_ASCII);
         assertThat(GrpcCode.of(number)).isEqualTo(code);
         assertThat(GrpcCode.of(text, 0, text.length)).isEqualTo(code);
-        assertThat(GrpcCode.named(code.name())).isEqualTo(code);
         assertThat(code.number()).isEqualTo(number);
         assertThat(code.httpStatus()).isEqualTo(status);
     }

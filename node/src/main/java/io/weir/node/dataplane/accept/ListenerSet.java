@@ -15,6 +15,7 @@ import io.weir.node.dataplane.tls.ListenerTlsContext;
 import io.weir.node.dataplane.tls.ListenerTlsManager;
 import io.weir.node.state.RoutePlan;
 import io.weir.node.state.RoutePlan.WeightedTargets;
+import io.weir.node.state.SecretHeaders;
 import io.weir.node.state.UpstreamPlan;
 import io.weir.policy.api.Filter;
 import java.net.InetSocketAddress;
@@ -184,7 +185,8 @@ public final class ListenerSet {
                     new byte[0],
                     List.of(),
                     null,
-                    null);
+                    null,
+                    SecretHeaders.NONE);
         }
     }
 }

@@ -42,12 +42,9 @@ public record HealthStatus(boolean usable, DrainMode drain, List<Reason> reasons
         return drain != DrainMode.NO;
     }
 
-    /** The status of each endpoint of one upstream, sorted by name. */
-    public static Map<String, HealthStatus> ofUpstream(Collection<EndpointView> endpoints) {
-        return ofUpstream(endpoints, false, endpoint -> HEALTHY);
-    }
-
     /**
+     * The status of each endpoint of one upstream, sorted by name.
+     *
      * @param previous the last status of each endpoint
      * @param tiered there are several priorities: all but one may be ejected, or a backup might never be reached
      */

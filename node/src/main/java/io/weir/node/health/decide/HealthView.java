@@ -47,12 +47,6 @@ public record HealthView(
      * The health status of each of an upstream's endpoints.
      *
      * @param probers members that probe each endpoint; 0 without active checks
-     */
-    public Map<String, HealthStatus> verdicts(String upstream, List<String> endpoints, int probers) {
-        return verdicts(upstream, endpoints, probers, false, endpoint -> HealthStatus.HEALTHY);
-    }
-
-    /**
      * @param tiered whether the endpoints have several priorities
      * @param previous the last status of each endpoint
      */

@@ -41,12 +41,8 @@ public final class CsrfRules {
         require = policy.require();
     }
 
-    /** @param secure whether the client came over TLS */
-    public Verdict of(RequestHead head, boolean secure) {
-        return of(head, secure, false);
-    }
-
     /**
+     * @param secure whether the client came over TLS
      * @param webSocket whether it is a WebSocket upgrade. That counts as unsafe despite its method, because browsers do
      *     not apply CORS and the page could both send and read
      */

@@ -13,8 +13,10 @@ import io.weir.node.testkit.TestHead;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -79,8 +81,13 @@ final class Rfc9421ExamplesTest {
             "uzvJfB4u3N0Jy4T7NZ75MDVcr8zSTInedJtkgcu46YW4XByzNJjxBdtjUkdJPBtbmHhIDi6pcl8jsasjlTMtDQ==";
 
     static VerificationKey key(String id, String algorithm) throws IOException {
-        SignatureKey declared = SignatureKey.of(
-                id, SignatureAlgorithm.of(algorithm).orElseThrow(), new SecretRef(SecretRef.Kind.FILE, id));
+        SignatureKey declared = new SignatureKey(
+                id,
+                SignatureAlgorithm.of(algorithm).orElseThrow(),
+                new SecretRef(SecretRef.Kind.FILE, id),
+                Optional.empty(),
+                Optional.empty(),
+                List.of());
         return VerificationKey.read(
                 declared,
                 ref -> id.equals("test-shared-secret")

@@ -16,6 +16,8 @@ import java.security.Signature;
 import java.security.spec.ECGenParameterSpec;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -25,7 +27,8 @@ final class VerificationKeyTest {
 
     private static VerificationKey read(SignatureAlgorithm algorithm, byte[] material) throws IOException {
         SecretRef ref = new SecretRef(SecretRef.Kind.FILE, "key");
-        return VerificationKey.read(SignatureKey.of("k", algorithm, ref), any -> material);
+        return VerificationKey.read(
+                new SignatureKey("k", algorithm, ref, Optional.empty(), Optional.empty(), List.of()), any -> material);
     }
 
     @ParameterizedTest

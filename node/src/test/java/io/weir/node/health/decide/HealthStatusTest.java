@@ -59,7 +59,8 @@ final class HealthStatusTest {
         "D,     x,     down is down however many",
     })
     void atMostHalfOfAnUpstreamIsEjected(String endpoints, String expected, String reason) {
-        Map<String, HealthStatus> verdicts = HealthStatus.ofUpstream(upstream(endpoints));
+        Map<String, HealthStatus> verdicts =
+                HealthStatus.ofUpstream(upstream(endpoints), false, endpoint -> HealthStatus.HEALTHY);
         StringBuilder actual = new StringBuilder();
         verdicts.values().forEach(verdict -> actual.append(verdict.usable() ? '.' : 'x'));
         assertThat(actual).as(reason).hasToString(expected);
@@ -85,7 +86,8 @@ final class HealthStatusTest {
         List<EndpointView> views = List.of(
                 new EndpointView("e", List.of(), List.of(), List.of(new Ejection("a", 0, "5 failures")), DrainMode.NO),
                 new EndpointView("f", List.of(), List.of(), List.of(), DrainMode.NO));
-        assertThat(HealthStatus.ofUpstream(views)).containsEntry("e", HealthStatus.HEALTHY);
+        assertThat(HealthStatus.ofUpstream(views, false, endpoint -> HealthStatus.HEALTHY))
+                .containsEntry("e", HealthStatus.HEALTHY);
     }
 
     @Test
@@ -133,7 +135,9 @@ final class HealthStatusTest {
                     shuffled(view.ejections(), random),
                     view.drain())));
             Collections.shuffle(shuffled, random);
-            assertThat(HealthStatus.ofUpstream(shuffled)).as("seed %s", seed).isEqualTo(HealthStatus.ofUpstream(views));
+            assertThat(HealthStatus.ofUpstream(shuffled, false, endpoint -> HealthStatus.HEALTHY))
+                    .as("seed %s", seed)
+                    .isEqualTo(HealthStatus.ofUpstream(views, false, endpoint -> HealthStatus.HEALTHY));
         }
     }
 
@@ -172,7 +176,8 @@ final class HealthStatusTest {
     }
 
     private static HealthStatus of(EndpointView view) {
-        return Objects.requireNonNull(HealthStatus.ofUpstream(List.of(view)).get(view.endpoint()));
+        return Objects.requireNonNull(HealthStatus.ofUpstream(List.of(view), false, endpoint -> HealthStatus.HEALTHY)
+                .get(view.endpoint()));
     }
 
     @ParameterizedTest(name = "{0}, then {1}: {2}")

@@ -74,7 +74,7 @@ final class CsrfRulesTest {
             """)
     void whereARequestComesFrom(String method, String how, String fields, CsrfRules.Verdict verdict, String reason) {
         TestHead head = head(method, "shop.example.com", fields);
-        assertThat(RULES.of(head, how.equals("tls"))).as(reason).isEqualTo(verdict);
+        assertThat(RULES.of(head, how.equals("tls"), false)).as(reason).isEqualTo(verdict);
     }
 
     @ParameterizedTest(name = "{0} for {1}: {2}, {3}")
@@ -87,7 +87,7 @@ final class CsrfRulesTest {
         "''                   , https://                     , FOREIGN, no host"
     })
     void theOwnOriginHasThePortOfTheHost(String host, String origin, CsrfRules.Verdict verdict, String reason) {
-        assertThat(RULES.of(head("POST", host, "Origin: " + origin), true))
+        assertThat(RULES.of(head("POST", host, "Origin: " + origin), true, false))
                 .as(reason)
                 .isEqualTo(verdict);
     }
@@ -95,9 +95,10 @@ final class CsrfRulesTest {
     @Test
     void thatSomebodySaysCanBeRequired() {
         TestHead silent = head("POST", "a", "X-A: 1");
-        assertThat(rules(true).of(silent, true)).isEqualTo(CsrfRules.Verdict.UNKNOWN);
-        assertThat(rules(true).of(head("POST", "a", "Origin: https://a"), true)).isEqualTo(CsrfRules.Verdict.FINE);
-        assertThat(rules(true).of(head("GET", "a", "X-A: 1"), true)).isEqualTo(CsrfRules.Verdict.FINE);
+        assertThat(rules(true).of(silent, true, false)).isEqualTo(CsrfRules.Verdict.UNKNOWN);
+        assertThat(rules(true).of(head("POST", "a", "Origin: https://a"), true, false))
+                .isEqualTo(CsrfRules.Verdict.FINE);
+        assertThat(rules(true).of(head("GET", "a", "X-A: 1"), true, false)).isEqualTo(CsrfRules.Verdict.FINE);
     }
 
     /** Whatever is in the fields: only the words and origins that are meant to pass do. */
@@ -115,7 +116,7 @@ final class CsrfRulesTest {
             String name = random.nextBoolean() ? "Origin" : "Referer";
             String ours = name.equals("Origin") ? "" : "([/?#].*)?";
             boolean good = value.toString().matches("https://shop\\.example\\.com" + ours);
-            assertThat(RULES.of(head("POST", "shop.example.com", name + ": " + value), true))
+            assertThat(RULES.of(head("POST", "shop.example.com", name + ": " + value), true, false))
                     .as("%s: %s, seed %d", name, value, seed)
                     .isEqualTo(good ? CsrfRules.Verdict.FINE : CsrfRules.Verdict.FOREIGN);
         }
@@ -124,6 +125,6 @@ final class CsrfRulesTest {
     @Test
     void aVerdictAllocatesNothing() {
         TestHead head = head("POST", "shop.example.com", "Origin: https://a.trusted.org");
-        assertThat(Allocations.leastOf(() -> RULES.of(head, true))).isZero();
+        assertThat(Allocations.leastOf(() -> RULES.of(head, true, false))).isZero();
     }
 }

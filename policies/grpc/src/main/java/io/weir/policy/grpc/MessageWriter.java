@@ -33,10 +33,6 @@ final class MessageWriter {
     private final WellKnownWriter wellKnown;
     private final boolean printsDefaults;
 
-    MessageWriter(TypeTable types) {
-        this(types, false);
-    }
-
     MessageWriter(TypeTable types, boolean printsDefaults) {
         this.printsDefaults = printsDefaults;
         wellKnown = new WellKnownWriter(this, types);

@@ -43,7 +43,7 @@ final class CallReaderTest {
         Found<MethodBinding> found = find(method, target);
         var message = reader.read(found, question < 0 ? "" : target.substring(question + 1), content);
         try {
-            String json = new String(new MessageWriter(Library.TYPES).json(message), StandardCharsets.UTF_8);
+            String json = new String(new MessageWriter(Library.TYPES, false).json(message), StandardCharsets.UTF_8);
             return found.value().method().getName() + ' ' + json;
         } catch (MessageWriter.UnrepresentableException e) {
             throw new AssertionError(e);

@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class MessageJsonTest {
     private static final Descriptor EVERYTHING = Library.type("Everything");
     private static final MessageReader READER = new MessageReader(Library.TYPES, false);
-    private static final MessageWriter WRITER = new MessageWriter(Library.TYPES);
+    private static final MessageWriter WRITER = new MessageWriter(Library.TYPES, false);
     private static final ObjectMapper MAPPER = JsonMapper.builder()
             .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
             .build();
