@@ -24,7 +24,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -33,6 +32,7 @@ import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.Address;
+import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Props;
@@ -49,6 +49,9 @@ public final class ClusterSessions implements SessionService, SessionQuery {
     private static final Duration EXPIRE = Duration.ofSeconds(5);
     private static final int MAX_CACHED = 200_000;
     private static final Duration OWNER_BOUND = Duration.ofSeconds(1);
+    /** After this time without a reply of the owner, an edge node asks the core nodes for their copies. */
+    private static final Duration LOOKUP_AFTER = Duration.ofMillis(200);
+
     private static final EntityTypeKey<SessionPartitionCommand> TYPE =
             EntityTypeKey.create(SessionPartitionCommand.class, "weir-session");
 
@@ -67,7 +70,8 @@ public final class ClusterSessions implements SessionService, SessionQuery {
     private final OnDemandTask expiring;
     private final ActorRef<PartitionEnvelope> region;
     private final SessionFile file;
-    private volatile Set<ActorRef<SessionDeskMessage>> agents = Set.of();
+    private final boolean isCore;
+    private volatile SessionNodes agents = SessionNodes.NONE;
 
     private ClusterSessions(
             ActorSystem<?> system, NodeCalls calls, ToLongFunction<String> idleMillis, SessionFile file) {
@@ -83,7 +87,8 @@ public final class ClusterSessions implements SessionService, SessionQuery {
         cache = new SessionCache(MAX_CACHED, Periodic.onDemand(system, "session-use", REPORT_USE, this::onUse)::wake);
         owned = new OwnedSessions(expiring::wake);
         calls.serve(LIST, request -> CompletableFuture.completedFuture(owned.list(request.upstream(), request.max())));
-        Services.subscribe(system, SessionAgent.KEY, found -> agents = found);
+        isCore = Members.of(system).isCore();
+        Services.subscribe(system, SessionAgent.KEY, found -> agents = SessionNodes.of(found, Members.of(system)));
         this.region = Placement.sharded(
                 system,
                 Entity.of(
@@ -164,7 +169,7 @@ public final class ClusterSessions implements SessionService, SessionQuery {
                         session.partition(), new SessionMessage.Assign(upstream, key, wanted, lost, idle, replyTo)),
                 OWNER_BOUND,
                 system.scheduler());
-        reply.whenComplete((assigned, failure) -> {
+        (isCore || lost != null ? reply : orCopy(reply, session)).whenComplete((assigned, failure) -> {
             if (failure == null) {
                 cache.put(session, assigned.endpoint(), TimeUnit.MILLISECONDS.toNanos(idle), System.nanoTime());
             }
@@ -181,6 +186,20 @@ public final class ClusterSessions implements SessionService, SessionQuery {
         cache.put(session, endpoint, TimeUnit.MILLISECONDS.toNanos(idleMillis.applyAsLong(upstream)), now);
         cache.use(session, now + 1);
         SessionService.super.learn(upstream, key, endpoint, loop, then);
+    }
+
+    private CompletionStage<SessionMessage.Assigned> orCopy(
+            CompletionStage<SessionMessage.Assigned> owner, SessionKey session) {
+        CompletableFuture<SessionMessage.Assigned> copy = new CompletableFuture<>();
+        Runnable lookUp = () -> agents.cores().forEach(core -> AskPattern.ask(
+                        core,
+                        (ActorRef<SessionMessage.Assigned> replyTo) ->
+                                new SessionDeskMessage.Lookup(session.upstream(), session.key(), replyTo),
+                        OWNER_BOUND,
+                        system.scheduler())
+                .thenAccept(copy::complete));
+        Cancellable timer = system.scheduler().scheduleOnce(LOOKUP_AFTER, lookUp, system.executionContext());
+        return owner.whenComplete((assigned, failure) -> timer.cancel()).applyToEither(copy, first -> first);
     }
 
     /** Falls back to the local cache while the owner is unavailable. */
@@ -213,7 +232,7 @@ public final class ClusterSessions implements SessionService, SessionQuery {
                 .filter(member -> !member.hasRole(Members.QUIET_ROLE))
                 .map(Member::address)
                 .toList();
-        return agents.stream()
+        return agents.cores().stream()
                 .filter(other -> previous.contains(other.path().address()))
                 .map(other -> AskPattern.ask(
                         other,

@@ -57,6 +57,11 @@ final class SessionAgent {
             long idleNanos = TimeUnit.MILLISECONDS.toNanos(session.idleMillis());
             cache.put(key, session.endpoint(), idleNanos, System.nanoTime());
             remember.owner().tell(new SessionMessage.Remembered(remember.number()));
+        } else if (message instanceof SessionDeskMessage.Lookup lookup) {
+            String endpoint = cache.use(new SessionKey(lookup.upstream(), lookup.key()), System.nanoTime());
+            if (endpoint != null) {
+                lookup.replyTo().tell(new SessionMessage.Assigned(endpoint));
+            }
         } else if (message instanceof SessionDeskMessage.ListOwned list) {
             SessionDeskMessage.Owned all = owned.list(list.upstream(), list.most());
             List<Session> first = MessageParts.first(all.sessions(), SessionAgent::textBytes);

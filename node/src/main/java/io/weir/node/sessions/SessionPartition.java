@@ -10,6 +10,7 @@ import io.weir.protocol.cluster.SessionMessage;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -38,7 +39,7 @@ final class SessionPartition {
 
     private final int partition;
     private final OwnedSessions owned;
-    private final Supplier<Set<ActorRef<SessionDeskMessage>>> agents;
+    private final Supplier<SessionNodes> agents;
     private final SessionTable table = new SessionTable(MAX_SESSIONS);
 
     private final StashBuffer<SessionPartitionCommand> waiting;
@@ -51,7 +52,7 @@ final class SessionPartition {
     private SessionPartition(
             int partition,
             OwnedSessions owned,
-            Supplier<Set<ActorRef<SessionDeskMessage>>> agents,
+            Supplier<SessionNodes> agents,
             ActorContext<SessionPartitionCommand> context,
             TimerScheduler<SessionPartitionCommand> timers,
             StashBuffer<SessionPartitionCommand> waiting) {
@@ -65,8 +66,7 @@ final class SessionPartition {
     }
 
     /** @param agents supplies the session agents of all nodes */
-    static Behavior<SessionPartitionCommand> create(
-            int partition, OwnedSessions owned, Supplier<Set<ActorRef<SessionDeskMessage>>> agents) {
+    static Behavior<SessionPartitionCommand> create(int partition, OwnedSessions owned, Supplier<SessionNodes> agents) {
         return Behaviors.withStash(
                 MAX_WAITING,
                 stash -> Behaviors.setup(context -> Behaviors.withTimers(
@@ -75,7 +75,8 @@ final class SessionPartition {
 
     private Behavior<SessionPartitionCommand> start() {
         owned.add(partition, table);
-        recalling.addAll(agents.get());
+        recalling.addAll(agents.get().cores());
+        recalling.addAll(agents.get().edges());
         recalling.forEach(agent -> agent.tell(new SessionDeskMessage.Recall(partition, self)));
         timers.startSingleTimer(Own.RECALL_OVER, RECALL_BOUND);
 
@@ -138,12 +139,19 @@ final class SessionPartition {
     private void assign(SessionMessage.Assign assign) {
         SessionKey key = new SessionKey(assign.upstream(), assign.key());
         long idleNanos = TimeUnit.MILLISECONDS.toNanos(assign.idleMillis());
-        Result held = table.propose(key, assign.proposed(), assign.lost(), idleNanos, System.nanoTime());
+        Result held = table.propose(
+                key,
+                assign.proposed(),
+                assign.lost(),
+                idleNanos,
+                SessionNodes.bit(assign.replyTo()),
+                System.nanoTime());
         owned.changed();
         Runnable reply = () -> assign.replyTo().tell(new SessionMessage.Assigned(held.endpoint()));
-        int others = held.needsReplication() ? replicate(sessionOf(key, held, assign.idleMillis())) : 0;
+        int others =
+                held.needsReplication() ? replicate(sessionOf(key, held, assign.idleMillis()), held.outdated()) : 0;
         if (others > 0) {
-            // One copy survives a crash. A session that moves may be cached on every node.
+            // One copy survives a crash. A session that moves must change wherever it is cached.
             pendingReplies.put(sequence, new PendingReply(reply, assign.lost() == null ? 1 : others));
             timers.startSingleTimer(sequence, new SessionPartitionCommand.NotRemembered(sequence), REMEMBER_BOUND);
         } else {
@@ -156,17 +164,11 @@ final class SessionPartition {
     }
 
     /** Replicates the session under a new sequence number. Returns the number of other nodes. */
-    private int replicate(SessionMessage.Session session) {
-        sequence++;
-        int others = 0;
-        for (ActorRef<SessionDeskMessage> sessionAgent : agents.get()) {
-            // A reference within this node has no host.
-            if (sessionAgent.path().address().hasGlobalScope()) {
-                sessionAgent.tell(new SessionDeskMessage.Remember(session, sequence, self));
-                others++;
-            }
-        }
-        return others;
+    private int replicate(SessionMessage.Session session, long outdated) {
+        SessionDeskMessage remember = new SessionDeskMessage.Remember(session, ++sequence, self);
+        List<ActorRef<SessionDeskMessage>> others = agents.get().recipients(partition, outdated);
+        others.forEach(agent -> agent.tell(remember));
+        return others.size();
     }
 
     private Behavior<SessionPartitionCommand> reply(long number) {
@@ -181,11 +183,12 @@ final class SessionPartition {
     private void refresh(SessionMessage.Session session, ActorRef<SessionDeskMessage> sessionAgent) {
         SessionKey key = new SessionKey(session.upstream(), session.key());
         long idleNanos = TimeUnit.MILLISECONDS.toNanos(session.idleMillis());
-        Result held = table.refresh(key, session.endpoint(), idleNanos, System.nanoTime());
+        Result held =
+                table.refresh(key, session.endpoint(), idleNanos, SessionNodes.bit(sessionAgent), System.nanoTime());
         owned.changed();
         SessionMessage.Session holds = sessionOf(key, held, session.idleMillis());
         if (held.needsReplication()) {
-            replicate(holds);
+            replicate(holds, 0);
         }
         if (!held.endpoint().equals(session.endpoint())) {
             sessionAgent.tell(new SessionDeskMessage.Remember(holds, 0, self));

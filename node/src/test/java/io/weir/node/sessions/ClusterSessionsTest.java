@@ -3,6 +3,7 @@ package io.weir.node.sessions;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.node.cluster.ClusterCalls;
+import io.weir.node.cluster.Members;
 import io.weir.node.sessions.decide.SessionTable.SessionKey;
 import io.weir.node.state.EndpointStatus;
 import io.weir.node.state.EndpointStatus.EndpointStatuses;
@@ -47,6 +48,45 @@ class ClusterSessionsTest {
                 assertThat(assign(nodes.get(0), "k" + i, "c:1", null))
                         .as("k%d after a node died", i)
                         .isEqualTo("a:" + i);
+            }
+        }
+    }
+
+    @Test
+    void edgeNodeHasOnlyItsOwnSessionsAndFindsTheOthersWhileTheirOwnerIsMissing(@TempDir Path directory) {
+        List<ClusterSessions> nodes = new ArrayList<>();
+        try (InProcessCluster cluster = InProcessCluster.of(
+                3,
+                directory,
+                system -> nodes.add(ClusterSessions.start(
+                        system,
+                        ClusterCalls.start(system),
+                        upstream -> 60_000,
+                        directory.resolve("sessions-" + nodes.size()))))) {
+            ActorSystem<?> edgeSystem = cluster.startEdge(0);
+            ClusterSessions core = nodes.get(0);
+            ClusterSessions edge = nodes.get(3);
+            Await.until(() -> "it has joined", () -> Members.of(edgeSystem).count() == 4);
+            Await.until(() -> "all agents are known", () -> {
+                String key = "probe-" + System.nanoTime();
+                assign(edge, key, "a:1", null);
+                return nodes.subList(0, 3).stream()
+                                .filter(node -> node.cached("u", key) != null)
+                                .count()
+                        == 2;
+            });
+            for (int i = 0; i < SESSIONS; i++) {
+                assign(core, "k" + i, "a:" + i, null);
+            }
+            assertThat(assign(edge, "k0", "b:1", null)).isEqualTo("a:0");
+            assign(core, "k0", "moved:1", "a:0");
+            Await.until(() -> "its user gets the move", () -> "moved:1".equals(edge.cached("u", "k0")));
+
+            cluster.silence(2);
+
+            for (int i = 1; i < SESSIONS; i++) {
+                assertThat(edge.cached("u", "k" + i)).isNull();
+                assertThat(assign(edge, "k" + i, "b:1", null)).isEqualTo("a:" + i);
             }
         }
     }

@@ -10,6 +10,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 @JsonSubTypes({
     @JsonSubTypes.Type(value = SessionDeskMessage.Recall.class, name = "recall"),
     @JsonSubTypes.Type(value = SessionDeskMessage.Remember.class, name = "remember"),
+    @JsonSubTypes.Type(value = SessionDeskMessage.Lookup.class, name = "lookup"),
     @JsonSubTypes.Type(value = SessionDeskMessage.ListOwned.class, name = "list")
 })
 public sealed interface SessionDeskMessage extends ClusterMessage {
@@ -22,6 +23,10 @@ public sealed interface SessionDeskMessage extends ClusterMessage {
      * @param owner receives {@link SessionMessage.Remembered} with {@code number}
      */
     record Remember(SessionMessage.Session session, long number, ActorRef<SessionMessage> owner)
+            implements SessionDeskMessage {}
+
+    /** An edge node requests the copy of a core node, because the owner is late. No reply if there is none. */
+    record Lookup(String upstream, String key, ActorRef<SessionMessage.Assigned> replyTo)
             implements SessionDeskMessage {}
 
     /** Asks for at most {@code most} of the assignments that this node owns. Only with nodes of release 0.2.0. */

@@ -29,20 +29,28 @@ public final class SessionTable {
      *
      * @param lost the endpoint that the proposer can no longer use, or null
      * @param idleNanos the idle timeout
+     * @param user the {@link #bit} of the proposer
      */
     public synchronized Result propose(
-            SessionKey key, String proposed, @Nullable String lost, long idleNanos, long nowNanos) {
+            SessionKey key, String proposed, @Nullable String lost, long idleNanos, long user, long nowNanos) {
         Assignment current = live(key, nowNanos);
         if (current != null && !current.endpoint.equals(lost)) {
-            return new Result(current.endpoint, current.use(idleNanos, nowNanos));
+            current.users |= user;
+            return new Result(current.endpoint, current.use(idleNanos, nowNanos), 0);
         }
-        put(key, proposed, idleNanos, nowNanos);
-        return new Result(proposed, true);
+        long users = current == null ? 0 : current.users;
+        put(key, proposed, idleNanos, nowNanos).users = users | user;
+        return new Result(proposed, true, users);
+    }
+
+    /** Stands for a node in a set of users. Nodes can share a bit, which only causes needless messages. */
+    public static long bit(Object node) {
+        return 1L << (node.hashCode() * 0x9E3779B1 >>> 26);
     }
 
     /** Refreshes an assignment that a node used, or adopts it if unknown, which is how a new owner recovers. */
-    public synchronized Result refresh(SessionKey key, String endpoint, long idleNanos, long nowNanos) {
-        return propose(key, endpoint, null, idleNanos, nowNanos);
+    public synchronized Result refresh(SessionKey key, String endpoint, long idleNanos, long user, long nowNanos) {
+        return propose(key, endpoint, null, idleNanos, user, nowNanos);
     }
 
     /** Removes idle assignments. */
@@ -85,27 +93,31 @@ public final class SessionTable {
         return current;
     }
 
-    private void put(SessionKey key, String endpoint, long idleNanos, long nowNanos) {
-        byUse.put(key, new Assignment(endpoint, idleNanos, nowNanos));
+    private Assignment put(SessionKey key, String endpoint, long idleNanos, long nowNanos) {
+        Assignment assignment = new Assignment(endpoint, idleNanos, nowNanos);
+        byUse.put(key, assignment);
         if (byUse.size() > capacity) {
             Iterator<SessionKey> eldest = byUse.keySet().iterator();
             eldest.next();
             eldest.remove();
         }
+        return assignment;
     }
 
     /**
      * A key's current assignment.
      *
      * @param needsReplication whether to replicate it: it is new, changed, or was last replicated a quarter of its idle timeout ago
+     * @param outdated the nodes that may have cached a former endpoint, as a set of {@link #bit bits}
      */
-    public record Result(String endpoint, boolean needsReplication) {}
+    public record Result(String endpoint, boolean needsReplication, long outdated) {}
 
     private static final class Assignment {
         private final String endpoint;
         private long idleNanos;
         private long usedNanos;
         private long toldNanos;
+        private long users;
 
         Assignment(String endpoint, long idleNanos, long nowNanos) {
             this.endpoint = endpoint;

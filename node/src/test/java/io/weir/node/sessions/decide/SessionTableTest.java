@@ -17,36 +17,46 @@ class SessionTableTest {
 
     @Test
     void theFirstProposalWinsAndOthersFollow() {
-        assertThat(table.propose(KEY, "a:1", null, IDLE, 0)).isEqualTo(new Result("a:1", true));
-        assertThat(table.propose(KEY, "b:1", null, IDLE, 1)).isEqualTo(new Result("a:1", false));
+        assertThat(table.propose(KEY, "a:1", null, IDLE, 0, 0)).isEqualTo(new Result("a:1", true, 0));
+        assertThat(table.propose(KEY, "b:1", null, IDLE, 0, 1)).isEqualTo(new Result("a:1", false, 0));
     }
 
     @Test
     void anAssignmentMovesOnlyWhenItsOwnEndpointIsLost() {
-        table.propose(KEY, "a:1", null, IDLE, 0);
-        assertThat(table.propose(KEY, "c:1", "b:1", IDLE, 1))
+        table.propose(KEY, "a:1", null, IDLE, 0, 0);
+        assertThat(table.propose(KEY, "c:1", "b:1", IDLE, 0, 1))
                 .as("somebody lost another endpoint")
-                .isEqualTo(new Result("a:1", false));
-        assertThat(table.propose(KEY, "b:1", "a:1", IDLE, 2)).isEqualTo(new Result("b:1", true));
-        assertThat(table.propose(KEY, "c:1", "a:1", IDLE, 3))
+                .isEqualTo(new Result("a:1", false, 0));
+        assertThat(table.propose(KEY, "b:1", "a:1", IDLE, 0, 2)).isEqualTo(new Result("b:1", true, 0));
+        assertThat(table.propose(KEY, "c:1", "a:1", IDLE, 0, 3))
                 .as("the second to lose it follows the first")
-                .isEqualTo(new Result("b:1", false));
+                .isEqualTo(new Result("b:1", false, 0));
     }
 
     @Test
     void theOthersAreToldThatASessionIsStillInUseFourTimesInItsIdleTime() {
-        table.propose(KEY, "a:1", null, IDLE, 0);
-        assertThat(table.refresh(KEY, "a:1", IDLE, IDLE / 4).needsReplication()).isFalse();
-        assertThat(table.refresh(KEY, "a:1", IDLE, IDLE / 4 + 1).needsReplication())
+        table.propose(KEY, "a:1", null, IDLE, 0, 0);
+        assertThat(table.refresh(KEY, "a:1", IDLE, 0, IDLE / 4).needsReplication())
+                .isFalse();
+        assertThat(table.refresh(KEY, "a:1", IDLE, 0, IDLE / 4 + 1).needsReplication())
                 .isTrue();
-        assertThat(table.refresh(KEY, "a:1", IDLE, IDLE / 2).needsReplication()).isFalse();
+        assertThat(table.refresh(KEY, "a:1", IDLE, 0, IDLE / 2).needsReplication())
+                .isFalse();
+    }
+
+    @Test
+    void moveNamesAllNodesThatHaveUsedTheSession() {
+        assertThat(table.propose(KEY, "a:1", null, IDLE, 0b001, 0).outdated()).isZero();
+        assertThat(table.refresh(KEY, "a:1", IDLE, 0b010, 1).outdated()).isZero();
+        assertThat(table.propose(KEY, "b:1", "a:1", IDLE, 0b100, 2).outdated()).isEqualTo(0b011);
+        assertThat(table.propose(KEY, "c:1", "b:1", IDLE, 0b001, 3).outdated()).isEqualTo(0b111);
     }
 
     @Test
     void anIdleAssignmentIsForgotten() {
-        table.propose(KEY, "a:1", null, IDLE, 0);
-        table.propose(KEY, "x:1", null, IDLE, IDLE);
-        assertThat(table.propose(KEY, "b:1", null, IDLE, 2 * IDLE + 1)).isEqualTo(new Result("b:1", true));
+        table.propose(KEY, "a:1", null, IDLE, 0, 0);
+        table.propose(KEY, "x:1", null, IDLE, 0, IDLE);
+        assertThat(table.propose(KEY, "b:1", null, IDLE, 0, 2 * IDLE + 1)).isEqualTo(new Result("b:1", true, 0));
         table.expire(10 * IDLE);
         assertThat(table.size()).isZero();
     }
@@ -54,17 +64,17 @@ class SessionTableTest {
     @Test
     void theLeastRecentlyUsedGoesWhenTheTableIsFull() {
         for (String key : new String[] {"1", "2", "3"}) {
-            table.propose(new SessionKey("orders", key), "a:1", null, IDLE, 0);
+            table.propose(new SessionKey("orders", key), "a:1", null, IDLE, 0, 0);
         }
-        table.refresh(new SessionKey("orders", "1"), "a:1", IDLE, 1);
-        table.propose(new SessionKey("orders", "4"), "a:1", null, IDLE, 2);
+        table.refresh(new SessionKey("orders", "1"), "a:1", IDLE, 0, 1);
+        table.propose(new SessionKey("orders", "4"), "a:1", null, IDLE, 0, 2);
         assertThat(table.list("orders", 10)).extracting(Map.Entry::getKey).containsExactly("3", "1", "4");
     }
 
     @Test
     void aNewOwnerAdoptsWhatNodesHaveCachedAndTheFirstWins() {
-        assertThat(table.refresh(KEY, "b:1", IDLE, 0).endpoint()).isEqualTo("b:1");
-        assertThat(table.refresh(KEY, "a:1", IDLE, 1).endpoint()).isEqualTo("b:1");
+        assertThat(table.refresh(KEY, "b:1", IDLE, 0, 0).endpoint()).isEqualTo("b:1");
+        assertThat(table.refresh(KEY, "a:1", IDLE, 0, 1).endpoint()).isEqualTo("b:1");
     }
 
     @Test
@@ -77,7 +87,7 @@ class SessionTableTest {
             String held = lastResponse.get(key);
             String lost = held != null && random.nextInt(10) == 0 ? held : null;
             String response = shared.propose(
-                            new SessionKey("u", key), "e" + random.nextInt(4), lost, Long.MAX_VALUE / 2, step)
+                            new SessionKey("u", key), "e" + random.nextInt(4), lost, Long.MAX_VALUE / 2, 0, step)
                     .endpoint();
             if (held != null && lost == null) {
                 assertThat(response).as("step %d", step).isEqualTo(held);
