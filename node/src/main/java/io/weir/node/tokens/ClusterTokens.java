@@ -3,6 +3,7 @@ package io.weir.node.tokens;
 import io.weir.node.admin.AdminRole;
 import io.weir.node.admin.AdminTokens;
 import io.weir.node.admin.AdminTokens.Token;
+import io.weir.node.cluster.Members;
 import io.weir.node.cluster.Periodic;
 import io.weir.node.cluster.SharedEntries;
 import io.weir.node.support.ReplicationResult;
@@ -19,10 +20,13 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.cluster.Member;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,13 +45,14 @@ public final class ClusterTokens implements AdminTokens {
 
     private final SecureRandom random = new SecureRandom();
     private final Map<String, Stored> tokens = new ConcurrentHashMap<>();
-    private final NodeTokens ofNodes = new NodeTokens();
+    private final NodeTokens ofNodes;
     private final Map<String, Instant> used = new ConcurrentHashMap<>();
     private final ActorSystem<?> system;
     private final SharedEntries entries;
 
     private ClusterTokens(ActorSystem<?> system) {
         this.system = system;
+        ofNodes = new NodeTokens(() -> Members.ids(Members.of(system).edges()));
         entries = SharedEntries.start(system, "admin-tokens", SHARDS, this::changed);
     }
 
@@ -57,13 +62,15 @@ public final class ClusterTokens implements AdminTokens {
     }
 
     /**
-     * Makes this node's file token valid on all nodes while it runs, plus a grace period.
+     * Makes this node's file token valid on all nodes while it runs. That of a core node has a grace period.
      *
      * @param digest SHA-256 of the token
      */
     public void announce(String node, byte[] digest) {
         byte[] salt = bytes(SALT_BYTES);
         Instant started = Instant.now();
+        Member self = Members.of(system).self();
+        String edge = Members.isCore(self) ? "" : Members.id(self);
         Periodic.start(
                 system,
                 "node-token",
@@ -71,7 +78,7 @@ public final class ClusterTokens implements AdminTokens {
                 NodeTokens.ANNOUNCED_EVERY,
                 () -> {
                     Instant now = Instant.now();
-                    entries.publish(NODE_ID + node, NodeTokens.text(digest, salt, started, now));
+                    entries.publish(NODE_ID + node, NodeTokens.text(edge, digest, salt, started, now));
                     entries.forget(ofNodes.ended(now));
                 },
                 system.executionContext());
@@ -199,16 +206,28 @@ public final class ClusterTokens implements AdminTokens {
 
     /**
      * The nodes' file tokens ({@code weir.admin.token-file}). Each node announces a salted hash of its token every
-     * {@link #ANNOUNCED_EVERY}. A token expires {@link #KEPT} after its last announcement. Thread-safe.
+     * {@link #ANNOUNCED_EVERY}. A token expires {@link #KEPT} after its last announcement. That of an edge node is
+     * valid only while the node is a member. Thread-safe.
      */
     static final class NodeTokens {
         static final Duration ANNOUNCED_EVERY = Duration.ofDays(1);
         static final Duration KEPT = Duration.ofDays(30);
+        /** The entry stays, so that the token is valid again when a node that was cut off returns. */
+        private static final Duration KEPT_OF_EDGE = Duration.ofDays(3);
+
+        private static final String KIND = "node";
         private static final int PARTS = 5;
 
         private final Map<String, Announced> byId = new ConcurrentHashMap<>();
 
-        private record Announced(Token token, byte[] salt, byte[] hash) {}
+        private final Supplier<Set<String>> edges;
+
+        private record Announced(String edge, Token token, byte[] salt, byte[] hash) {}
+
+        /** @param edges the ids of the edge nodes that are members */
+        NodeTokens(Supplier<Set<String>> edges) {
+            this.edges = edges;
+        }
 
         static boolean isId(String id) {
             return id.startsWith(AdminTokens.NODE_ID);
@@ -217,14 +236,15 @@ public final class ClusterTokens implements AdminTokens {
         /**
          * The stored form. Older nodes ignore these entries because the second part is not a role.
          *
+         * @param edge the member id of an edge node; empty for a core node
          * @param digest SHA-256 of the token
          */
-        static String text(byte[] digest, byte[] salt, Instant created, Instant now) {
+        static String text(String edge, byte[] digest, byte[] salt, Instant created, Instant now) {
             return String.join(
                     "\t",
-                    "node",
+                    KIND + edge,
                     Long.toString(created.toEpochMilli()),
-                    Long.toString(now.plus(KEPT).toEpochMilli()),
+                    Long.toString(now.plus(edge.isEmpty() ? KEPT : KEPT_OF_EDGE).toEpochMilli()),
                     HexFormat.of().formatHex(salt),
                     HexFormat.of().formatHex(hash(digest, salt)));
         }
@@ -251,8 +271,11 @@ public final class ClusterTokens implements AdminTokens {
                         Optional.empty(),
                         "");
                 return new Announced(
-                        token, HexFormat.of().parseHex(parts[3]), HexFormat.of().parseHex(parts[4]));
-            } catch (IllegalArgumentException | ArrayIndexOutOfBoundsException e) {
+                        parts[0].substring(KIND.length()),
+                        token,
+                        HexFormat.of().parseHex(parts[3]),
+                        HexFormat.of().parseHex(parts[4]));
+            } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
                 return null;
             }
         }
@@ -260,7 +283,7 @@ public final class ClusterTokens implements AdminTokens {
         /** @param digest SHA-256 of the presented token */
         Optional<Token> of(byte[] digest) {
             Optional<Token> found = Optional.empty();
-            for (Announced announced : byId.values()) {
+            for (Announced announced : current()) {
                 if (MessageDigest.isEqual(hash(digest, announced.salt), announced.hash)) {
                     found = Optional.of(announced.token);
                 }
@@ -269,12 +292,20 @@ public final class ClusterTokens implements AdminTokens {
         }
 
         Collection<Token> all() {
-            return byId.values().stream().map(Announced::token).toList();
+            return current().stream().map(Announced::token).toList();
+        }
+
+        private List<Announced> current() {
+            Set<String> members = edges.get();
+            return byId.values().stream()
+                    .filter(one -> one.edge.isEmpty() || members.contains(one.edge))
+                    .toList();
         }
 
         /** Ids of the tokens expired at {@code now}. */
         List<String> ended(Instant now) {
-            return all().stream()
+            return byId.values().stream()
+                    .map(Announced::token)
                     .filter(token -> ClusterTokens.isExpired(token, now))
                     .map(Token::id)
                     .toList();

@@ -18,6 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
@@ -104,10 +105,30 @@ class ClusterTokensTest {
         }
     }
 
+    @Test
+    void tokenOfAnEdgeNodeEndsWithItsMembership() {
+        List<ClusterTokens> nodes = new ArrayList<>();
+        try (InProcessCluster cluster =
+                InProcessCluster.of(1, directory, system -> nodes.add(ClusterTokens.start(system)))) {
+            var edge = cluster.startEdge(0);
+            ClusterTokens core = nodes.get(0);
+            Await.until(() -> "it has caught up", nodes.get(1)::caughtUp);
+            nodes.get(1).announce("edge-0", digest("of the edge"));
+            Await.until(() -> "it is valid", () -> core.find("of the edge", Instant.now())
+                    .isPresent());
+
+            edge.terminate();
+
+            Await.until(() -> "it has ended", () -> core.find("of the edge", Instant.now())
+                    .isEmpty());
+            assertThat(core.list()).isEmpty();
+        }
+    }
+
     /** They read all entries with this. */
     @Test
     void nodesThatDoNotKnowOfNodesTokensLeaveThemOut() {
-        String text = NodeTokens.text(digest("a token"), new byte[16], Instant.EPOCH, Instant.now());
+        String text = NodeTokens.text("", digest("a token"), new byte[16], Instant.EPOCH, Instant.now());
         assertThat(TokenCodec.parse("node-gateway-1", text)).isNull();
         assertThat(text).doesNotContain(HexFormat.of().formatHex(digest("a token")));
     }
