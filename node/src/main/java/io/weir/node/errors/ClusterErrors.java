@@ -90,7 +90,7 @@ public final class ClusterErrors implements AutoCloseable {
         this.clock = clock;
         this.revision = revision;
         PrivateFiles.open(folder);
-        store = new ErrorStore(folder, calls.self());
+        store = new ErrorStore(folder, calls.self(), calls.isCore());
         worker.executor().execute(store::load);
         calls.serve(CHANGES, fetch -> worker.call(() -> (fetch.collect() ? collect() : store).since(fetch.cursor())));
         copies = new CursorPull<>(COPY, calls, worker.scheduler(), new Copy());

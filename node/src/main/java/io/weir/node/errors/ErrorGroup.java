@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * Errors of one kind. Copies converge by {@link #merge} in any order: each node only raises its own tally, and all else is a minimum, a maximum or a union. Times are Unix milliseconds.
  *
  * @param returned the first error after the group was last resolved
- * @param tallies by the id of the data directory that counted
+ * @param tallies by the id of the data directory that counted, or by {@link #edgeOrigin}
  * @param samples the latest first
  * @param notes the oldest first
  */
@@ -43,7 +43,17 @@ record ErrorGroup(
         List<Note> notes) {
     static final int MAX_SAMPLES = 10;
     static final int MAX_CONSUMERS = 100;
-    private static final int MAX_TALLIES = 64;
+    /** Beyond it, the tallies of edge nodes from past hours are added up. */
+    private static final int FEW_TALLIES = 32;
+
+    /** Each edge node needs two. */
+    private static final int MAX_TALLIES = 1024;
+
+    private static final long HOUR = 3_600_000;
+
+    /** Between an origin and an hour. Without an origin, the tally is the sum of all edge nodes up to that hour. */
+    private static final char AT = '@';
+
     private static final int MAX_NOTES = 25;
     private static final Comparator<Seen> BY_TIME =
             Comparator.comparingLong(Seen::time).thenComparingLong(Seen::revision);
@@ -73,6 +83,14 @@ record ErrorGroup(
 
         LongStream times(long until) {
             return LongStream.rangeClosed(1L - counts.size(), 0).map(step -> until + step * stepMillis);
+        }
+
+        Trend plus(Trend other) {
+            long until = Math.max(end, other.end);
+            return new Trend(
+                    stepMillis,
+                    until,
+                    times(until).mapToObj(each -> at(each) + other.at(each)).toList());
         }
 
         Trend plus(long time, long count) {
@@ -109,15 +127,22 @@ record ErrorGroup(
             Map<String, Share> all = new HashMap<>(consumers);
             more.forEach((name, added) -> {
                 if (!name.isEmpty()) {
-                    int named = all.size() - (all.containsKey(ClusterUsage.OTHER) ? 1 : 0);
-                    all.merge(
-                            named < MAX_CONSUMERS || all.containsKey(name) ? name : ClusterUsage.OTHER,
-                            new Share(added, time, time),
-                            Share::plus);
+                    add(all, name, new Share(added, time, time));
                 }
             });
             long sum = more.values().stream().mapToLong(Long::longValue).sum();
             return new Tally(count + sum, all, minutes.plus(time, sum), hours.plus(time, sum));
+        }
+
+        Tally plus(Tally other) {
+            Map<String, Share> all = new HashMap<>(consumers);
+            new TreeMap<>(other.consumers).forEach((name, share) -> add(all, name, share));
+            return new Tally(count + other.count, all, minutes.plus(other.minutes), hours.plus(other.hours));
+        }
+
+        private static void add(Map<String, Share> all, String name, Share share) {
+            int named = all.size() - (all.containsKey(ClusterUsage.OTHER) ? 1 : 0);
+            all.merge(named < MAX_CONSUMERS || all.containsKey(name) ? name : ClusterUsage.OTHER, share, Share::plus);
         }
 
         long updated() {
@@ -140,7 +165,7 @@ record ErrorGroup(
                 seen.get(0),
                 seen.get(seen.size() - 1),
                 seen.stream().filter(each -> each.time() > resolved).findFirst().orElse(null),
-                mergeTallies(other),
+                mergeTallies(other, seen.get(seen.size() - 1).time()),
                 Stream.concat(samples.stream(), other.samples.stream())
                         .distinct()
                         .sorted(Comparator.comparing(Sample::time)
@@ -153,16 +178,57 @@ record ErrorGroup(
                 allNotes);
     }
 
-    private Map<String, Tally> mergeTallies(ErrorGroup other) {
+    /** An edge node starts a tally each hour. Past ones no longer change, so they can be added up when the node is long gone. */
+    static String edgeOrigin(String origin, long time) {
+        return origin + AT + time / HOUR;
+    }
+
+    private Map<String, Tally> mergeTallies(ErrorGroup other, long latest) {
         Map<String, Tally> all = new TreeMap<>(tallies);
         other.tallies.forEach((origin, tally) -> all.merge(
                 origin,
                 tally,
                 BinaryOperator.maxBy(Comparator.comparingLong(Tally::count).thenComparingLong(Tally::updated))));
+        addUp(all, all.size() > FEW_TALLIES ? latest / HOUR - 2 : 0);
         return all.entrySet().stream()
-                .sorted(Comparator.comparingLong(entry -> -entry.getValue().updated()))
+                .sorted(Comparator.comparingLong(entry -> isSum(entry.getKey())
+                        ? Long.MIN_VALUE
+                        : -entry.getValue().updated()))
                 .limit(MAX_TALLIES)
                 .collect(Collectors.toUnmodifiableMap(Map.Entry::getKey, Map.Entry::getValue));
+    }
+
+    /** Leaves one sum for the tallies of edge nodes up to an hour, or up to the latest hour that is in a sum already. */
+    private static void addUp(Map<String, Tally> all, long hour) {
+        List<String> sums = all.keySet().stream().filter(ErrorGroup::isSum).toList();
+        long until = sums.stream().mapToLong(ErrorGroup::hourOf).reduce(hour, Math::max);
+        // Two sums overlap, and either may lack something. The one that gives more is closer to the truth.
+        Tally best = addTo(Tally.NONE, all, -1, until);
+        for (String sum : sums) {
+            Tally total = addTo(all.getOrDefault(sum, Tally.NONE), all, hourOf(sum), until);
+            best = total.count() >= best.count() ? total : best;
+        }
+        if (all.keySet().removeIf(origin -> hourOf(origin) <= until)) {
+            all.put("" + AT + until, best);
+        }
+    }
+
+    private static Tally addTo(Tally sum, Map<String, Tally> all, long afterHour, long untilHour) {
+        return all.entrySet().stream()
+                .filter(entry -> !isSum(entry.getKey()))
+                .filter(entry -> hourOf(entry.getKey()) > afterHour && hourOf(entry.getKey()) <= untilHour)
+                .map(Map.Entry::getValue)
+                .reduce(sum, Tally::plus);
+    }
+
+    private static boolean isSum(String origin) {
+        return origin.charAt(0) == AT;
+    }
+
+    /** The tally of a core node never ends. */
+    private static long hourOf(String origin) {
+        int at = origin.indexOf(AT);
+        return at < 0 ? Long.MAX_VALUE : Long.parseLong(origin.substring(at + 1));
     }
 
     /** Comments never displace the note that sets the state. */

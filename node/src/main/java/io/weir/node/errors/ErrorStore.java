@@ -22,6 +22,9 @@ final class ErrorStore {
     private static final Duration KEEP = Duration.ofDays(30);
     private static final int PAGE = 25;
 
+    /** Keeps a page below the size of a reply. */
+    private static final int PAGE_TALLIES = 1600;
+
     /** A position in the changes of one run of a node. */
     record Cursor(String run, long sequence) {
         static final Cursor START = new Cursor("", 0);
@@ -35,6 +38,7 @@ final class ErrorStore {
 
     private final Path folder;
     private final String node;
+    private final boolean isCore;
     private final String run = UUID.randomUUID().toString();
     private final Map<ErrorGroup.Key, Entry> entries = new HashMap<>();
     private final Set<Character> unsaved = new HashSet<>();
@@ -44,7 +48,8 @@ final class ErrorStore {
 
     private long sequence;
 
-    ErrorStore(Path folder, String node) {
+    ErrorStore(Path folder, String node, boolean isCore) {
+        this.isCore = isCore;
         this.folder = folder;
         this.node = node;
     }
@@ -80,13 +85,14 @@ final class ErrorStore {
 
     void add(ErrorCollector.Batch batch) {
         Entry known = entries.get(batch.key());
-        Tally own = known == null ? Tally.NONE : known.group().tallies().getOrDefault(origin, Tally.NONE);
+        String id = isCore ? origin : ErrorGroup.edgeOrigin(origin, batch.last().time());
+        Tally own = known == null ? Tally.NONE : known.group().tallies().getOrDefault(id, Tally.NONE);
         merge(new ErrorGroup(
                 batch.key(),
                 batch.first(),
                 batch.last(),
                 null,
-                Map.of(origin, own.plus(batch.last().time(), batch.counts())),
+                Map.of(id, own.plus(batch.last().time(), batch.counts())),
                 batch.samples(),
                 List.of()));
     }
@@ -124,15 +130,18 @@ final class ErrorStore {
 
     Changes since(Cursor cursor) {
         long after = cursor.run().equals(run) ? cursor.sequence() : 0;
-        List<Entry> page = entries.values().stream()
+        List<Entry> changed = entries.values().stream()
                 .filter(entry -> entry.sequence() > after)
                 .sorted(Comparator.comparingLong(Entry::sequence))
-                .limit(PAGE)
                 .toList();
-        boolean more = page.size() == PAGE;
+        int size = 0;
+        for (int tallies = 0; size < Math.min(PAGE, changed.size()) && tallies < PAGE_TALLIES; size++) {
+            tallies += changed.get(size).group().tallies().size();
+        }
+        boolean more = size < changed.size();
         return new Changes(
-                page.stream().map(Entry::group).toList(),
-                new Cursor(run, more ? page.get(PAGE - 1).sequence() : sequence),
+                changed.stream().limit(size).map(Entry::group).toList(),
+                new Cursor(run, more ? changed.get(size - 1).sequence() : sequence),
                 more);
     }
 
