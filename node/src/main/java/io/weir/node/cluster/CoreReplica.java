@@ -1,5 +1,6 @@
 package io.weir.node.cluster;
 
+import io.weir.config.formation.ControlPlaneConfig;
 import io.weir.protocol.cluster.ReplicaMessage.Outcome;
 import io.weir.protocol.cluster.ReplicaMessage.Quorum;
 import java.time.Duration;
@@ -13,6 +14,7 @@ import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.cluster.ddata.DeltaReplicatedData;
 import org.apache.pekko.cluster.ddata.Key;
 import org.apache.pekko.cluster.ddata.ReplicatedData;
 import org.apache.pekko.cluster.ddata.typed.javadsl.DistributedData;
@@ -32,9 +34,14 @@ record CoreReplica(ActorSystem<?> system) implements Replica {
                     case MAJORITY -> new Replicator.WriteMajority(timeout);
                     case ALL -> new Replicator.WriteAll(timeout);
                 };
+        // Pekko also sends the deltas of all keys in one message, which many writes at once make too large. A value
+        // that all
+        // nodes write to their disks needs none.
+        boolean whole = quorum == Quorum.ALL && key.id().startsWith(ControlPlaneConfig.DURABLE_PREFIX);
+        UnaryOperator<D> modify = whole ? value -> withoutDelta(change.apply(value)) : change;
         CompletionStage<Replicator.UpdateResponse<D>> response = AskPattern.ask(
                 replicator(),
-                replyTo -> new Replicator.Update<>(key, initial, consistency, replyTo, change),
+                replyTo -> new Replicator.Update<>(key, initial, consistency, replyTo, modify),
                 ASK_TIMEOUT,
                 system.scheduler());
         return response.thenApply(it -> it instanceof Replicator.UpdateSuccess<D>
@@ -72,6 +79,11 @@ record CoreReplica(ActorSystem<?> system) implements Replica {
         });
         String name = "weir-follow-" + Integer.toHexString(key.id().hashCode()) + "-" + System.nanoTime();
         replicator().tell(new Replicator.Subscribe<>(key, system.systemActorOf(behavior, name, Props.empty())));
+    }
+
+    @SuppressWarnings("unchecked") // the type stays the same
+    private static <D extends ReplicatedData> D withoutDelta(D value) {
+        return value instanceof DeltaReplicatedData data ? (D) data.resetDelta() : value;
     }
 
     private ActorRef<Replicator.Command> replicator() {

@@ -36,6 +36,9 @@ import org.apache.pekko.cluster.ddata.SelfUniqueAddress;
  * members that have applied it. Thread-safe, never blocks.
  */
 public final class SharedEntries {
+    /** More removals at once would not fit in Pekko's one message of deltas, and are left to its gossip. */
+    private static final int MAX_DELTAS = 200;
+
     private final ActorSystem<?> system;
     private final Replica replica;
     private final EntryShards shards;
@@ -106,9 +109,14 @@ public final class SharedEntries {
 
     /** Removes obsolete entries locally; the removal spreads by gossip. */
     public void forget(Collection<String> ids) {
+        boolean many = ids.size() > MAX_DELTAS;
         ids.stream().collect(Collectors.groupingBy(shards::of)).forEach((shard, gone) -> {
             replica.write(
-                    shards.key(shard), LWWMap.create(), Quorum.ONE, confirmWithin, entries -> without(entries, gone));
+                    shards.key(shard),
+                    LWWMap.create(),
+                    Quorum.ONE,
+                    confirmWithin,
+                    entries -> many ? without(entries, gone).resetDelta() : without(entries, gone));
         });
     }
 

@@ -7,6 +7,7 @@ import io.weir.node.auth.revocation.RevocationService.Revocation;
 import io.weir.node.cluster.SharedEntriesLoad;
 import io.weir.node.support.ReplicationResult;
 import io.weir.node.testkit.InProcessCluster;
+import io.weir.node.testkit.Logged;
 import io.weir.policy.api.testkit.Await;
 import io.weir.policy.api.testkit.Scale;
 import java.nio.file.Path;
@@ -122,14 +123,15 @@ class ClusterRevocationsTest {
                             Optional.of(Instant.ofEpochSecond(4_000_000_000L)),
                             "ops")));
         }
-        try (InProcessCluster cluster = InProcessCluster.of(1, directory)) {
-            ClusterRevocations first = start(cluster, 1).get(0);
+        try (InProcessCluster cluster = InProcessCluster.of(2, directory);
+                Logged log = Logged.of("org.apache.pekko.remote")) {
+            ClusterRevocations first = start(cluster, 2).get(1);
             long began = System.nanoTime();
             SharedEntriesLoad.put(cluster.system(0), "revocations", 1024, many);
             Await.until(() -> "the first has all: " + first.count(), () -> first.count() == many.size());
             long held = System.nanoTime();
             cluster.grow();
-            ClusterRevocations late = ClusterRevocations.start(cluster.system(1));
+            ClusterRevocations late = ClusterRevocations.start(cluster.system(2));
             done(late.whenCaughtUp());
             System.out.printf(
                     "%d revocations: written in %d ms, a joining node has them in %d ms%n",
@@ -138,6 +140,7 @@ class ClusterRevocationsTest {
             assertThat(done(late.revoke(Kind.TOKEN, "one more", Optional.empty(), "ops"))
                             .everywhere())
                     .isTrue();
+            assertThat(log.lines()).noneMatch(line -> line.contains("oversized"));
         }
     }
 
