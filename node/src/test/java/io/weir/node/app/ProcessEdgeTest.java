@@ -9,11 +9,14 @@ import io.weir.node.testkit.Answer;
 import io.weir.node.testkit.ClusterSlot;
 import io.weir.node.testkit.Hashes;
 import io.weir.node.testkit.KeepAliveClient;
+import io.weir.node.testkit.Pebble;
 import io.weir.node.testkit.ProcessCluster;
 import io.weir.node.testkit.TestBackend;
+import io.weir.node.testkit.WireClient;
 import io.weir.policy.api.testkit.Await;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -37,10 +40,13 @@ class ProcessEdgeTest {
     private static final String DOCUMENT =
             """
             weir: 1
-            listeners: [{ name: public, address: "127.0.0.1:@PORT@" }]
+            listeners:
+              - { name: public, address: "127.0.0.1:@PORT@" }
+              #SECURE
             upstreams:
               - { name: learned, endpoints: ["@A@", "@B@"], sticky: { key: "header:X-Client" } }
               - { name: cookie, endpoints: ["@A@", "@B@"], sticky: { cookie: node } }
+              - { name: plain, endpoints: ["@A@", "@B@"] }
               - { name: origin, endpoints: ["@ORIGIN@"] }
             policies:
               - { name: key, authenticate: { any-of: [{ api-key: { header: X-Api-Key } }] } }
@@ -55,6 +61,7 @@ class ProcessEdgeTest {
               - { name: few, match: { path: /few }, policies: [few], respond: { body: ok } }
               - { name: many, match: { path: /many }, policies: [many], respond: { body: ok } }
               - { name: learned, match: { path: /learned }, to: learned }
+              - { name: plain, match: { path: /plain }, to: plain }
               - { name: cookie, match: { path: /cookie }, to: cookie }
               - { name: cached, match: { path: /cached/** }, policies: [cache], to: origin }
             consumers: [{ name: loser, api-keys: [{ sha256: "@KEY@" }] }]
@@ -81,17 +88,28 @@ class ProcessEdgeTest {
                     .replace("@ORIGIN@", origin.address())
                     .replace("@KEY@", Hashes.sha256(KEY));
             try (ProcessCluster started = ProcessCluster.start(
-                    folder, 3, document, EDGE + ":weir.node.role=edge", OTHER_EDGE + ":weir.node.role=edge")) {
+                    folder,
+                    3,
+                    document,
+                    EDGE + ":weir.node.role=edge",
+                    OTHER_EDGE + ":weir.node.role=edge",
+                    // This one finds the core node by its name in DNS.
+                    OTHER_EDGE + ":weir.cluster.seeds=[]",
+                    OTHER_EDGE + ":weir.cluster.discovery.service=localhost",
+                    OTHER_EDGE + ":weir.cluster.address=127.0.0.2",
+                    OTHER_EDGE + ":weir.cluster.port=@CLUSTER@")) {
                 cluster = started;
                 assertThat(roles(EDGE)).containsExactly("core", "edge", "edge");
                 changeReachesAll();
                 revocationReachesAll();
                 certificateReachesAll();
+                edgeNodesAnswerAcmeChallenges();
+                drainAndWeightReachAll(first.address());
                 sessionsAreShared();
                 quotaIsShared();
                 cacheIsShared();
                 frozenNodeIsNamedAndCatchesUp();
-                stoppedNodeReturnsItsReserve();
+                stoppedNodeHandsOver();
                 crashOfAllStopsNothing();
             }
         }
@@ -127,10 +145,77 @@ class ProcessEdgeTest {
         HttpResponse<String> stored =
                 cluster.send(EDGE, "PUT", "/v1/certificates/site", "application/x-pem-file", upload);
         assertThat(stored.statusCode()).as(stored.body()).isBetween(200, 202);
-        document += "certificates: [{ name: site, uploaded: true }]\n";
+        document += "certificates:\n  - { name: site, uploaded: true }\n";
         change(CORE, "second");
         Await.until(() -> "it is loaded", () -> cluster.get(OTHER_EDGE, "/v1/certificates")
                 .contains("example.com"));
+    }
+
+    /** The core node orders, and the authority reaches only edge nodes. */
+    private void edgeNodesAnswerAcmeChallenges() throws IOException {
+        try (Pebble pebble = new Pebble(folder)) {
+            pebble.start(cluster.dataPort(EDGE), cluster.tlsPort(OTHER_EDGE), false);
+            String order =
+                    "  - { name: %s, acme: { directory: '%s', hosts: [%1$s.example.org], challenge: %s, trust: 'file:acme-ca.pem' } }\n";
+            document = document.replace(
+                            "#SECURE",
+                            "- { name: secure, address: '127.0.0.1:@TLS@', tls: { certificates: [one, two] } }")
+                    + order.formatted("one", pebble.directory(), "http-01")
+                    + order.formatted("two", pebble.directory(), "tls-alpn-01");
+            change(EDGE, "ordered");
+            for (String host : List.of("one.example.org", "two.example.org")) {
+                for (int node : List.of(EDGE, OTHER_EDGE)) {
+                    Await.until(
+                            () -> host + ": " + cluster.get(node, "/v1/certificates"),
+                            () -> presents(node, host, pebble));
+                }
+            }
+            assertThat(json(cluster.get(EDGE, "/v1/certificates/one"))
+                            .path("order")
+                            .path("state")
+                            .asText())
+                    .isEqualTo("held");
+        }
+    }
+
+    private boolean presents(int node, String host, Pebble pebble) {
+        try (WireClient client =
+                WireClient.secure(new InetSocketAddress("127.0.0.1", cluster.tlsPort(node)), pebble.trusting(), host)) {
+            return client.get("/change").status() > 0;
+        } catch (UncheckedIOException e) {
+            return false;
+        }
+    }
+
+    private void drainAndWeightReachAll(String first) {
+        String endpoint = "/v1/upstreams/plain/endpoints/" + first;
+        operate(EDGE, endpoint + "/drain");
+        assertThat(plainBodies()).containsOnly("b");
+        operate(OTHER_EDGE, endpoint + "/undrain");
+        assertThat(plainBodies()).contains("a");
+        HttpResponse<String> weighted = cluster.send(
+                EDGE,
+                "PATCH",
+                "/v1/config/upstreams/plain/endpoints/" + first,
+                "application/merge-patch+json",
+                "{\"weight\":0}");
+        assertThat(weighted.statusCode()).as(weighted.body()).isEqualTo(200);
+        assertThat(plainBodies()).containsOnly("b");
+    }
+
+    private void operate(int node, String path) {
+        Await.until(() -> "all confirm " + path, () -> {
+            HttpResponse<String> response = cluster.post(node, path, "", cluster.token());
+            assertThat(response.statusCode()).as(response.body()).isBetween(200, 202);
+            return response.statusCode() == 200;
+        });
+    }
+
+    private List<String> plainBodies() {
+        return IntStream.range(0, 4)
+                .boxed()
+                .flatMap(i -> bodies("/plain", "").stream())
+                .toList();
     }
 
     private void sessionsAreShared() {
@@ -183,13 +268,14 @@ class ProcessEdgeTest {
         Await.until(() -> "it is back", () -> roles(CORE).size() == 3);
     }
 
-    private void stoppedNodeReturnsItsReserve() {
+    private void stoppedNodeHandsOver() {
         for (int i = 0; i < 5; i++) {
             assertThat(get(EDGE, "/many", "X-Client: a\r\n").status()).isEqualTo(200);
         }
         assertThat(claimed()).as("with the reserve").isBetween(6, QUOTA);
         assertThat(cluster.node(EDGE).terminate()).isZero();
         assertThat(claimed()).isEqualTo(5);
+        assertThat(cluster.get(CORE, "/v1/usage?by=route&format=csv")).contains("\nmany,5,");
         assertThat(roles(CORE)).hasSize(2);
         cluster.startAgain(EDGE);
         assertRevoked(EDGE);

@@ -71,7 +71,8 @@ public final class ProcessCluster implements AutoCloseable {
      * @param size at most 3
      * @param document {@code @PORT@} stands for the listener's port, {@code @TLS@} for that of another one; nodes add their
      *     number
-     * @param settings more of them, for all nodes: {@code key=value}; for one node: {@code 2:key=value}
+     * @param settings more of them, for all nodes: {@code key=value}; for one node: {@code 2:key=value}, where
+     *     {@code @CLUSTER@} stands for the cluster port of node 0
      */
     public static ProcessCluster start(Path folder, int size, String document, String... settings) {
         return start(new ProcessCluster(folder, size, false, settings), document);
@@ -202,7 +203,8 @@ public final class ProcessCluster implements AutoCloseable {
                 "weir.cluster.seeds=" + seeds));
         for (String setting : more) {
             if (setting.startsWith(node + ":")) {
-                settings.add(setting.substring(2));
+                settings.add(setting.substring(2)
+                        .replace("@CLUSTER@", clusterPorts.get(0).toString()));
             } else if (!Character.isDigit(setting.charAt(0))) {
                 settings.add(setting);
             }
