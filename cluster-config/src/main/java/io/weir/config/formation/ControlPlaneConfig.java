@@ -2,8 +2,13 @@ package io.weir.config.formation;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import java.io.IOException;
+import java.net.URL;
+import java.util.Collections;
+import java.util.Enumeration;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.jar.JarFile;
 
 /** The configuration that the control plane's actor system runs on. */
 public final class ControlPlaneConfig {
@@ -12,6 +17,9 @@ public final class ControlPlaneConfig {
 
     /** Distributed data with this key prefix is written to each node's disk before it is acknowledged. */
     public static final String DURABLE_PREFIX = "durable-";
+
+    /** The libraries' default settings are parsed again for each other class loader, so all readers use this one. */
+    public static final ClassLoader CLASSES = new WithoutManifests();
 
     private ControlPlaneConfig() {}
 
@@ -38,6 +46,18 @@ public final class ControlPlaneConfig {
                                 ? SettingLayers.resource("edge.conf")
                                 : ConfigFactory.empty())
                 .withFallback(SettingLayers.resource("pekko.conf"));
-        return ConfigFactory.load(weir);
+        return ConfigFactory.load(CLASSES, weir);
+    }
+
+    /** Pekko reads the manifest of each jar to compare versions, which verifies the signed jars at every start. */
+    private static final class WithoutManifests extends ClassLoader {
+        WithoutManifests() {
+            super(ControlPlaneConfig.class.getClassLoader());
+        }
+
+        @Override
+        public Enumeration<URL> getResources(String name) throws IOException {
+            return name.equals(JarFile.MANIFEST_NAME) ? Collections.emptyEnumeration() : super.getResources(name);
+        }
     }
 }

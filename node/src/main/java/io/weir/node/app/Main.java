@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.security.Security;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -53,7 +54,8 @@ public final class Main {
     public static void main(String[] args) {
         lookUpNamesAgain();
         NetworkBudget.takeOver();
-        System.exit(new CommandLine(new Main()).execute(args));
+        Optional<NodeCommand> node = NodeCommand.parse(List.of(args));
+        System.exit(node.isPresent() ? node.get().call() : new CommandLine(new Main()).execute(args));
     }
 
     /** {@code weir audit FILE...}. */

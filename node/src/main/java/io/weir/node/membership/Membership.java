@@ -15,15 +15,11 @@ import io.weir.node.cluster.EdgeRoster;
 import io.weir.node.cluster.Members;
 import io.weir.node.cluster.ReplicatedValue;
 import io.weir.node.membership.DnsDiscovery.DnsNames;
-import java.io.IOException;
 import java.net.InetAddress;
-import java.net.URL;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.Enumeration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -31,7 +27,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import java.util.jar.JarFile;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.BootstrapSetup;
@@ -138,7 +133,7 @@ public final class Membership {
             return ActorSystem.create(
                     Behaviors.empty(),
                     ControlPlaneConfig.SYSTEM_NAME,
-                    BootstrapSetup.create(config).withClassloader(new WithoutManifests()));
+                    BootstrapSetup.create(config).withClassloader(ControlPlaneConfig.CLASSES));
         } catch (RemoteTransportException e) {
             throw new IllegalStateException(e.getMessage() + " (see weir.cluster.address and weir.cluster.port)", e);
         }
@@ -278,18 +273,6 @@ public final class Membership {
         CoordinatedShutdown shutdown = CoordinatedShutdown.get(system.classicSystem());
         long boundMillis = shutdown.timeout(DRAIN).toMillis() + LEAVE_TIMEOUT.toMillis();
         return shutdown.runAll(Leaving.INSTANCE).toCompletableFuture().orTimeout(boundMillis, TimeUnit.MILLISECONDS);
-    }
-
-    /** Pekko reads the manifest of each jar to compare versions, which verifies the signed jars at every start. */
-    private static final class WithoutManifests extends ClassLoader {
-        WithoutManifests() {
-            super(Membership.class.getClassLoader());
-        }
-
-        @Override
-        public Enumeration<URL> getResources(String name) throws IOException {
-            return name.equals(JarFile.MANIFEST_NAME) ? Collections.emptyEnumeration() : super.getResources(name);
-        }
     }
 
     /** The reason that coordinated shutdown logs. */

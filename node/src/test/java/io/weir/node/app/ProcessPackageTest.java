@@ -132,7 +132,7 @@ class ProcessPackageTest {
         Files.createDirectories(home.resolve("lib"));
         run("cp", "-R", "../weir", "src/main/dist/jvm", home.toString());
         // Classes in folders cannot be archived. With this flag the launcher's attempt fails at once.
-        replace(home.resolve("jvm/node.args"), "-Xshare:auto", "-Xshare:off");
+        replace(home.resolve("jvm/node.args"), "-XX:+UseSerialGC", "-XX:+UseSerialGC -Xshare:off");
         Manifest manifest = new Manifest();
         manifest.getMainAttributes().putValue("Manifest-Version", "1.0");
         manifest.getMainAttributes()
