@@ -45,8 +45,11 @@ final class SeedBootstrap extends AbstractBehavior<SeedBootstrap.Command> {
     private static final Duration LOOK = Duration.ofMillis(500);
     private static final Duration REPLY_BOUND = Duration.ofSeconds(5);
 
-    /** A seed's state is discarded after this long without a reply. */
+    /** A seed's state is outdated after this long without a reply. */
     private static final long FORGOTTEN_NANOS = Duration.ofSeconds(6).toNanos();
+
+    /** A seed that has replied before may have formed the cluster since. It counts as absent only after this long. */
+    private static final long SLOW_NANOS = Duration.ofSeconds(60).toNanos();
 
     private static final Logger LOG = LoggerFactory.getLogger(SeedBootstrap.class);
 
@@ -58,6 +61,9 @@ final class SeedBootstrap extends AbstractBehavior<SeedBootstrap.Command> {
     private final ActorRef<SeedMessage.Reply> replies;
     private final Map<HostPort, Heard> heard = new HashMap<>();
     private final Set<String> votes = new HashSet<>();
+    /** The nodes to tell when this one forms the cluster. */
+    private final Set<ActorRef<SeedMessage.Reply>> searching = new HashSet<>();
+
     private final TimerScheduler<Command> timers;
     private final Executor blocking;
     private long begun;
@@ -65,9 +71,20 @@ final class SeedBootstrap extends AbstractBehavior<SeedBootstrap.Command> {
     private long askedNanos;
     private boolean candidate;
     private boolean formed;
+    private boolean joining;
     private boolean warned;
 
-    private record Heard(ClusterFormation.Seed state, long atNanos) {}
+    record Heard(ClusterFormation.Seed state, long atNanos) {
+        ClusterFormation.Seed at(long nowNanos) {
+            long age = nowNanos - atNanos;
+            if (age <= FORGOTTEN_NANOS) {
+                return state;
+            }
+            return age <= SLOW_NANOS && state != ClusterFormation.Seed.ENDED
+                    ? ClusterFormation.Seed.SLOW
+                    : ClusterFormation.Seed.SILENT;
+        }
+    }
 
     sealed interface Command {
         record Wire(SeedMessage message) implements Command {}
@@ -127,9 +144,6 @@ final class SeedBootstrap extends AbstractBehavior<SeedBootstrap.Command> {
             return;
         }
         begun = System.nanoTime();
-        cluster.manager()
-                .tell(new JoinSeedNodes(
-                        others.stream().map(Membership::addressOf).toList()));
         timers.startTimerWithFixedDelay(Command.Own.LOOK, Duration.ZERO, LOOK);
     }
 
@@ -159,7 +173,13 @@ final class SeedBootstrap extends AbstractBehavior<SeedBootstrap.Command> {
             boolean asksForVote = !ask.candidate().isEmpty() && !isMember();
             vote = asksForVote ? vote.ask(ask.candidate(), System.nanoTime()) : vote;
             String given = asksForVote && vote.candidate().equals(ask.candidate()) ? ask.candidate() : "";
+            others.stream()
+                    .filter(seed -> seed.toString().equals(given))
+                    .forEach(seed -> heard.put(seed, new Heard(ClusterFormation.Seed.WAITING, System.nanoTime())));
             ask.replyTo().tell(new SeedMessage.Reply(self.toString(), isMember(), given));
+            if (!isMember()) {
+                searching.add(ask.replyTo());
+            }
         }
     }
 
@@ -168,7 +188,14 @@ final class SeedBootstrap extends AbstractBehavior<SeedBootstrap.Command> {
             timers.cancel(Command.Own.LOOK); // never search again, even after leaving
             return;
         }
-        others.forEach(this::identify);
+        for (HostPort seed : others) {
+            Heard known = heard.get(seed);
+            if (known != null && known.at(System.nanoTime()) == ClusterFormation.Seed.WAITING) {
+                ask(seed, "");
+            } else {
+                identify(seed);
+            }
+        }
         decide();
     }
 
@@ -193,7 +220,7 @@ final class SeedBootstrap extends AbstractBehavior<SeedBootstrap.Command> {
             ask(identified.seed(), "");
         } else if (identified.state() != ClusterFormation.Seed.SILENT) {
             heard.put(identified.seed(), new Heard(identified.state(), System.nanoTime()));
-        } else if (seeds.get(0).equals(self)) {
+        } else if (seeds.get(0).equals(self) || heard.containsKey(identified.seed())) {
             checkIfStopped(identified.seed());
         }
     }
@@ -207,7 +234,10 @@ final class SeedBootstrap extends AbstractBehavior<SeedBootstrap.Command> {
 
     private void looked(Command.Looked looked) {
         Heard known = heard.get(looked.seed());
-        if (looked.ended() && (known == null || known.state == ClusterFormation.Seed.ENDED)) {
+        if (looked.ended()
+                && (known == null
+                        || known.state == ClusterFormation.Seed.ENDED
+                        || known.at(System.nanoTime()) != known.state)) {
             heard.put(looked.seed(), new Heard(ClusterFormation.Seed.ENDED, System.nanoTime()));
         }
     }
@@ -238,18 +268,32 @@ final class SeedBootstrap extends AbstractBehavior<SeedBootstrap.Command> {
 
     private void decide() {
         long now = System.nanoTime();
-        heard.values().removeIf(one -> now - one.atNanos > FORGOTTEN_NANOS);
+        heard.values().removeIf(one -> one.at(now) == ClusterFormation.Seed.SILENT);
         if (isMember() || candidate && now - askedNanos < Vote.HOLDS_NANOS / 4) {
             return;
         }
-        Map<HostPort, ClusterFormation.Seed> known =
-                heard.entrySet().stream().collect(Collectors.toMap(Map.Entry::getKey, one -> one.getValue().state));
+        Map<HostPort, ClusterFormation.Seed> known = heard.entrySet().stream()
+                .collect(Collectors.toMap(
+                        Map.Entry::getKey, one -> one.getValue().at(now)));
         Duration waited = Duration.ofNanos(now - begun);
         candidate = false;
+        if (known.containsValue(ClusterFormation.Seed.MEMBER) || known.containsValue(ClusterFormation.Seed.OLDER)) {
+            join();
+        }
         switch (ClusterFormation.step(self, seeds, known, waited, formAfter)) {
             case FORM -> form();
             case ASK_FOR_VOTES -> askForVotes(now);
             case WAIT -> warn(known, waited);
+        }
+    }
+
+    /** Not before there is a cluster: Pekko's attempts are costly, and seconds apart. It repeats them by itself. */
+    private void join() {
+        if (!joining) {
+            joining = true;
+            cluster.manager()
+                    .tell(new JoinSeedNodes(
+                            others.stream().map(Membership::addressOf).toList()));
         }
     }
 
@@ -274,6 +318,7 @@ final class SeedBootstrap extends AbstractBehavior<SeedBootstrap.Command> {
             formed = true;
             LOG.info("{} forms the cluster", self);
             cluster.manager().tell(Join.create(cluster.selfMember().address()));
+            searching.forEach(node -> node.tell(new SeedMessage.Reply(self.toString(), true, "")));
         }
     }
 
@@ -322,6 +367,8 @@ final class SeedBootstrap extends AbstractBehavior<SeedBootstrap.Command> {
         enum Seed {
             /** It does not reply. */
             SILENT,
+            /** It has replied, but not lately. */
+            SLOW,
             /** Its machine refuses the connection. */
             ENDED,
             /** It looks for a cluster as well. */
@@ -352,7 +399,7 @@ final class SeedBootstrap extends AbstractBehavior<SeedBootstrap.Command> {
         static Step step(
                 HostPort self, List<HostPort> seeds, Map<HostPort, Seed> heard, Duration waited, Duration formAfter) {
             boolean patient = waited.compareTo(formAfter) >= 0;
-            if (!seeds.contains(self) || heard.containsValue(Seed.MEMBER)) {
+            if (!seeds.contains(self) || heard.containsValue(Seed.MEMBER) || heard.containsValue(Seed.SLOW)) {
                 return Step.WAIT;
             }
             if (heard.containsValue(Seed.OLDER)) {

@@ -43,7 +43,7 @@ class ClusterFormationTest {
                 .isEqualTo(members(seeds));
     }
 
-    /** Seeds 1, 2, 3 ...: {@code s} silent, {@code w} waits, {@code m} is a member, {@code e} has ended, {@code o} of the old release, {@code x} this node. */
+    /** Seeds 1, 2, 3 ...: {@code s} silent, {@code l} slow, {@code w} waits, {@code m} is a member, {@code e} has ended, {@code o} of the old release, {@code x} this node. */
     @ParameterizedTest(name = "{3}")
     @CsvSource(
             delimiter = '|',
@@ -65,7 +65,9 @@ class ClusterFormationTest {
             exe | 99 | WAIT          | another seed waits: the first may start and do the same
             x   | 0  | ASK_FOR_VOTES | of a cluster of one
             sxm | 99 | WAIT          | there is a cluster
-            xmw | 99 | WAIT          | there is a cluster, wherever it was formed
+            xlw | 99 | WAIT          | a seed that has only stopped replying may have formed a cluster
+                    lxw | 99 | WAIT          | also if the others are a majority
+                    xmw | 99 | WAIT          | there is a cluster, wherever it was formed
             xow | 10 | FORM          | nodes of release 0.1.0 wait for the first seed
             xow | 9  | WAIT          | but not for less than they always did
             oxw | 99 | WAIT          | a first seed of release 0.1.0 forms the cluster by itself
@@ -81,6 +83,7 @@ class ClusterFormationTest {
                 case 'x' -> self = seed;
                 case 'w' -> heard.put(seed, ClusterFormation.Seed.WAITING);
                 case 'm' -> heard.put(seed, ClusterFormation.Seed.MEMBER);
+                case 'l' -> heard.put(seed, ClusterFormation.Seed.SLOW);
                 case 'e' -> heard.put(seed, ClusterFormation.Seed.ENDED);
                 case 'o' -> heard.put(seed, ClusterFormation.Seed.OLDER);
                 default -> {}
@@ -89,6 +92,15 @@ class ClusterFormationTest {
         assertThat(ClusterFormation.step(self, all, heard, Duration.ofSeconds(waitedSeconds), Duration.ofSeconds(10)))
                 .as(why)
                 .isEqualTo(step);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"MEMBER, 6, MEMBER", "MEMBER, 7, SLOW", "WAITING, 60, SLOW", "WAITING, 61, SILENT", "ENDED, 7, SILENT"})
+    void aSeedThatHasRepliedIsSlowBeforeItIsSilent(
+            ClusterFormation.Seed heard, int seconds, ClusterFormation.Seed now) {
+        assertThat(new SeedBootstrap.Heard(heard, 0)
+                        .at(Duration.ofSeconds(seconds).toNanos()))
+                .isEqualTo(now);
     }
 
     /** Whichever seeds reach each other, and in whatever order they ask. */
