@@ -37,10 +37,13 @@ public final class EdgeLink {
     static final String WIRE = "weir-home";
 
     private static final Logger LOG = LoggerFactory.getLogger(EdgeLink.class);
-    private static final Duration HEARTBEAT = Duration.ofSeconds(1);
+    static final Duration HEARTBEAT = Duration.ofSeconds(1);
 
     /** After one heartbeat without a reply, the other core nodes are asked. */
     private static final long SEARCH_NANOS = Duration.ofMillis(1500).toNanos();
+
+    /** More time for the first registration, which is slow on nodes that have just started. */
+    private static final long FIRST_VIEW_NANOS = Duration.ofSeconds(5).toNanos();
 
     private static final long ISOLATED_NANOS = Duration.ofMillis(3500).toNanos();
     /** Shorter than the silence after which changes no longer wait for an edge node. */
@@ -62,6 +65,7 @@ public final class EdgeLink {
 
     private final CompletableFuture<Done> left = new CompletableFuture<>();
     private final Set<String> logged = new HashSet<>();
+    private final Patience patience = new Patience();
 
     /** Gets the heartbeats. It is the home once it has replied with a view. */
     private @Nullable Address chosen;
@@ -134,13 +138,23 @@ public final class EdgeLink {
         if (home.address().isPresent() && now - viewNanos > ISOLATED_NANOS) {
             isolate();
         }
-        if (chosen == null || now - chosenNanos > SEARCH_NANOS) {
+        if (needsHome(now)) {
             if (searches < (Members.of(system).cores().isEmpty() ? FIRST_EAGER_SEARCHES : EAGER_SEARCHES)
                     || searches % 5 == 0) {
                 search();
             }
             searches++;
         }
+    }
+
+    /** A change of the home is costly, so one that is only slow is kept. */
+    private boolean needsHome(long now) {
+        Members members = Members.of(system);
+        boolean ended = members.cores().stream()
+                .anyMatch(
+                        core -> core.address().equals(chosen) && members.ended().contains(Members.id(core)));
+        long extra = members.cores().isEmpty() ? FIRST_VIEW_NANOS : patience.extraNanos(now);
+        return chosen == null || now - chosenNanos > SEARCH_NANOS + (ended ? 0 : extra);
     }
 
     private void heartbeat() {
@@ -205,7 +219,7 @@ public final class EdgeLink {
 
     private void offered(Address core) {
         long now = System.nanoTime();
-        if (chosen == null || now - chosenNanos > SEARCH_NANOS) {
+        if (needsHome(now)) {
             chosen = core;
             chosenNanos = now;
             version = 0;
@@ -226,6 +240,9 @@ public final class EdgeLink {
     private void hold(Address core, EdgeMessage.View view) {
         chosenNanos = System.nanoTime();
         boolean wasAway = home.address().isEmpty() || chosenNanos - viewNanos > AWAY_NANOS;
+        if (home.is(view.core())) {
+            patience.late(chosenNanos - viewNanos - HEARTBEAT.toNanos(), chosenNanos);
+        }
         viewNanos = chosenNanos;
         home.revision = view.revision();
         List<EdgeMessage.Node> nodes = view.members();

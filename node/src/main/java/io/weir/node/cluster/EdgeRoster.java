@@ -77,6 +77,7 @@ public final class EdgeRoster implements Extension {
 
     private final Set<Member> registering = new HashSet<>();
     private final Set<Member> probing = new HashSet<>();
+    private final Patience patience = new Patience();
     private Map<Member, Entry> entries = Map.of();
     private volatile Set<Address> own = Set.of();
     private volatile LongSupplier revision = () -> 0;
@@ -194,7 +195,11 @@ public final class EdgeRoster implements Extension {
 
     private void heard(Member edge, long knownVersion) {
         Entry entry = entries.get(edge);
-        heardNanos.put(edge, System.nanoTime());
+        long now = System.nanoTime();
+        Long before = heardNanos.put(edge, now);
+        if (before != null && entry != null && entry.reachable) {
+            patience.late(now - before - EdgeLink.HEARTBEAT.toNanos(), now);
+        }
         if (registering.contains(edge)) {
             return;
         }
@@ -320,19 +325,20 @@ public final class EdgeRoster implements Extension {
             heardNanos.clear();
         }
         heardNanos.keySet().retainAll(watched.stream().map(Entry::edge).collect(Collectors.toSet()));
-        watched.forEach(entry -> check(entry, now - heardNanos.computeIfAbsent(entry.edge, edge -> now)));
+        watched.forEach(entry ->
+                check(entry, now - heardNanos.computeIfAbsent(entry.edge, edge -> now), patience.extraNanos(now)));
         if (!watched.isEmpty()) {
             scheduleTick();
         }
     }
 
-    private void check(Entry entry, long silentNanos) {
-        if (silentNanos > REMOVE_NANOS) {
+    private void check(Entry entry, long silentNanos, long extraNanos) {
+        if (silentNanos > REMOVE_NANOS + 2 * extraNanos) {
             CutOffNodes.get(system).add(entry.edge);
             replace(entry, null);
             return;
         }
-        if (silentNanos > UNREACHABLE_NANOS && entry.reachable) {
+        if (silentNanos > UNREACHABLE_NANOS + extraNanos && entry.reachable) {
             replace(entry, new Entry(entry.edge, entry.home, entry.registration, false));
         }
         if (silentNanos > PROBE_NANOS && probing.add(entry.edge)) {
