@@ -27,6 +27,7 @@ final class HealthGossip {
 
     private final String self;
     private final String name;
+    private final boolean core;
     private final BiConsumer<String, HealthMessage> send;
     private final Map<String, NodeHealth> reports = new HashMap<>();
     private final Map<String, NodeLoad> loads = new HashMap<>();
@@ -37,7 +38,8 @@ final class HealthGossip {
     private int turn;
 
     /** @param send to the member of that id; messages may get lost */
-    HealthGossip(String self, String name, BiConsumer<String, HealthMessage> send) {
+    HealthGossip(String self, String name, boolean core, BiConsumer<String, HealthMessage> send) {
+        this.core = core;
         this.self = self;
         this.name = name;
         this.send = send;
@@ -67,10 +69,16 @@ final class HealthGossip {
         Map<String, Peer> before = peers;
         peers = new TreeMap<>(reachable);
         peers.forEach((node, peer) -> {
-            if (!before.containsKey(node) && peer.quiet()) {
-                send.accept(node, digest(List.of(node), false));
-            } else if (!before.containsKey(node)) {
+            if (before.containsKey(node)) {
+                return;
+            }
+            if (!peer.quiet()) {
                 sendOwn(node);
+            } else if (core) {
+                send.accept(node, digest(List.of(node), false));
+            } else if (peer.core()) {
+                // An edge node learns of the others from the core nodes, so that it needs no connection to each.
+                send.accept(node, digest(peers.keySet(), false));
             }
         });
     }
@@ -83,13 +91,18 @@ final class HealthGossip {
         }
     }
 
-    void publishLoad(String viewHash, Map<String, Integer> inFlight) {
+    /** @param balances whether endpoints are chosen by load. If not, edge nodes need it only for reports, and get it by digests */
+    void publishLoad(String viewHash, Map<String, Integer> inFlight, boolean balances) {
         NodeLoad next =
                 HealthReportChunks.truncate(new NodeLoad(self, name, viewHash, inFlight, ownLoad.version() + 1));
         if (!viewHash.equals(ownLoad.viewHash()) || !next.inFlight().equals(ownLoad.inFlight())) {
             ownLoad = next;
             loads.put(self, next);
-            peers.keySet().forEach(node -> send.accept(node, next));
+            peers.forEach((node, peer) -> {
+                if (balances || peer.core()) {
+                    send.accept(node, next);
+                }
+            });
         }
     }
 

@@ -1,5 +1,6 @@
 package io.weir.node.health;
 
+import io.weir.config.model.Upstream;
 import io.weir.config.model.Upstream.Health;
 import io.weir.node.cluster.Members;
 import io.weir.node.cluster.Periodic;
@@ -86,7 +87,8 @@ final class HealthMonitor extends AbstractBehavior<HealthCommand> {
 
         this.log = new EndpointLog(healthResults::nameOf, LOG::info, LOG::warn);
         this.self = Members.id(Members.of(context.getSystem()).self());
-        this.gossip = new HealthGossip(self, ports.nodeName(), this::send);
+        this.gossip = new HealthGossip(
+                self, ports.nodeName(), Members.of(context.getSystem()).isCore(), this::send);
         probeTimer = Periodic.onDemand(context, "health-probes", PROBE_INTERVAL, Tick.PROBES);
         loadTimer = Periodic.onDemand(context, "health-load", LOAD_INTERVAL, Tick.LOAD);
         digestTimer = Periodic.onDemand(context, "health-digest", DIGEST_INTERVAL, Tick.DIGEST);
@@ -353,7 +355,9 @@ final class HealthMonitor extends AbstractBehavior<HealthCommand> {
                 inFlight.put(key, endpoint.inFlight());
             }
         });
-        gossip.publishLoad(healthResults.viewHash(), inFlight);
+        boolean balances = snapshot.upstreams().values().stream()
+                .anyMatch(upstream -> upstream.model().balance().kind() == Upstream.Balance.Kind.LEAST_REQUEST);
+        gossip.publishLoad(healthResults.viewHash(), inFlight, balances);
         applyLoads();
     }
 

@@ -27,7 +27,9 @@ class HealthGossipTest {
     private void start(int cores, int edges) {
         for (int i = 0; i < cores + edges; i++) {
             String name = (i < cores ? "core-" : "edge-") + i;
-            nodes.put(name, new HealthGossip(name, name, (to, message) -> underWay.add(new Sent(to, message))));
+            nodes.put(
+                    name,
+                    new HealthGossip(name, name, i < cores, (to, message) -> underWay.add(new Sent(to, message))));
         }
         nodes.forEach((name, node) -> {
             Map<String, HealthGossip.Peer> peers = new HashMap<>();
@@ -53,7 +55,7 @@ class HealthGossipTest {
     private void change(int round) {
         for (HealthGossip node : nodes.values()) {
             node.publish(Map.of("u/e:1", new Report(Probed.DOWN, "round " + round, false)));
-            node.publishLoad("hash", Map.of("u/e:1", round + 1));
+            node.publishLoad("hash", Map.of("u/e:1", round + 1), true);
         }
     }
 
@@ -71,6 +73,8 @@ class HealthGossipTest {
     @ValueSource(ints = {3, 22})
     void anIdleNodeSendsOneDigestToOneCoreNode(int edges) {
         start(3, edges);
+        deliver(0);
+        nodes.values().forEach(HealthGossip::repair);
         deliver(0);
         assertAgreement();
         change(1);
@@ -96,6 +100,21 @@ class HealthGossipTest {
             nodes.values().forEach(HealthGossip::repair);
             deliver(0);
         }
+        assertAgreement();
+    }
+
+    @Test
+    void edgeNodesSendNothingToEachOtherUnlessTheyBalanceByLoad() {
+        start(3, 5);
+        nodes.values().forEach(node -> node.publishLoad("hash", Map.of("u/e:1", 1), false));
+        assertThat(underWay)
+                .filteredOn(sent -> sent.to().startsWith("edge"))
+                .isNotEmpty()
+                .allMatch(sent -> sent.message() instanceof HealthMessage.Digest digest
+                        && digest.node().startsWith("core"));
+        deliver(0);
+        nodes.values().forEach(HealthGossip::repair);
+        deliver(0);
         assertAgreement();
     }
 
