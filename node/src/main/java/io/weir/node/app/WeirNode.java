@@ -85,6 +85,7 @@ final class WeirNode implements RejoinLoop.Node {
     private final NodeSettings settings;
     private final Optional<Configuration> document;
     private final long startedNanos = System.nanoTime();
+    private final StartDelay startDelay = new StartDelay();
     private final Snapshots snapshots = new Snapshots();
     /** Starts after coordinated shutdown, whose phases have their own timeouts. */
     private static final int LAST_GRACE_SECONDS = 2;
@@ -244,6 +245,17 @@ final class WeirNode implements RejoinLoop.Node {
     }
 
     private void join(Membership own, CompletableFuture<?> ended) {
+        Duration delay = settings.role() == NodeSettings.Role.EDGE ? startDelay.next() : Duration.ZERO;
+        if (!delay.isZero()) {
+            LOG.info("this node is short of CPU, and joins in {} ms", delay.toMillis());
+            ended.copy()
+                    .completeOnTimeout(null, delay.toMillis(), TimeUnit.MILLISECONDS)
+                    .join();
+            if (own.isEnding()) {
+                ended.join();
+                return;
+            }
+        }
         own.join(settings);
         CompletableFuture.anyOf(own.whenUp().toCompletableFuture(), ended).join();
     }
@@ -364,8 +376,7 @@ final class WeirNode implements RejoinLoop.Node {
             });
         });
         own.afterDraining("usage", () -> control.usage.handOver().thenApply(missing -> Done.getInstance()));
-        snapshots.onActivate(
-                snapshot -> control.cache.caches().live(snapshot.document().policies()));
+        snapshots.onActivate(snapshot -> control.cache.live(snapshot.document().policies()));
         snapshots.onActivate(snapshot -> {
             if (snapshot.revision() > 0) {
                 logListeners();

@@ -2,6 +2,7 @@ package io.weir.node.cache;
 
 import io.weir.config.formation.NodeSettings;
 import io.weir.config.model.HostPort;
+import io.weir.config.model.Policy;
 import io.weir.node.cluster.ClusterCalls;
 import io.weir.node.cluster.Periodic;
 import io.weir.node.dataplane.DataPlane;
@@ -16,6 +17,7 @@ import io.weir.policy.api.PolicyModule;
 import io.weir.policy.api.StagingException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -36,6 +38,12 @@ public record CacheWiring(Caches caches, ClusterPurges purges, ClusterPeers peer
                 .orElse(Caches.NONE);
         telemetry.watchCaches(caches::stats);
         return new CacheWiring(caches, ClusterPurges.start(system, caches), ClusterPeers.start(system, calls, caches));
+    }
+
+    /** The configuration with these policies is live now. */
+    public void live(List<? extends Policy> policies) {
+        caches.live(policies);
+        peers.setUsed(caches.isUsedBy(policies));
     }
 
     /** Call once the node is a member. Peer caching is disabled if the listener cannot be opened. Blocks. */

@@ -74,6 +74,7 @@ public final class ClusterPeers implements PeerDirectory {
     /** Grows while a member does not reply, as one without a peer listener never does. */
     private Duration retry = RETRY;
 
+    private boolean used;
     private volatile @Nullable LocalListener listener;
     private volatile Group group = Group.ALONE;
     private volatile Map<String, PeerPlan> plans = Map.of();
@@ -137,6 +138,14 @@ public final class ClusterPeers implements PeerDirectory {
         Members.onChange(system, this::membersChanged);
     }
 
+    /** Edge nodes connect to each other only while the configuration has a cache. */
+    public synchronized void setUsed(boolean used) {
+        this.used = used;
+        if (used && listener != null) {
+            discover();
+        }
+    }
+
     private synchronized void membersChanged() {
         retry = RETRY;
         discover();
@@ -154,7 +163,7 @@ public final class ClusterPeers implements PeerDirectory {
             } else if (plan != null) {
                 members.add(plan.member());
                 reachable.put(plan.member(), plan);
-            } else if (asked.add(member.uniqueAddress())) {
+            } else if ((used || view.isCore() || Members.isCore(member)) && asked.add(member.uniqueAddress())) {
                 ask(member);
             }
         }

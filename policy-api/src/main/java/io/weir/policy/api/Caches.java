@@ -14,6 +14,11 @@ public interface Caches {
     /** The configuration with these policies is live now. */
     default void live(List<? extends Policy> policies) {}
 
+    /** Whether one of these policies caches. */
+    default boolean isUsedBy(List<? extends Policy> policies) {
+        return true;
+    }
+
     /** Serves the requests of other nodes' caches. */
     default Optional<Filter> peerServer() {
         return Optional.empty();

@@ -113,6 +113,11 @@ public final class CacheStores implements Caches {
         }
     }
 
+    @Override
+    public boolean isUsedBy(List<? extends Policy> policies) {
+        return policies.stream().anyMatch(CachePolicy.class::isInstance);
+    }
+
     private void begin(CacheStore store, CompletableFuture<Void> before) {
         byName.put(store.policy().name(), store);
         Path own = folder(store.policy());
