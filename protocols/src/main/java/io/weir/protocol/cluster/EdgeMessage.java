@@ -40,12 +40,14 @@ public sealed interface EdgeMessage extends ClusterMessage {
      * Also sent when the members change.
      *
      * @param registration changes whenever the recipient may have missed messages
+     * @param stay changes whenever the recipient was unreachable or removed, so that changes went on without it
      * @param members null if the recipient has this version
      * @param revision of the configuration that the sender runs
      */
     record View(
             String core,
             long registration,
+            long stay,
             long version,
             @Nullable List<Node> members,
             @Nullable String leader,

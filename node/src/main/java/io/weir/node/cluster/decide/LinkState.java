@@ -1,0 +1,202 @@
+package io.weir.node.cluster.decide;
+
+import io.weir.protocol.cluster.EdgeMessage;
+import io.weir.protocol.cluster.EdgeMessage.Node;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An edge node's side of its membership. It finds a core node as its home, sends it a heartbeat each second, and receives the
+ * members from it. It changes its home when that one fails, and so also follows core nodes that form a new cluster.
+ */
+public final class LinkState {
+    public static final Duration HEARTBEAT = Duration.ofSeconds(1);
+
+    /** After one heartbeat without a reply, the other core nodes are asked. */
+    private static final long SEARCH_NANOS = Duration.ofMillis(1500).toNanos();
+
+    /** More time for the first registration, which is slow on nodes that have just started. */
+    private static final long FIRST_VIEW_NANOS = Duration.ofSeconds(5).toNanos();
+
+    private static final long ISOLATED_NANOS = Duration.ofMillis(3500).toNanos();
+
+    /** Shorter than the silence after which changes no longer wait for an edge node. */
+    private static final long AWAY_NANOS = Duration.ofMillis(2500).toNanos();
+
+    /** A search asks with each heartbeat at first, and then with every fifth. */
+    private static final int EAGER_SEARCHES = 60;
+
+    /** The same before the first home. Many edge nodes that start together must not keep the core nodes from forming a cluster. */
+    private static final int FIRST_EAGER_SEARCHES = 2;
+
+    /** Core nodes are named by their addresses. */
+    public interface Effects {
+        void send(String core, EdgeMessage message);
+
+        /** Sends {@link EdgeMessage.Find} to the known core nodes and the seeds. */
+        void search();
+
+        /** Whether the process of this member is known to be gone. */
+        boolean hasEnded(String core);
+
+        /** This node has a new home, or may have missed messages of its home. */
+        void registered(String core);
+
+        /** Changes may have gone on without this node, so it must catch up before it serves. */
+        void reconnected();
+
+        void setHomeRevision(long revision);
+
+        void publish(List<Node> members, @Nullable String leader);
+
+        /** No core node with a majority replies. */
+        void isolated();
+
+        void left();
+
+        void warn(String core, String reason);
+    }
+
+    private final Node self;
+    private final Effects effects;
+    private final Set<String> logged = new HashSet<>();
+    private final Patience patience = new Patience();
+
+    /** Gets the heartbeats. It is the home once it has replied with a view. */
+    private @Nullable String chosen;
+
+    private @Nullable String home;
+    private boolean joined;
+    private long chosenNanos;
+    private long viewNanos;
+    private long tickNanos;
+
+    private long registration;
+    private long stay;
+    private long version;
+    private long revision;
+    private int searches;
+    private boolean leaving;
+
+    public LinkState(Node self, Effects effects, long now) {
+        this.self = self;
+        this.effects = effects;
+        tickNanos = now;
+    }
+
+    /** Call once for each {@link #HEARTBEAT}. */
+    public void tick(long now) {
+        // The silence of the home means nothing while this node was held up itself.
+        long late = Math.max(0, now - tickNanos - HEARTBEAT.toNanos());
+        chosenNanos = Math.min(now, chosenNanos + late);
+        viewNanos = Math.min(now, viewNanos + late);
+        tickNanos = now;
+        if (leaving) {
+            return;
+        }
+        heartbeat();
+        if (home != null && now - viewNanos > ISOLATED_NANOS) {
+            home = null;
+            version = 0;
+            effects.isolated();
+        }
+        if (needsHome(now)) {
+            if (searches < (joined ? EAGER_SEARCHES : FIRST_EAGER_SEARCHES) || searches % 5 == 0) {
+                effects.search();
+            }
+            searches++;
+        }
+    }
+
+    /** A change of the home is costly, so one that is only slow is kept. */
+    private boolean needsHome(long now) {
+        long extra = joined ? patience.extraNanos(now) : FIRST_VIEW_NANOS;
+        return chosen == null || now - chosenNanos > SEARCH_NANOS + (effects.hasEnded(chosen) ? 0 : extra);
+    }
+
+    private void heartbeat() {
+        if (chosen != null) {
+            effects.send(chosen, new EdgeMessage.Heartbeat(self, version));
+        }
+    }
+
+    public void onMessage(EdgeMessage message, long now) {
+        if (message instanceof EdgeMessage.Left) {
+            effects.left();
+        } else if (leaving) {
+            return;
+        } else if (message instanceof EdgeMessage.Offer offer && needsHome(now)) {
+            chosen = offer.core();
+            chosenNanos = now;
+            version = 0;
+            heartbeat();
+        } else if (message instanceof EdgeMessage.Rejected rejected) {
+            rejected(rejected.core(), rejected.reason());
+        } else if (message instanceof EdgeMessage.Orphaned orphaned) {
+            if (registration == orphaned.registration() && chosen != null && chosen.equals(home)) {
+                chosen = null;
+                effects.search();
+            }
+        } else if (message instanceof EdgeMessage.View view && view.core().equals(chosen)) {
+            hold(view, now);
+        }
+    }
+
+    private void rejected(String core, String reason) {
+        if (core.equals(chosen)) {
+            chosen = null;
+            effects.search();
+        }
+        if (home == null && searches > 2 && logged.add(core + reason)) {
+            effects.warn(core, reason);
+        }
+    }
+
+    private void hold(EdgeMessage.View view, long now) {
+        boolean sameHome = view.core().equals(home);
+        boolean wasSilent = now - viewNanos > AWAY_NANOS;
+        if (sameHome) {
+            patience.late(now - viewNanos - HEARTBEAT.toNanos(), now);
+        }
+        chosenNanos = now;
+        viewNanos = now;
+        List<Node> members = view.members();
+        if (members == null && version != view.version()) {
+            return; // the reply to a heartbeat from before the isolation
+        }
+        boolean isNew = !sameHome || registration != view.registration();
+        // A change also goes on without a node that is merely late.
+        boolean wasAway = home == null || stay != view.stay() || wasSilent && (isNew || revision != view.revision());
+        home = view.core();
+        registration = view.registration();
+        revision = view.revision();
+        stay = view.stay();
+        // Before the members, so that a node that is up has a home, and serves nothing outdated.
+        effects.setHomeRevision(revision);
+        if (isNew) {
+            effects.registered(view.core());
+        }
+        if (wasAway) {
+            effects.reconnected();
+        }
+        if (members != null) {
+            joined = true;
+            version = view.version();
+            effects.publish(members, view.leader());
+        }
+        searches = 0;
+        logged.clear();
+    }
+
+    public void leave() {
+        leaving = true;
+        if (chosen == null || home == null) {
+            effects.left();
+        } else {
+            effects.send(chosen, new EdgeMessage.Leave(self));
+        }
+    }
+}

@@ -1,0 +1,294 @@
+package io.weir.node.cluster.decide;
+
+import io.weir.protocol.cluster.EdgeMessage;
+import io.weir.protocol.cluster.EdgeMessage.Node;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A core node's side of the membership of edge nodes. Each edge node sends heartbeats to one core node, its home, which writes
+ * its entry to all core nodes and sends it the members. The leader watches the edge nodes whose home is gone.
+ */
+public final class RosterState {
+    public static final Duration TICK = Duration.ofMillis(500);
+
+    /** After one missed heartbeat, a closed port shows that the process has ended. */
+    private static final long PROBE_NANOS = Duration.ofMillis(1300).toNanos();
+
+    /** Longer than the pause after which a node catches up before it serves. */
+    private static final long UNREACHABLE_NANOS = Duration.ofSeconds(3).toNanos();
+
+    private static final long REMOVE_NANOS = Duration.ofSeconds(6).toNanos();
+
+    /** Changes of the members within this time are sent together. */
+    private static final Duration SEND_DELAY = Duration.ofMillis(50);
+
+    /**
+     * Stored under the address of the edge node.
+     *
+     * @param home the uid of a core node
+     * @param registration new whenever the edge node may have missed messages
+     * @param stay new whenever it was unreachable or removed; a change of the home keeps it
+     */
+    public record Entry(Node edge, long home, long registration, long stay) {}
+
+    /**
+     * The core nodes as this one sees them.
+     *
+     * @param voters the uids of those that are reachable and not down
+     * @param obstacle why this node accepts no edge nodes, apart from a missing majority
+     */
+    public record Cores(
+            List<Node> nodes, Set<Long> voters, @Nullable String leader, boolean majority, Optional<String> obstacle) {}
+
+    /** Callbacks run later, on the thread of the state. */
+    public interface Effects {
+        void send(String edge, EdgeMessage message);
+
+        /** Changes an entry on all core nodes that reply in time, passes the result to {@link #hold}, and runs {@code then}. */
+        void write(String edge, UnaryOperator<Optional<Entry>> change, Runnable then);
+
+        /** Finds out whether the port of the node is closed. */
+        void probe(Node edge, Consumer<Boolean> ended);
+
+        /** The node is removed, but may still be serving. */
+        void cutOff(Node edge);
+
+        void later(Duration delay, Runnable task);
+
+        /** Passes the time to the task after {@link #TICK}. */
+        void nextTick(LongConsumer task);
+
+        long random();
+
+        /** Of the live configuration. */
+        long revision();
+    }
+
+    /** One start of an edge node. */
+    private record Id(String address, long uid) {
+        static Id of(Node edge) {
+            return new Id(edge.address(), edge.uid());
+        }
+    }
+
+    private final String self;
+    private final long uid;
+    private final Effects effects;
+
+    /** When the watched edge nodes were last heard. */
+    private final Map<Id, Long> heardNanos = new HashMap<>();
+
+    private final Set<Id> registering = new HashSet<>();
+
+    private final Set<Id> probing = new HashSet<>();
+    private final Patience patience = new Patience();
+    private final Map<Id, Entry> entries = new LinkedHashMap<>();
+    private Cores cores;
+    private List<Node> nodes = List.of();
+    private @Nullable String leader;
+    private long version;
+    private boolean ticking;
+    private boolean sending;
+
+    public RosterState(String self, long uid, Cores cores, Effects effects) {
+        this.self = self;
+        this.uid = uid;
+        this.cores = cores;
+        this.effects = effects;
+    }
+
+    public void onMessage(EdgeMessage message, long now) {
+        if (message instanceof EdgeMessage.Find find) {
+            effects.send(find.edge(), rejection().orElseGet(() -> new EdgeMessage.Offer(self)));
+        } else if (message instanceof EdgeMessage.Heartbeat heartbeat) {
+            rejection()
+                    .ifPresentOrElse(why -> effects.send(heartbeat.edge().address(), why), () -> heard(heartbeat, now));
+        } else if (message instanceof EdgeMessage.Leave leave) {
+            Node edge = leave.edge();
+            effects.write(
+                    edge.address(),
+                    stored -> stored.filter(entry -> entry.edge.uid() != edge.uid()),
+                    () -> effects.send(edge.address(), new EdgeMessage.Left(self)));
+        }
+    }
+
+    private Optional<EdgeMessage> rejection() {
+        return cores.obstacle
+                .or(() -> cores.majority ? Optional.empty() : Optional.of("it cannot reach a majority"))
+                .map(reason -> new EdgeMessage.Rejected(self, reason));
+    }
+
+    private void heard(EdgeMessage.Heartbeat heartbeat, long now) {
+        Id id = Id.of(heartbeat.edge());
+        Entry entry = entries.get(id);
+        Long before = heardNanos.put(id, now);
+        if (before != null && entry != null && entry.edge.reachable()) {
+            patience.late(now - before - LinkState.HEARTBEAT.toNanos(), now);
+        }
+        if (registering.contains(id)) {
+            return;
+        }
+        if (entry != null && entry.home == uid && entry.edge.reachable()) {
+            sendView(entry, heartbeat.version() != version);
+            return;
+        }
+        registering.add(id);
+        Node edge = heartbeat.edge();
+        long registration = effects.random();
+        UnaryOperator<Optional<Entry>> register = stored -> Optional.of(new Entry(
+                edge,
+                uid,
+                registration,
+                stored.filter(former -> former.edge.uid() == edge.uid() && former.edge.reachable())
+                        .map(Entry::stay)
+                        .orElse(registration)));
+        // The edge node serves only after the other core nodes have its entry, so that their changes wait for it.
+        effects.write(id.address, register, () -> {
+            updateView();
+            registering.remove(id);
+            Entry written = entries.get(id);
+            if (written != null && written.registration == registration) {
+                sendView(written, true);
+            }
+        });
+    }
+
+    /** Sets the entries that this node has stored. */
+    public void hold(Collection<Entry> stored, long now) {
+        entries.clear();
+        stored.stream()
+                .sorted(Comparator.comparing(entry -> entry.edge.address()))
+                .forEach(entry -> entries.put(Id.of(entry.edge), entry));
+        changed(now);
+    }
+
+    public void setCores(Cores changed, long now) {
+        cores = changed;
+        changed(now);
+    }
+
+    private void changed(long now) {
+        if (!ticking && !watched().isEmpty()) {
+            scheduleTick(now);
+        }
+        if (!sending && !entries.isEmpty()) {
+            sending = true;
+            effects.later(SEND_DELAY, () -> {
+                sending = false;
+                updateView();
+            });
+        }
+    }
+
+    private void updateView() {
+        List<Node> now = new ArrayList<>(cores.nodes);
+        entries.values().forEach(entry -> now.add(entry.edge));
+        if (now.equals(nodes) && Objects.equals(cores.leader, leader)) {
+            return;
+        }
+        nodes = now;
+        leader = cores.leader;
+        version = effects.random();
+        Optional<EdgeMessage> rejection = rejection();
+        for (Entry entry : watched()) {
+            if (entry.home != uid) {
+                effects.send(entry.edge.address(), new EdgeMessage.Orphaned(entry.registration));
+            } else if (rejection.isPresent()) {
+                effects.send(entry.edge.address(), rejection.get());
+            } else if (entry.edge.reachable() && !registering.contains(Id.of(entry.edge))) {
+                sendView(entry, true);
+            }
+        }
+    }
+
+    private void sendView(Entry entry, boolean withMembers) {
+        effects.send(
+                entry.edge.address(),
+                new EdgeMessage.View(
+                        self,
+                        entry.registration,
+                        entry.stay,
+                        version,
+                        withMembers ? nodes : null,
+                        leader,
+                        effects.revision()));
+    }
+
+    private List<Entry> watched() {
+        boolean adopts = self.equals(cores.leader) && cores.majority;
+        return entries.values().stream()
+                .filter(entry -> entry.home == uid || adopts && !cores.voters.contains(entry.home))
+                .toList();
+    }
+
+    private void scheduleTick(long now) {
+        ticking = true;
+        effects.nextTick(then -> tick(then - now - TICK.toNanos(), then));
+    }
+
+    private void tick(long lateNanos, long now) {
+        ticking = false;
+        List<Entry> watched = watched();
+        // Silence means nothing if this node was held up itself, or is cut off.
+        if (lateNanos > TICK.toNanos() || !cores.majority) {
+            heardNanos.clear();
+        }
+        heardNanos
+                .keySet()
+                .retainAll(watched.stream().map(entry -> Id.of(entry.edge)).collect(Collectors.toSet()));
+        for (Entry entry : watched) {
+            check(entry, now - heardNanos.computeIfAbsent(Id.of(entry.edge), edge -> now), patience.extraNanos(now));
+        }
+        if (!watched.isEmpty()) {
+            scheduleTick(now);
+        }
+    }
+
+    private void check(Entry entry, long silentNanos, long extraNanos) {
+        Node edge = entry.edge;
+        if (silentNanos > REMOVE_NANOS + 2 * extraNanos) {
+            effects.cutOff(edge);
+            replace(entry, Optional.empty());
+            return;
+        }
+        if (silentNanos > UNREACHABLE_NANOS + extraNanos && edge.reachable()) {
+            Node silent = new Node(edge.address(), edge.uid(), edge.roles(), edge.status(), false);
+            replace(entry, Optional.of(new Entry(silent, entry.home, entry.registration, entry.stay)));
+        }
+        if (silentNanos > PROBE_NANOS && probing.add(Id.of(edge))) {
+            effects.probe(edge, ended -> {
+                probing.remove(Id.of(edge));
+                if (ended) {
+                    replace(entry, Optional.empty());
+                }
+            });
+        }
+    }
+
+    /** Does nothing if the edge node has registered again meanwhile. */
+    private void replace(Entry seen, Optional<Entry> next) {
+        effects.write(
+                seen.edge.address(),
+                stored -> stored.filter(entry -> entry.registration == seen.registration)
+                                .isPresent()
+                        ? next
+                        : stored,
+                () -> {});
+    }
+}
