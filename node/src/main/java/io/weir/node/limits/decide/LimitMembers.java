@@ -1,5 +1,6 @@
 package io.weir.node.limits.decide;
 
+import java.util.stream.Collectors;
 import java.util.Set;
 
 /**
@@ -24,4 +25,9 @@ public record LimitMembers(
 
     static final LimitMembers NONE =
             new LimitMembers(Set.of(), Set.of(), Set.of(), Set.of(), Set.of(), Set.of(), false);
+
+    /** The core nodes that are no longer joining. */
+    Set<String> cores() {
+        return joined.stream().filter(member -> !edges.contains(member)).collect(Collectors.toSet());
+    }
 }

@@ -13,9 +13,7 @@ import io.weir.node.limits.decide.MemberMessage.Pongs;
 import io.weir.node.limits.decide.MemberMessage.Spent;
 import java.util.ArrayList;
 import java.util.BitSet;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -32,8 +30,7 @@ public final class LimitNode {
     public static final long BUSY_NANOS = 20_000_000;
 
     private static final long SWEEP_NANOS = 1_000_000_000;
-    private static final long START_AGAIN_NANOS = 400_000_000;
-    private static final long SEEK_AGAIN_NANOS = 400_000_000;
+    
 
     /** Where messages go. None of the methods may call the node back. */
     public interface Network {
@@ -60,14 +57,13 @@ public final class LimitNode {
     private final CreditReports reports = new CreditReports();
     private final AbsentOwners absent;
 
-    /** When a request was last sent to each partition whose owner is unknown. */
-    private final Map<Integer, Long> sought = new HashMap<>();
+    private final OwnerSearch search = new OwnerSearch();
 
     private LimitMembers members = LimitMembers.NONE;
 
     private long sweptNanos;
     private long watchedNanos;
-    private long startedNanos;
+    
     /** Owners are swept until the shares of departed members have ended. */
     private long sweepUntilNanos;
     /** Whether this node has shares, and so must notice when pings end. */
@@ -86,7 +82,7 @@ public final class LimitNode {
         this.pings = new PingSender(self, times, heartbeats, reports, owners::claim, network::send, nowNanos);
         this.sweptNanos = nowNanos;
         this.watchedNanos = nowNanos;
-        this.startedNanos = nowNanos - START_AGAIN_NANOS;
+        
         this.sweepUntilNanos = nowNanos;
     }
 
@@ -110,8 +106,8 @@ public final class LimitNode {
             sweepUntilNanos = nowNanos + times.shareEnd() + 2 * SWEEP_NANOS;
         }
         members.all().stream().filter(member -> !current.all().contains(member)).forEach(leases.credits()::remove);
-        members = current;
-        leases.members(current.all());
+        if (!current.cores().equals(members.cores())) { search.restart(); }
+ members = current; leases.members(current.all());
         if (current.departing()) {
             leases.retire();
         }
@@ -203,7 +199,7 @@ public final class LimitNode {
         Claim claim = directory.onPings(member, received, nowNanos);
         boolean fenced = received.fenced() || claim == null;
         if (!directory.learned().isEmpty()) {
-            leases.askAgain(directory.learned());
+            directory.learned().stream().forEach(partition -> search.found(partition, nowNanos)); leases.askAgain(directory.learned());
         }
         if (received.retired()) {
             heartbeats.retire(member);
@@ -288,19 +284,13 @@ public final class LimitNode {
             leases.forgetIdle(nowNanos);
             copies.forgetIdle(nowNanos);
             owners.sweep(nowNanos);
-            sought.values().removeIf(last -> nowNanos - last >= SEEK_AGAIN_NANOS);
+            
         }
     }
 
     /** Whether to send a request through sharding. One is enough to find the owner, see {@link #receiveRouted}. */
     private boolean seeks(int partition, long nowNanos) {
-        Long last = sought.get(partition);
-        boolean due = last == null || nowNanos - last >= SEEK_AGAIN_NANOS;
-        if (due) {
-            sought.put(partition, nowNanos);
-        }
-        return due || !members.restless().isEmpty() || !members.joined().contains(self);
-    }
+        return !members.restless().isEmpty() || !members.joined().contains(self) || search.attempt(partition, true, nowNanos); }
 
     /** Repeats requests, returns leases, and starts successors of missing owners. */
     public void tick(long nowNanos) {
@@ -311,11 +301,8 @@ public final class LimitNode {
             watching = leases.watch(startsOrphans(), nowNanos);
         }
         // Without a majority no partition can get an owner, and sharding would only buffer the messages.
-        if (startsOrphans()
-                && nowNanos - startedNanos >= START_AGAIN_NANOS
-                && heartbeats.confirmedAge(nowNanos) < times.shareEnd()) {
-            startedNanos = nowNanos;
-            directory.orphans().forEach(network::start);
+        if (startsOrphans() && heartbeats.confirmedAge(nowNanos) < times.shareEnd()) {
+            directory.orphans().stream().filter(orphan -> search.attempt(orphan, false, nowNanos)).forEach(network::start);
         }
     }
 

@@ -22,8 +22,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class PingSender {
 
-    /** Partitions start and stop in large numbers, so their announcements are at least this far apart. */
-    private static final long ANNOUNCE_NANOS = 15_000_000;
+    /** Partitions start and stop in large numbers, so their announcements are at least this far apart. */ private static final long ANNOUNCE_NANOS = 15_000_000;
+
+    /** After so many announcements in a row, they wait for the usual pings. */
+    private static final int ANNOUNCE_BURST = 4;
 
     private final String self;
     private final LimitTimes times;
@@ -48,6 +50,9 @@ final class PingSender {
     private long fencedNanos;
     private long lastSentNanos;
     private long nextNanos;
+
+/** When the recent announcements would have ended at one for each ping interval. */
+private long spreadNanos;
 
     private static final class Peer {
         boolean used;
@@ -74,7 +79,7 @@ final class PingSender {
         this.owned = owned;
         this.network = network;
         this.lastSentNanos = nowNanos - ANNOUNCE_NANOS;
-        this.nextNanos = nowNanos;
+        this.nextNanos = nowNanos; this.spreadNanos = nowNanos;
     }
 
     void members(LimitMembers current, long nowNanos) {
@@ -168,11 +173,14 @@ final class PingSender {
      * @param often whether the core nodes get a ping in every round, also if they have no shares
      */
     void send(boolean needsMajority, boolean often, long nowNanos) {
-        boolean all = urgent && nowNanos - lastSentNanos >= ANNOUNCE_NANOS;
+        boolean all = urgent && nowNanos - lastSentNanos >= ANNOUNCE_NANOS && spreadNanos - nowNanos < ANNOUNCE_BURST * times.ping();
         if (!all && nowNanos - nextNanos < 0 && (active || !needsMajority)) {
             return;
         }
-        urgent &= !all;
+        if (all) {
+ urgent = false;
+ spreadNanos = LimitTimes.later(spreadNanos, nowNanos) + times.ping();
+}
         peers.values().forEach(peer -> peer.used &= nowNanos - peer.usedNanos < times.rest());
         boolean busy = needsMajority
                 || peers.entrySet().stream()
