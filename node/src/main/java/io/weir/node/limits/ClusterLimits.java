@@ -1,5 +1,6 @@
 package io.weir.node.limits;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import io.weir.config.model.Policy;
 import io.weir.node.cluster.Members;
 import io.weir.node.cluster.PartitionExtractor;
@@ -62,7 +63,8 @@ public final class ClusterLimits implements Limiters, LimitQuery {
     private final Map<String, LongAdder> shadowDenials = new ConcurrentHashMap<>();
     private final ActorRef<LimitEnvelope> region;
     private final AtomicBoolean called = new AtomicBoolean();
-    private final AtomicInteger owned = new AtomicInteger();
+    private final AtomicBoolean warmedUp = new AtomicBoolean();
+ private final AtomicInteger owned = new AtomicInteger();
     private final ActorRef<Object> agent;
 
     private ClusterLimits(ActorSystem<?> system, InstantSource clock) {
@@ -137,6 +139,10 @@ public final class ClusterLimits implements Limiters, LimitQuery {
 
     @Override
     public Limiter of(Policy.RateLimit policy) {
+        if (!warmedUp.getAndSet(true) && Members.of(system).isCore()) {
+            // The first placement of a partition loads many classes and can take a second. No request should wait for that.
+            var unused = bucket(LimitSpec.of(policy), Members.id(Members.of(system).self()).getBytes(UTF_8), false);
+        }
         // A cost from a response must reach the owner before the key's next request is decided.
         boolean credit = policy.cost().responseHeader().isEmpty();
         return new ClusterLimiter(nodeLeases, nodeLeases.table(LimitSpec.of(policy)), credit, waiting, this::wakeAgent);

@@ -35,6 +35,7 @@ final class LocalOwners {
 
     private int count;
     private int exceeded;
+ private Set<String> neighbours = Set.of();
 
     /** Whether all members understand the modes; those of release 0.2.0 do not. */
     private boolean hasModes;
@@ -96,13 +97,16 @@ final class LocalOwners {
 
     void members(LimitMembers members, long nowNanos) {
         hasModes = members.restless().isEmpty();
+ neighbours = members.neighbours();
+ forEach(owner -> owner.state.setNeighbours(neighbours));
         sweep(nowNanos);
     }
 
     void add(OwnerState state, long sinceNanos, long nowNanos) {
         release(state.partition(), Long.MAX_VALUE, nowNanos);
         Owner owner = new Owner(state, sinceNanos);
-        owners[state.partition()] = owner;
+        state.setNeighbours(neighbours);
+ owners[state.partition()] = owner;
         count++;
         update(owner, nowNanos);
         proceed(owner, nowNanos);

@@ -404,6 +404,11 @@ public final class OwnerState {
         return out;
     }
 
+    /** Sets the members in this node's zone. */
+    void setNeighbours(Set<String> neighbours) {
+        copies.avoid(neighbours);
+    }
+
     /** Handles a witness's reply. */
     public void onCopyReply(String member, CopyMessage reply, long nowNanos) {
         if (reply.incarnation() != incarnation) {

@@ -2,6 +2,7 @@ package io.weir.node.limits.decide;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.Set;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -41,6 +42,15 @@ final class WitnessCopiesTest {
         OwnerState next = OwnerState.recover(KEY.partition(), incarnation, "b", List.of(members), Fixture.TIMES, 0);
         exchange(next, 0);
         return (long) next.view(KEY, Fixture.ms(600)).tokens();
+    }
+
+    @Test
+    void witnessesAreInOtherZonesThanTheOwner() {
+        for (int partition = 0; partition < 20; partition++) {
+            OwnerState state = OwnerState.first(partition, 1, "a", List.of("a", "b", "c", "d", "e"), Fixture.TIMES, 0);
+            state.setNeighbours(Set.of("a", "b", "c"));
+            assertThat(state.copyMessages(0)).extracting(CopyMessage.Addressed::node).containsExactly("d", "e");
+        }
     }
 
     @Test
