@@ -1,6 +1,7 @@
 package io.weir.node.limits;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.weir.config.model.Policy;
 import io.weir.node.cluster.Members;
 import io.weir.node.cluster.PartitionExtractor;
@@ -64,7 +65,7 @@ public final class ClusterLimits implements Limiters, LimitQuery {
     private final ActorRef<LimitEnvelope> region;
     private final AtomicBoolean called = new AtomicBoolean();
     private final AtomicBoolean warmedUp = new AtomicBoolean();
- private final AtomicInteger owned = new AtomicInteger();
+    private final AtomicInteger owned = new AtomicInteger();
     private final ActorRef<Object> agent;
 
     private ClusterLimits(ActorSystem<?> system, InstantSource clock) {
@@ -140,8 +141,10 @@ public final class ClusterLimits implements Limiters, LimitQuery {
     @Override
     public Limiter of(Policy.RateLimit policy) {
         if (!warmedUp.getAndSet(true) && Members.of(system).isCore()) {
-            // The first placement of a partition loads many classes and can take a second. No request should wait for that.
-            var unused = bucket(LimitSpec.of(policy), Members.id(Members.of(system).self()).getBytes(UTF_8), false);
+            // The first placement of a partition loads many classes and can take a second. No request should wait for
+            // that.
+            var unused = bucket(
+                    LimitSpec.of(policy), Members.id(Members.of(system).self()).getBytes(UTF_8), false);
         }
         // A cost from a response must reach the owner before the key's next request is decided.
         boolean credit = policy.cost().responseHeader().isEmpty();

@@ -195,7 +195,7 @@ final class LimitAgent {
     private void setMembers() {
         Members view = Members.of(system);
         outbox.members(view);
- String zone = Members.zone(view.self());
+        String zone = Members.zone(view.self());
         // Only the side with the majority downs a member. Elsewhere, a firewall may be the cause.
         Set<String> serving = Members.ids(view.serving());
         Set<String> ended = view.ended().stream()
@@ -207,7 +207,9 @@ final class LimitAgent {
                         Members.ids(view.joined()),
                         serving,
                         Members.ids(view.edges()),
-                        Members.ids(view.joined().stream().filter(member -> !zone.isEmpty() && zone.equals(Members.zone(member))).toList()),
+                        Members.ids(view.joined().stream()
+                                .filter(member -> !zone.isEmpty() && zone.equals(Members.zone(member)))
+                                .toList()),
                         Members.ids(view.all().stream()
                                 .filter(member -> !member.hasRole(Members.QUIET_ROLE))
                                 .toList()),

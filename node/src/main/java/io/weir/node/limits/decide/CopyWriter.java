@@ -34,7 +34,7 @@ final class CopyWriter {
     private final Map<String, Witness> witnesses = new TreeMap<>();
     private final List<HeldGrant> held = new ArrayList<>();
     private Set<String> members = Set.of();
- private Set<String> neighbours = Set.of();
+    private Set<String> neighbours = Set.of();
     private long version;
     private long confirmed;
     /** A witness that has not confirmed this version needs a whole copy. */
@@ -101,7 +101,9 @@ final class CopyWriter {
         boolean removed = witnesses.keySet().retainAll(current);
         List<String> added = current.stream()
                 .filter(member -> eligible.test(member) && !witnesses.containsKey(member))
-                .sorted(Comparator.<String, Boolean>comparing(neighbours::contains).thenComparingLong(member -> Rendezvous.rank(Rendezvous.hash(member), Rendezvous.mix(partition))))
+                .sorted(Comparator.<String, Boolean>comparing(neighbours::contains)
+                        .thenComparingLong(
+                                member -> Rendezvous.rank(Rendezvous.hash(member), Rendezvous.mix(partition))))
                 .limit(WITNESSES - witnesses.size())
                 .toList();
         added.forEach(member -> witnesses.put(member, new Witness()));

@@ -1,7 +1,7 @@
 package io.weir.node.limits.decide;
 
-import java.util.stream.Collectors;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * The members as one node sees them.
@@ -19,7 +19,9 @@ public record LimitMembers(
         Set<String> all,
         Set<String> joined,
         Set<String> serving,
-        Set<String> edges, Set<String> neighbours, Set<String> restless,
+        Set<String> edges,
+        Set<String> neighbours,
+        Set<String> restless,
         Set<String> ended,
         boolean departing) {
 

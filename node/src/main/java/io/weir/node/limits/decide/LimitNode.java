@@ -30,7 +30,6 @@ public final class LimitNode {
     public static final long BUSY_NANOS = 20_000_000;
 
     private static final long SWEEP_NANOS = 1_000_000_000;
-    
 
     /** Where messages go. None of the methods may call the node back. */
     public interface Network {
@@ -63,7 +62,7 @@ public final class LimitNode {
 
     private long sweptNanos;
     private long watchedNanos;
-    
+
     /** Owners are swept until the shares of departed members have ended. */
     private long sweepUntilNanos;
     /** Whether this node has shares, and so must notice when pings end. */
@@ -82,7 +81,7 @@ public final class LimitNode {
         this.pings = new PingSender(self, times, heartbeats, reports, owners::claim, network::send, nowNanos);
         this.sweptNanos = nowNanos;
         this.watchedNanos = nowNanos;
-        
+
         this.sweepUntilNanos = nowNanos;
     }
 
@@ -106,8 +105,11 @@ public final class LimitNode {
             sweepUntilNanos = nowNanos + times.shareEnd() + 2 * SWEEP_NANOS;
         }
         members.all().stream().filter(member -> !current.all().contains(member)).forEach(leases.credits()::remove);
-        if (!current.cores().equals(members.cores())) { search.restart(); }
- members = current; leases.members(current.all());
+        if (!current.cores().equals(members.cores())) {
+            search.restart();
+        }
+        members = current;
+        leases.members(current.all());
         if (current.departing()) {
             leases.retire();
         }
@@ -199,7 +201,8 @@ public final class LimitNode {
         Claim claim = directory.onPings(member, received, nowNanos);
         boolean fenced = received.fenced() || claim == null;
         if (!directory.learned().isEmpty()) {
-            directory.learned().stream().forEach(partition -> search.found(partition, nowNanos)); leases.askAgain(directory.learned());
+            directory.learned().stream().forEach(partition -> search.found(partition, nowNanos));
+            leases.askAgain(directory.learned());
         }
         if (received.retired()) {
             heartbeats.retire(member);
@@ -284,13 +287,15 @@ public final class LimitNode {
             leases.forgetIdle(nowNanos);
             copies.forgetIdle(nowNanos);
             owners.sweep(nowNanos);
-            
         }
     }
 
     /** Whether to send a request through sharding. One is enough to find the owner, see {@link #receiveRouted}. */
     private boolean seeks(int partition, long nowNanos) {
-        return !members.restless().isEmpty() || !members.joined().contains(self) || search.attempt(partition, true, nowNanos); }
+        return !members.restless().isEmpty()
+                || !members.joined().contains(self)
+                || search.attempt(partition, true, nowNanos);
+    }
 
     /** Repeats requests, returns leases, and starts successors of missing owners. */
     public void tick(long nowNanos) {
@@ -302,7 +307,9 @@ public final class LimitNode {
         }
         // Without a majority no partition can get an owner, and sharding would only buffer the messages.
         if (startsOrphans() && heartbeats.confirmedAge(nowNanos) < times.shareEnd()) {
-            directory.orphans().stream().filter(orphan -> search.attempt(orphan, false, nowNanos)).forEach(network::start);
+            directory.orphans().stream()
+                    .filter(orphan -> search.attempt(orphan, false, nowNanos))
+                    .forEach(network::start);
         }
     }
 

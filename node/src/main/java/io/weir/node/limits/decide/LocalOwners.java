@@ -35,7 +35,7 @@ final class LocalOwners {
 
     private int count;
     private int exceeded;
- private Set<String> neighbours = Set.of();
+    private Set<String> neighbours = Set.of();
 
     /** Whether all members understand the modes; those of release 0.2.0 do not. */
     private boolean hasModes;
@@ -97,8 +97,8 @@ final class LocalOwners {
 
     void members(LimitMembers members, long nowNanos) {
         hasModes = members.restless().isEmpty();
- neighbours = members.neighbours();
- forEach(owner -> owner.state.setNeighbours(neighbours));
+        neighbours = members.neighbours();
+        forEach(owner -> owner.state.setNeighbours(neighbours));
         sweep(nowNanos);
     }
 
@@ -106,7 +106,7 @@ final class LocalOwners {
         release(state.partition(), Long.MAX_VALUE, nowNanos);
         Owner owner = new Owner(state, sinceNanos);
         state.setNeighbours(neighbours);
- owners[state.partition()] = owner;
+        owners[state.partition()] = owner;
         count++;
         update(owner, nowNanos);
         proceed(owner, nowNanos);

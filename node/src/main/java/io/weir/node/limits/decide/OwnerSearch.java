@@ -1,9 +1,9 @@
 package io.weir.node.limits.decide;
 
-import java.util.Set;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * Paces the messages that go through sharding to partitions without a known owner. Sharding places one shard at a time, and
@@ -22,7 +22,7 @@ final class OwnerSearch {
     private final Map<Integer, Attempt> attempts = new HashMap<>();
 
     /** The searches under way. */
- private final Set<Integer> window = new HashSet<>();
+    private final Set<Integer> window = new HashSet<>();
 
     private long progressNanos;
 

@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class PingSender {
 
-    /** Partitions start and stop in large numbers, so their announcements are at least this far apart. */ private static final long ANNOUNCE_NANOS = 15_000_000;
+    /** Partitions start and stop in large numbers, so their announcements are at least this far apart. */
+    private static final long ANNOUNCE_NANOS = 15_000_000;
 
     /** After so many announcements in a row, they wait for the usual pings. */
     private static final int ANNOUNCE_BURST = 4;
@@ -51,8 +52,8 @@ final class PingSender {
     private long lastSentNanos;
     private long nextNanos;
 
-/** When the recent announcements would have ended at one for each ping interval. */
-private long spreadNanos;
+    /** When the recent announcements would have ended at one for each ping interval. */
+    private long spreadNanos;
 
     private static final class Peer {
         boolean used;
@@ -79,7 +80,8 @@ private long spreadNanos;
         this.owned = owned;
         this.network = network;
         this.lastSentNanos = nowNanos - ANNOUNCE_NANOS;
-        this.nextNanos = nowNanos; this.spreadNanos = nowNanos;
+        this.nextNanos = nowNanos;
+        this.spreadNanos = nowNanos;
     }
 
     void members(LimitMembers current, long nowNanos) {
@@ -173,14 +175,16 @@ private long spreadNanos;
      * @param often whether the core nodes get a ping in every round, also if they have no shares
      */
     void send(boolean needsMajority, boolean often, long nowNanos) {
-        boolean all = urgent && nowNanos - lastSentNanos >= ANNOUNCE_NANOS && spreadNanos - nowNanos < ANNOUNCE_BURST * times.ping();
+        boolean all = urgent
+                && nowNanos - lastSentNanos >= ANNOUNCE_NANOS
+                && spreadNanos - nowNanos < ANNOUNCE_BURST * times.ping();
         if (!all && nowNanos - nextNanos < 0 && (active || !needsMajority)) {
             return;
         }
         if (all) {
- urgent = false;
- spreadNanos = LimitTimes.later(spreadNanos, nowNanos) + times.ping();
-}
+            urgent = false;
+            spreadNanos = LimitTimes.later(spreadNanos, nowNanos) + times.ping();
+        }
         peers.values().forEach(peer -> peer.used &= nowNanos - peer.usedNanos < times.rest());
         boolean busy = needsMajority
                 || peers.entrySet().stream()

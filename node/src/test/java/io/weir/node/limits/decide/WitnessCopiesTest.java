@@ -2,11 +2,11 @@ package io.weir.node.limits.decide;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.Set;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -49,7 +49,9 @@ final class WitnessCopiesTest {
         for (int partition = 0; partition < 20; partition++) {
             OwnerState state = OwnerState.first(partition, 1, "a", List.of("a", "b", "c", "d", "e"), Fixture.TIMES, 0);
             state.setNeighbours(Set.of("a", "b", "c"));
-            assertThat(state.copyMessages(0)).extracting(CopyMessage.Addressed::node).containsExactly("d", "e");
+            assertThat(state.copyMessages(0))
+                    .extracting(CopyMessage.Addressed::node)
+                    .containsExactly("d", "e");
         }
     }
 
