@@ -1,7 +1,5 @@
 package io.weir.node.limits;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.weir.config.model.Policy;
 import io.weir.node.cluster.Members;
 import io.weir.node.cluster.PartitionExtractor;
@@ -143,8 +141,7 @@ public final class ClusterLimits implements Limiters, LimitQuery {
         if (!warmedUp.getAndSet(true) && Members.of(system).isCore()) {
             // The first placement of a partition loads many classes and can take a second. No request should wait for
             // that.
-            var unused = bucket(
-                    LimitSpec.of(policy), Members.id(Members.of(system).self()).getBytes(UTF_8), false);
+            var unused = bucket(LimitSpec.of(policy), new byte[0], false);
         }
         // A cost from a response must reach the owner before the key's next request is decided.
         boolean credit = policy.cost().responseHeader().isEmpty();

@@ -58,7 +58,8 @@ class ClusterLimitsTest {
                 assertThat(take(node.of(POLICY), bytes("k"))).isEqualTo(Admission.ADMITTED);
             }
             assertThat(nodes.stream().mapToLong(ClusterLimits::partitionsOwned).sum())
-                    .isOne();
+                    .as("the key's, and the one that is placed at the start")
+                    .isBetween(1L, 2L);
         }
     }
 
