@@ -19,6 +19,7 @@ final class ClusterBench {
     /** Enough that a node which fails owns one of them in 99 of 100 runs. */
     private static final int EXCEEDED_KEYS = 12;
 
+    private static final int GROW_SECONDS = 8;
     private static final int QUIET_SECONDS = 60;
     private static final int IDLE_SECONDS = 15;
     private static final long SECOND = 1_000_000_000L;
@@ -89,7 +90,7 @@ final class ClusterBench {
 
     private void twentyFive(Lab lab) throws IOException, InterruptedException {
         try (Fleet fleet = new Fleet(lab)) {
-            atMost("start25", "25 nodes started at once: ready after", 120, fleet.add(25, 240).seconds(), "s");
+            atMost("start25", "25 nodes started at once: ready after", 120, fleet.add(25, 150).seconds(), "s");
             step(() -> idleEdges(lab, fleet), "idle25");
         }
     }
@@ -340,11 +341,22 @@ final class ClusterBench {
     private void grow(Fleet fleet) throws IOException, InterruptedException {
         PacedLoad load = trickle(new PacedLoad(), fleet);
         List<Double> seconds = new ArrayList<>();
-        while (fleet.nodes.size() < (options.quick() ? 6 : 25)) {
-            seconds.add(fleet.add(1, 90).seconds());
+        int wanted = options.quick() ? 6 : 25;
+        // After this time the target is missed, whatever the other nodes would take.
+        long end = System.nanoTime() + (wanted - fleet.nodes.size()) * GROW_SECONDS * SECOND;
+        while (fleet.nodes.size() < wanted && System.nanoTime() - end < 0) {
+            long begun = System.nanoTime();
+            try {
+                seconds.add(fleet.add(1, 30).seconds());
+            } catch (IOException notReady) {
+                System.err.println("weir bench: " + notReady.getMessage());
+                seconds.add((System.nanoTime() - begun) / 1e9);
+                break;
+            }
         }
+        atLeast("grow", "nodes that became ready, of " + wanted, 100, 100.0 * fleet.serving.size() / wanted);
         String what = "one node after the other up to " + fleet.nodes.size();
-        atMost("grow", what + ": slowest", 8, seconds.stream().max(Double::compare).orElseThrow(), "s");
+        atMost("grow", what + ": slowest", GROW_SECONDS, seconds.stream().max(Double::compare).orElseThrow(), "s");
         note("grow", what + ": median", Lab.median(seconds), "s");
         failures("grow", "that time", load.stop());
     }
