@@ -96,6 +96,21 @@ class LauncherTest {
     }
 
     @Test
+    void theArchiveIsAnAotCacheFromJava25On() throws Exception {
+        script("weir-test/jvm/node.args", "");
+        script("jdk/release", "JAVA_VERSION=\"25.0.1\"");
+        script("jdk/bin/java", "case $1 in -XX:AOTCacheOutput=*) echo x >${1#*=};; *) echo \"$@\";; esac");
+
+        assertThat(run(distribution(), Map.of("JAVA_HOME", folder.resolve("jdk").toString()), "node")
+                        .output())
+                .contains("-XX:SharedArchiveFile=");
+        // The JVM refuses to make the cache with this flag.
+        for (String role : new String[] {"node", "cli"}) {
+            assertThat(Path.of("src/main/dist/jvm/" + role + ".args")).content().doesNotContain("-Xshare");
+        }
+    }
+
+    @Test
     void printsTheVersionWithoutJava() throws Exception {
         script("weir-test/lib/weir-node-1.2.3.jar", "");
         script("jdk/bin/java", "echo called; exit 1");
