@@ -27,4 +27,13 @@ class LeaseSimulationTest {
             assertThat(tally.count(fault)).as("%s", fault).isPositive();
         }
     }
+
+    @Test
+    void norWhenFaultsLastAndOverlap() {
+        Tally tally = new Tally();
+        for (long seed = 0; seed < Scale.of(15, 3_000); seed++) {
+            new World(Setting.drawLong(seed), Slip.NONE, tally, false).run();
+        }
+        assertThat(tally.byShare.sum()).isPositive();
+    }
 }

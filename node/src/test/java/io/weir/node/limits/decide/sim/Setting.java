@@ -54,6 +54,32 @@ record Setting(
                 seed, 3 + random.nextInt(3), keys(limit, keys), duration, wire(random), Traffic.Demand.DRAWN, faults);
     }
 
+    /** Several faults in a row, some of which outlast the rules of an exceeded partition. */
+    static Setting drawLong(long seed) {
+        SplittableRandom random = new SplittableRandom(seed);
+        List<Fault> kinds = List.of(
+                Fault.LINKS,
+                Fault.LINKS,
+                Fault.OWNER_PAUSE,
+                Fault.OWNER_CUT_OFF,
+                Fault.PARTITION,
+                Fault.HANDOVER,
+                Fault.JOIN);
+        List<Planned> faults = new ArrayList<>();
+        for (long at = SECOND; at < 16 * SECOND; at += random.nextLong(4 * SECOND)) {
+            Fault fault = kinds.get(random.nextInt(kinds.size()));
+            faults.add(new Planned(fault, at, random.nextLong(300 * MS, (fault == Fault.LINKS ? 18 : 3) * SECOND)));
+        }
+        return new Setting(
+                seed,
+                3 + random.nextInt(3),
+                keys(limit(random), 2),
+                25 * SECOND,
+                wire(random),
+                Traffic.Demand.DRAWN,
+                faults);
+    }
+
     private static List<Planned> faults(SplittableRandom random) {
         List<Planned> faults = new ArrayList<>();
         int count = random.nextInt(4);
