@@ -156,8 +156,7 @@ public final class LimitNode {
 
     public void receive(String member, MemberMessage message, long nowNanos) {
         if (message instanceof Ask ask) {
-            if (owners.ask(ask, nowNanos)) {
-                pings.usedBy(member, nowNanos);
+            if (owners.ask(ask, nowNanos)) { pings.usedBy(member, Math.max(1, ask.wanted()), nowNanos);
             }
         } else if (message instanceof Grant grant) {
             LimitCell cell = leases.granted(grant, nowNanos);
@@ -258,7 +257,7 @@ public final class LimitNode {
         pongs.refused().forEach(partition -> owners.refused(partition, pongs.pingSent(), nowNanos));
         pings.onPongs(member, pongs, nowNanos);
         if (!pongs.spent().keys().isEmpty()) {
-            pings.usedBy(member, nowNanos);
+            pings.usedBy(member, pongs.spent().keys().size(), nowNanos);
         }
         reports.onPongs(member, pongs, key -> owners.spent(key, nowNanos));
         pongs.reports().forEach(report -> owners.onReport(report, nowNanos));

@@ -376,6 +376,9 @@ public final class NodeLeases {
 
     /** Returns the remainder when a fifth of the lifetime is left, so that it arrives before expiry. */
     private boolean keeps(Installed one, long nowNanos) {
+        if (one.lease().left() == 0 && one.cell().demand.returnedLease == one.lease().id) {
+            return false;
+        }
         if (nowNanos - (one.lease().expiresNanos - times.lease() / 5) < 0) {
             return one.cell().lease == one.lease();
         }

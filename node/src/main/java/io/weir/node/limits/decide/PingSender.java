@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>A member that has used this node's keys within {@link LimitTimes#rest} has shares of them, and is pinged all the time.
+ *       An edge node must have used them often: for a few requests, pings would cost more than the requests.
  *   <li>Any other member is pinged until it has confirmed this node's partitions, and that it has no shares of them.
  *   <li>While there are such pings, or while this node needs a majority, the core nodes are pinged too.
  * </ul>
@@ -27,6 +28,9 @@ final class PingSender {
 
     /** After so many announcements in a row, they wait for the usual pings. */
     private static final int ANNOUNCE_BURST = 4;
+
+    /** An edge node has shares from this many requests a second on, as many as it then gets pings. */
+    private static final double MIN_EDGE_RATE = 10;
 
     private final String self;
     private final LimitTimes times;
@@ -52,14 +56,20 @@ final class PingSender {
     private long lastSentNanos;
     private long nextNanos;
 
+/** Until then, this node keeps in contact with a majority, because members use its keys. */
+private long usedUntilNanos;
+
     /** When the recent announcements would have ended at one for each ping interval. */
     private long spreadNanos;
 
     private static final class Peer {
         boolean used;
         long usedNanos;
-        boolean pinged;
-        long pingedNanos;
+        /** Its requests, decaying by the second, as of {@link #askedNanos}. */
+        double rate;
+
+        long askedNanos;
+        boolean pinged; long pingedNanos;
         long confirmedVersion;
         /** It is looking for one of this node's partitions. */
         boolean seeking;
@@ -80,7 +90,7 @@ final class PingSender {
         this.owned = owned;
         this.network = network;
         this.lastSentNanos = nowNanos - ANNOUNCE_NANOS;
-        this.nextNanos = nowNanos;
+        this.nextNanos = nowNanos; this.usedUntilNanos = nowNanos;
         this.spreadNanos = nowNanos;
     }
 
@@ -135,10 +145,19 @@ final class PingSender {
         return nowNanos - lastSentNanos > 0 ? nowNanos : lastSentNanos + 1;
     }
 
-    /** The member has sent a request for a key of this node. */
-    void usedBy(String member, long nowNanos) {
+    /** The member has wanted or spent so many tokens of this node's keys. */
+    void usedBy(String member, long tokens, long nowNanos) {
         Peer peer = peers.get(member);
-        if (peer != null) {
+        if (peer == null) {
+            return;
+        }
+        usedUntilNanos = nowNanos + times.rest();
+        if (!active) {
+            nextNanos = nowNanos;
+        }
+        peer.rate = peer.rate * Math.exp(-Math.abs(nowNanos - peer.askedNanos) / 1e9) + (double) tokens;
+        peer.askedNanos = nowNanos;
+        if (peer.rate >= MIN_EDGE_RATE || !members.edges().contains(member)) {
             if (!peer.used) {
                 peer.used = true;
                 peer.pinged = false;
@@ -150,8 +169,7 @@ final class PingSender {
 
     /** The member does not know that one of its partitions is here. */
     void soughtBy(String member, long nowNanos) {
-        usedBy(member, nowNanos);
-        Peer peer = peers.get(member);
+        usedBy(member, 0, nowNanos); Peer peer = peers.get(member);
         if (peer != null) {
             peer.seeking = true;
             peer.confirmedVersion = 0;
@@ -186,9 +204,8 @@ final class PingSender {
             spreadNanos = LimitTimes.later(spreadNanos, nowNanos) + times.ping();
         }
         peers.values().forEach(peer -> peer.used &= nowNanos - peer.usedNanos < times.rest());
-        boolean busy = needsMajority
-                || peers.entrySet().stream()
-                        .anyMatch(peer -> peer.getValue().used || isOwed(peer.getKey(), peer.getValue(), nowNanos));
+        boolean busy = needsMajority || nowNanos - usedUntilNanos < 0 || peers.entrySet().stream()
+                        .anyMatch(peer -> isOwed(peer.getKey(), peer.getValue(), nowNanos));
         if (!(active && fenced)) {
             fencedNanos = nowNanos;
         }

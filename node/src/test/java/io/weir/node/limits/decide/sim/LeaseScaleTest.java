@@ -88,6 +88,25 @@ final class LeaseScaleTest {
     }
 
     @Test
+    void anEdgeNodeWithFewRequestsIsNotPinged() {
+        long alone = stepsForEdgesAtOneRequestASecond(1);
+        // A request, its grant and the lease's return, and a few timer runs. Pings would add 30 steps a second.
+        assertThat(stepsForEdgesAtOneRequestASecond(21) - alone).isLessThan(20 * 10 * 7);
+    }
+
+    private static long stepsForEdgesAtOneRequestASecond(int edges) {
+        Run run = new Run(1, edges);
+        run.pass(20 * SECOND);
+        long steps = 0;
+        for (int i = 0; i < 10; i++) {
+            run.requestOnAll();
+            steps += run.pass(SECOND);
+        }
+        assertThat(run.admitted).isEqualTo(10 * (3 + edges));
+        return steps;
+    }
+
+    @Test
     void edgeNodesWithoutRequestsAddNothingToTheCostOfOthers() {
         // From 78 edge nodes on, the bucket is too small for credit, which would save messages.
         assertThat(stepsForOneBusyEdge(197)).isLessThan(stepsForOneBusyEdge(78) * 11 / 10);
