@@ -117,6 +117,7 @@ public final class LimitCell {
     private long withoutLease(long nowNanos) {
         LastPing heard = owner.heard;
         if (isOwnerMissing(heard, nowNanos)) {
+            owner.missedBy++;
             return whileLost(heard, nowNanos);
         }
         if (nowNanos - denyUntilNanos < 0) {

@@ -13,6 +13,7 @@ import io.weir.node.limits.decide.MemberMessage.Pongs;
 import io.weir.node.limits.decide.MemberMessage.Spent;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -156,7 +157,8 @@ public final class LimitNode {
 
     public void receive(String member, MemberMessage message, long nowNanos) {
         if (message instanceof Ask ask) {
-            if (owners.ask(ask, nowNanos)) { pings.usedBy(member, Math.max(1, ask.wanted()), nowNanos);
+            if (owners.ask(ask, nowNanos)) {
+                pings.usedBy(member, Math.max(1, ask.wanted()), nowNanos);
             }
         } else if (message instanceof Grant grant) {
             LimitCell cell = leases.granted(grant, nowNanos);
@@ -305,11 +307,20 @@ public final class LimitNode {
             watching = leases.watch(startsOrphans(), nowNanos);
         }
         // Without a majority no partition can get an owner, and sharding would only buffer the messages.
-        if (startsOrphans() && heartbeats.confirmedAge(nowNanos) < times.shareEnd()) {
-            directory.orphans().stream()
-                    .filter(orphan -> search.attempt(orphan, false, nowNanos))
-                    .forEach(network::start);
+        if (directory.hasOrphans() && !members.departing() && heartbeats.confirmedAge(nowNanos) < times.shareEnd()) {
+            startOrphans(nowNanos);
         }
+    }
+
+    /** Those with the most requests first. */
+    private void startOrphans(long nowNanos) {
+        record Orphan(int partition, int requests) {}
+        directory.orphans().stream()
+                .map(partition -> new Orphan(partition, leases.owner(partition).missedBy))
+                .filter(orphan -> orphan.requests() > 0 || startsOrphans())
+                .sorted(Comparator.comparingInt(Orphan::requests).reversed())
+                .filter(orphan -> search.attempt(orphan.partition(), false, nowNanos))
+                .forEach(orphan -> network.start(orphan.partition()));
     }
 
     /** A partition gets its next owner even without requests, since buckets refill only from then on. */

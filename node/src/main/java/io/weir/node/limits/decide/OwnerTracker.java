@@ -141,6 +141,9 @@ final class OwnerTracker {
         /** This node has no share before then, because others size theirs without it. */
         volatile @Nullable Long withheldUntil;
 
+        /** Requests since the owner went missing. Loops count without synchronization, since only the order of partitions matters. */
+        int missedBy;
+
         /** Of the newest owner that has pinged. Control side only. */
         long incarnation;
 
@@ -226,6 +229,7 @@ final class OwnerTracker {
                     droppedNanos = nowNanos;
                 }
             }
+            missedBy = 0;
             heard = next;
         }
 

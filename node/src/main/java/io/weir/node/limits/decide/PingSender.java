@@ -56,8 +56,8 @@ final class PingSender {
     private long lastSentNanos;
     private long nextNanos;
 
-/** Until then, this node keeps in contact with a majority, because members use its keys. */
-private long usedUntilNanos;
+    /** Until then, this node keeps in contact with a majority, because members use its keys. */
+    private long usedUntilNanos;
 
     /** When the recent announcements would have ended at one for each ping interval. */
     private long spreadNanos;
@@ -69,7 +69,8 @@ private long usedUntilNanos;
         double rate;
 
         long askedNanos;
-        boolean pinged; long pingedNanos;
+        boolean pinged;
+        long pingedNanos;
         long confirmedVersion;
         /** It is looking for one of this node's partitions. */
         boolean seeking;
@@ -90,7 +91,8 @@ private long usedUntilNanos;
         this.owned = owned;
         this.network = network;
         this.lastSentNanos = nowNanos - ANNOUNCE_NANOS;
-        this.nextNanos = nowNanos; this.usedUntilNanos = nowNanos;
+        this.nextNanos = nowNanos;
+        this.usedUntilNanos = nowNanos;
         this.spreadNanos = nowNanos;
     }
 
@@ -169,7 +171,8 @@ private long usedUntilNanos;
 
     /** The member does not know that one of its partitions is here. */
     void soughtBy(String member, long nowNanos) {
-        usedBy(member, 0, nowNanos); Peer peer = peers.get(member);
+        usedBy(member, 0, nowNanos);
+        Peer peer = peers.get(member);
         if (peer != null) {
             peer.seeking = true;
             peer.confirmedVersion = 0;
@@ -204,8 +207,9 @@ private long usedUntilNanos;
             spreadNanos = LimitTimes.later(spreadNanos, nowNanos) + times.ping();
         }
         peers.values().forEach(peer -> peer.used &= nowNanos - peer.usedNanos < times.rest());
-        boolean busy = needsMajority || nowNanos - usedUntilNanos < 0 || peers.entrySet().stream()
-                        .anyMatch(peer -> isOwed(peer.getKey(), peer.getValue(), nowNanos));
+        boolean busy = needsMajority
+                || nowNanos - usedUntilNanos < 0
+                || peers.entrySet().stream().anyMatch(peer -> isOwed(peer.getKey(), peer.getValue(), nowNanos));
         if (!(active && fenced)) {
             fencedNanos = nowNanos;
         }
