@@ -49,7 +49,7 @@ public final class ClusterSessions implements SessionService, SessionQuery {
     private static final Duration EXPIRE = Duration.ofSeconds(5);
     private static final int MAX_CACHED = 200_000;
     private static final Duration OWNER_BOUND = Duration.ofSeconds(1);
-    /** After this time without a reply of the owner, an edge node asks the core nodes for their copies. */
+    /** After this time without a reply of the owner, a node without a copy asks the core nodes for theirs. */
     private static final Duration LOOKUP_AFTER = Duration.ofMillis(200);
 
     private static final EntityTypeKey<SessionPartitionCommand> TYPE =
@@ -70,7 +70,7 @@ public final class ClusterSessions implements SessionService, SessionQuery {
     private final OnDemandTask expiring;
     private final ActorRef<PartitionEnvelope> region;
     private final SessionFile file;
-    private final boolean isCore;
+
     private volatile SessionNodes agents = SessionNodes.NONE;
 
     private ClusterSessions(
@@ -87,7 +87,7 @@ public final class ClusterSessions implements SessionService, SessionQuery {
         cache = new SessionCache(MAX_CACHED, Periodic.onDemand(system, "session-use", REPORT_USE, this::onUse)::wake);
         owned = new OwnedSessions(expiring::wake);
         calls.serve(LIST, request -> CompletableFuture.completedFuture(owned.list(request.upstream(), request.max())));
-        isCore = Members.of(system).isCore();
+
         Services.subscribe(system, SessionAgent.KEY, found -> agents = SessionNodes.of(found, Members.of(system)));
         this.region = Placement.sharded(
                 system,
@@ -169,7 +169,9 @@ public final class ClusterSessions implements SessionService, SessionQuery {
                         session.partition(), new SessionMessage.Assign(upstream, key, wanted, lost, idle, replyTo)),
                 OWNER_BOUND,
                 system.scheduler());
-        (isCore || lost != null ? reply : orCopy(reply, session)).whenComplete((assigned, failure) -> {
+        boolean unknown = lost == null && cache.use(session, System.nanoTime()) == null;
+        var proposal = new SessionMessage.Session(upstream, key, wanted, idle);
+        (unknown ? orCopy(reply, proposal) : reply).whenComplete((assigned, failure) -> {
             if (failure == null) {
                 cache.put(session, assigned.endpoint(), TimeUnit.MILLISECONDS.toNanos(idle), System.nanoTime());
             }
@@ -188,18 +190,41 @@ public final class ClusterSessions implements SessionService, SessionQuery {
         SessionService.super.learn(upstream, key, endpoint, loop, then);
     }
 
+    /** If neither the owner nor a copy is found, the core nodes keep the first proposal for the next owner. */
     private CompletionStage<SessionMessage.Assigned> orCopy(
-            CompletionStage<SessionMessage.Assigned> owner, SessionKey session) {
+            CompletionStage<SessionMessage.Assigned> owner, SessionMessage.Session session) {
         CompletableFuture<SessionMessage.Assigned> copy = new CompletableFuture<>();
-        Runnable lookUp = () -> agents.cores().forEach(core -> AskPattern.ask(
-                        core,
-                        (ActorRef<SessionMessage.Assigned> replyTo) ->
-                                new SessionDeskMessage.Lookup(session.upstream(), session.key(), replyTo),
-                        OWNER_BOUND,
-                        system.scheduler())
-                .thenAccept(copy::complete));
-        Cancellable timer = system.scheduler().scheduleOnce(LOOKUP_AFTER, lookUp, system.executionContext());
-        return owner.whenComplete((assigned, failure) -> timer.cancel()).applyToEither(copy, first -> first);
+        Cancellable timer = system.scheduler()
+                .scheduleOnce(LOOKUP_AFTER, () -> lookUp(session, false, copy), system.executionContext());
+        return owner.whenComplete((assigned, failure) -> timer.cancel())
+                .exceptionallyCompose(late -> {
+                    if (!copy.isDone()) {
+                        lookUp(session, true, copy);
+                    }
+                    return copy.orTimeout(OWNER_BOUND.toMillis(), TimeUnit.MILLISECONDS);
+                })
+                .applyToEither(copy, first -> first);
+    }
+
+    private void lookUp(
+            SessionMessage.Session session, boolean propose, CompletableFuture<SessionMessage.Assigned> found) {
+        List<Address> previous = previousRelease();
+        agents.cores().stream()
+                .filter(core -> !previous.contains(core.path().address()))
+                .forEach(core -> AskPattern.ask(
+                                core,
+                                (ActorRef<SessionMessage.Assigned> replyTo) -> new SessionDeskMessage.Lookup(
+                                        session.upstream(), session.key(), propose ? session : null, replyTo),
+                                OWNER_BOUND,
+                                system.scheduler())
+                        .thenAccept(found::complete));
+    }
+
+    private List<Address> previousRelease() {
+        return Members.of(system).cores().stream()
+                .filter(member -> !member.hasRole(Members.QUIET_ROLE))
+                .map(Member::address)
+                .toList();
     }
 
     /** Falls back to the local cache while the owner is unavailable. */
@@ -228,10 +253,7 @@ public final class ClusterSessions implements SessionService, SessionQuery {
 
     /** Nodes of release 0.2.0 reply only at their session agents. */
     private Stream<CompletionStage<SessionDeskMessage.Owned>> listOnPreviousRelease(ListRequest request) {
-        List<Address> previous = Members.of(system).cores().stream()
-                .filter(member -> !member.hasRole(Members.QUIET_ROLE))
-                .map(Member::address)
-                .toList();
+        List<Address> previous = previousRelease();
         return agents.cores().stream()
                 .filter(other -> previous.contains(other.path().address()))
                 .map(other -> AskPattern.ask(

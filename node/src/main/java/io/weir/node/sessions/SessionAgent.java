@@ -58,7 +58,13 @@ final class SessionAgent {
             cache.put(key, session.endpoint(), idleNanos, System.nanoTime());
             remember.owner().tell(new SessionMessage.Remembered(remember.number()));
         } else if (message instanceof SessionDeskMessage.Lookup lookup) {
-            String endpoint = cache.use(new SessionKey(lookup.upstream(), lookup.key()), System.nanoTime());
+            SessionKey key = new SessionKey(lookup.upstream(), lookup.key());
+            String endpoint = cache.use(key, System.nanoTime());
+            Session proposed = lookup.proposed();
+            if (endpoint == null && proposed != null) {
+                endpoint = proposed.endpoint();
+                cache.put(key, endpoint, TimeUnit.MILLISECONDS.toNanos(proposed.idleMillis()), System.nanoTime());
+            }
             if (endpoint != null) {
                 lookup.replyTo().tell(new SessionMessage.Assigned(endpoint));
             }

@@ -88,6 +88,9 @@ class ClusterSessionsTest {
                 assertThat(edge.cached("u", "k" + i)).isNull();
                 assertThat(assign(edge, "k" + i, "b:1", null)).isEqualTo("a:" + i);
             }
+            // New sessions keep their first endpoint as well.
+            List<String> first = assignAllOnce(edge, "c:1");
+            assertThat(assignAllOnce(core, "d:1")).isEqualTo(first).containsOnly("c:1");
         }
     }
 
@@ -202,6 +205,16 @@ class ClusterSessionsTest {
             reply.orTimeout(10, TimeUnit.SECONDS).join();
         }
         return reply.join();
+    }
+
+    private static List<String> assignAllOnce(ClusterSessions node, String proposed) {
+        List<CompletableFuture<String>> replies = new ArrayList<>();
+        for (int i = 0; i < SESSIONS; i++) {
+            CompletableFuture<String> reply = new CompletableFuture<>();
+            node.assign("u", "new" + i, proposed, null, Runnable::run, reply::complete);
+            replies.add(reply.orTimeout(10, TimeUnit.SECONDS));
+        }
+        return replies.stream().map(CompletableFuture::join).toList();
     }
 
     private static long count(ClusterSessions node) {

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import java.util.List;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.jspecify.annotations.Nullable;
 
 /** Messages to each node's session service. */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "is")
@@ -25,8 +26,16 @@ public sealed interface SessionDeskMessage extends ClusterMessage {
     record Remember(SessionMessage.Session session, long number, ActorRef<SessionMessage> owner)
             implements SessionDeskMessage {}
 
-    /** An edge node requests the copy of a core node, because the owner is late. No reply if there is none. */
-    record Lookup(String upstream, String key, ActorRef<SessionMessage.Assigned> replyTo)
+    /**
+     * Requests the copy of a core node, because the owner is late.
+     *
+     * @param proposed the node keeps this if it has no copy; without it, there is no reply then
+     */
+    record Lookup(
+            String upstream,
+            String key,
+            SessionMessage.@Nullable Session proposed,
+            ActorRef<SessionMessage.Assigned> replyTo)
             implements SessionDeskMessage {}
 
     /** Asks for at most {@code most} of the assignments that this node owns. Only with nodes of release 0.2.0. */
