@@ -135,7 +135,7 @@ class IssuedTokensTest {
                 .contains("oidc:alice")
                 .contains("weir.admin.oidc");
         assertThat(node.audit.events).last().extracting(AuditLog.Event::who).isEqualTo("oidc:alice");
-        node.tokens.create("deploy", AdminRole.ADMIN, Optional.of(Instant.EPOCH), "test");
+        node.tokens.create("deploy", AdminRole.ADMIN, Optional.of(Instant.EPOCH), "test", "");
         assertThat(get("/v1/cluster", "secret-of-deploy").statusCode()).isEqualTo(401);
         assertThat(node.audit.events).last().extracting(AuditLog.Event::who).isEqualTo("deploy");
     }
