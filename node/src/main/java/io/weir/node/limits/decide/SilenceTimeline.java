@@ -13,6 +13,12 @@ final class SilenceTimeline {
     /** Beyond this the oldest segments are dropped, and buckets that need them start empty after them. */
     private static final int MAX = 256;
 
+    /** Segments that ended longer ago are summarized for a successor. */
+    private static final long DETAILED_NANOS = 500_000_000;
+
+    /** Stands for all silent members in a summary. */
+    private static final String ALL = "all";
+
     /**
      * A member that may be using its share.
      *
@@ -46,8 +52,9 @@ final class SilenceTimeline {
         return timeline;
     }
 
+    /** The timeline for a successor, which only needs it for unused buckets. Distributed data keeps it, so it must be short. */
     List<HandoverState.Aged> aged(long nowNanos) {
-        return segments.stream()
+        return summarized(indexOf(nowNanos - DETAILED_NANOS)).stream()
                 .map(segment -> new HandoverState.Aged(
                         nowNanos - segment.fromNanos(),
                         segment.silent().stream()
@@ -57,6 +64,37 @@ final class SilenceTimeline {
                                         nowNanos - silent.gainsFromNanos()))
                                 .toList()))
                 .toList();
+    }
+
+    /**
+     * Replaces the segments before {@code kept} by at most three that leave an unused bucket no more tokens. It gains nothing for
+     * as long as members were silent, and then loses what shares of the whole rate gain in the longest silence.
+     */
+    private List<Segment> summarized(int kept) {
+        long silentNanos = 0;
+        long gainNanos = 0;
+        long endNanos = 0;
+        boolean any = false;
+        for (int i = 0; i < kept; i++) {
+            Segment segment = segments.get(i);
+            if (!segment.silent().isEmpty()) {
+                any = true;
+                endNanos = segments.get(i + 1).fromNanos();
+                silentNanos += endNanos - segment.fromNanos();
+                for (Silent one : segment.silent()) {
+                    gainNanos = Math.max(gainNanos, Math.min(LONG_AGO, endNanos - one.gainsFromNanos()));
+                }
+            }
+        }
+        if (!any) {
+            return segments;
+        }
+        List<Segment> summary = new ArrayList<>(List.of(
+                new Segment(begin() + silentNanos, List.of()),
+                new Segment(endNanos, List.of(new Silent(ALL, List.of(ALL), endNanos - gainNanos))),
+                new Segment(endNanos, List.of())));
+        summary.addAll(segments.subList(kept, segments.size()));
+        return summary;
     }
 
     /** The silent members change; never earlier than the last change. */
