@@ -158,15 +158,18 @@ final class FailoverTest {
                 assertThat(pooled.isAtItsEnd()).isTrue();
             }
             awaitHealthy(gateway, false, false);
+            // Closing the connections of the first can hit this one while it connects, which then goes to the second.
+            boolean toFirst;
             try (WireClient inPanic = gateway.client()) {
-                assertThat(inPanic.bytes(9)).isEqualTo("127.0.0.1");
-                primary.set("127.0.0.2");
+                toFirst = inPanic.bytes(9).equals("127.0.0.1");
+                primary.set(toFirst ? "127.0.0.2" : "127.0.0.1");
                 assertThat(inPanic.isAtItsEnd()).isTrue();
             }
+            awaitHealthy(gateway, !toFirst, toFirst);
             try (WireClient next = gateway.client()) {
-                assertThat(next.bytes(9)).isEqualTo("127.0.0.2");
+                assertThat(next.bytes(9)).isEqualTo(primary.get());
             }
-            Await.until(() -> "the former primary has no connections", () -> one.open() == 0);
+            Await.until(() -> "the other has no connections", () -> (toFirst ? one : two).open() == 0);
         }
     }
 }

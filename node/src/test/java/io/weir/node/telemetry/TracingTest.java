@@ -356,7 +356,7 @@ class TracingTest {
                         .getMethod("start", NodeSettings.class, String.class)
                         .invoke(null, settings(), "1")) {
             ((TrafficRecorder.Factory) telemetry).forLoop(0).exchangeEnded(new SampleExchange());
-            telemetry.getClass().getMethod("metricsText").invoke(telemetry);
+            telemetry.getClass().getMethod("metricsText", boolean.class).invoke(telemetry, false);
         }
         assertThat(loaded)
                 .anyMatch(name -> name.startsWith("kamon."))
