@@ -1,5 +1,6 @@
 package io.weir.protocol.cluster;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -9,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param incarnation of the stopped owner
  * @param slowSilences those that apply to slow buckets; null from owners that use {@code silences} for all
- * @param debtors the number of members whose credit counts as spent; 0 from owners that grant none
+ * @param debtors the number of members whose credit counts as spent; 0 is left out, so that replicas on release 0.2.0 have the same digest
  */
 public record LimitCarry(
         int partition,
@@ -18,7 +19,7 @@ public record LimitCarry(
         @Nullable List<Silence> slowSilences,
         List<LimitTerms> terms,
         List<Bucket> buckets,
-        int debtors)
+        @JsonInclude(JsonInclude.Include.NON_DEFAULT) int debtors)
         implements ClusterMessage {
     /** Members that have been unresponsive for {@code ageNanos}. */
     public record Silence(long ageNanos, List<Member> members) {}
