@@ -108,7 +108,12 @@ final class OwnerCredit {
     }
 
     private void deduct(OwnerBucket bucket) {
-        bucket.spend((long) lostMembers * size(bucket.key().limit(), lostMembers));
+        bucket.spend(lost(bucket.key().limit()));
+    }
+
+    /** The tokens that the last write-off took from each bucket, probably unspent. */
+    long lost(LimitSpec limit) {
+        return (long) lostMembers * size(limit, lostMembers);
     }
 
     /** Returns whether unused buckets are full, and forgets the last write-off then. */

@@ -343,7 +343,7 @@ public final class OwnerState {
             }
             decision = new OwnerBucket.Decision(decision.tokens(), 0);
         } else if (decision.pauseNanos() > 0
-                && bucket.tokens() >= 0
+                && bucket.tokens() + (double) credit.lost(limit) >= 0
                 && mayBeEmptyByCaution(ask, decision.pauseNanos(), nowNanos)) {
             decision = new OwnerBucket.Decision(decision.tokens(), -decision.pauseNanos());
         }

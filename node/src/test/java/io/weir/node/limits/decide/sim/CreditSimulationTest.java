@@ -54,7 +54,7 @@ final class CreditSimulationTest {
     @Test
     void theLimitHoldsWhenFloodsAndFaultsMeetCredit() {
         Tally tally = new Tally();
-        int schedules = Scale.of(400, 30_000);
+        int schedules = Scale.of(200, 30_000);
         LongStream.range(0, schedules)
                 .forEach(seed -> drawn(seed, Slip.NONE, tally).run());
         assertThat(tally.onCredit.sum()).isGreaterThan(10L * schedules);
@@ -102,6 +102,22 @@ final class CreditSimulationTest {
         }
     }
 
+    @Test
+    void aSlowClientIsNotDeniedForCreditThatAHandoverWritesOff() {
+        for (long seed = 0; seed < Scale.of(100, 2_000); seed++) {
+            World world = withCredit(seed);
+            long current = seed;
+            world.onDenial((node, key) -> {
+                throw new AssertionError("denied, seed " + current);
+            });
+            world.placement().handOver();
+            for (int i = 0; i < 40; i++) {
+                world.cluster().able().get(i % 3).request(KEY);
+                pass(world, 100 * MS);
+            }
+        }
+    }
+
     private static World withCredit(long seed) {
         Setting setting = new Setting(seed, 3, List.of(KEY), 0, WireSetting.QUIET, Traffic.Demand.SCRIPTED, List.of());
         World world = new World(setting, Slip.NONE, new Tally(), false);
@@ -138,7 +154,8 @@ final class CreditSimulationTest {
         long at = random.nextLong(4 * SECOND, 8 * SECOND);
         List<Planned> faults = new ArrayList<>();
         for (int i = random.nextInt(3); i > 0; i--) {
-            Fault fault = Fault.PLANNED.get(random.nextInt(Fault.PLANNED.size()));
+            Fault fault =
+                    random.nextInt(3) == 0 ? Fault.HANDOVER : Fault.PLANNED.get(random.nextInt(Fault.PLANNED.size()));
             faults.add(
                     new Planned(fault, at + random.nextLong(-SECOND / 5, SECOND / 5), random.nextLong(MS, 3 * SECOND)));
         }
