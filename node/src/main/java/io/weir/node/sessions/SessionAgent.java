@@ -52,18 +52,14 @@ final class SessionAgent {
         if (message instanceof SessionDeskMessage.Recall recall) {
             recalled(recall, cache, self);
         } else if (message instanceof SessionDeskMessage.Remember remember) {
-            Session session = remember.session();
-            SessionKey key = new SessionKey(session.upstream(), session.key());
-            long idleNanos = TimeUnit.MILLISECONDS.toNanos(session.idleMillis());
-            cache.put(key, session.endpoint(), idleNanos, System.nanoTime());
+            keep(remember.session(), cache);
             remember.owner().tell(new SessionMessage.Remembered(remember.number()));
         } else if (message instanceof SessionDeskMessage.Lookup lookup) {
-            SessionKey key = new SessionKey(lookup.upstream(), lookup.key());
-            String endpoint = cache.use(key, System.nanoTime());
+            String endpoint = cache.use(new SessionKey(lookup.upstream(), lookup.key()), System.nanoTime());
             Session proposed = lookup.proposed();
             if (endpoint == null && proposed != null) {
                 endpoint = proposed.endpoint();
-                cache.put(key, endpoint, TimeUnit.MILLISECONDS.toNanos(proposed.idleMillis()), System.nanoTime());
+                keep(proposed, cache);
             }
             if (endpoint != null) {
                 lookup.replyTo().tell(new SessionMessage.Assigned(endpoint));
@@ -74,6 +70,11 @@ final class SessionAgent {
             list.replyTo().tell(new SessionDeskMessage.Owned(all.count(), first));
         }
         return Behaviors.same();
+    }
+
+    private static void keep(Session session, SessionCache cache) {
+        SessionKey key = new SessionKey(session.upstream(), session.key());
+        cache.put(key, session.endpoint(), TimeUnit.MILLISECONDS.toNanos(session.idleMillis()), System.nanoTime());
     }
 
     private static void recalled(
