@@ -1,9 +1,9 @@
 package io.weir.node.app;
 
+import static io.weir.node.app.JsonText.json;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.weir.node.certificates.local.CertFolder;
 import io.weir.node.testkit.Answer;
 import io.weir.node.testkit.ClusterSlot;
@@ -36,7 +36,6 @@ class ProcessEdgeTest {
     private static final int OTHER_EDGE = 2;
     private static final int QUOTA = 5000;
     private static final String KEY = "a-key-that-somebody-lost";
-    private static final ObjectMapper JSON = new ObjectMapper();
     private static final String DOCUMENT =
             """
             weir: 1
@@ -325,14 +324,6 @@ class ProcessEdgeTest {
     private Answer get(int node, String path, String headers) {
         try (KeepAliveClient client = new KeepAliveClient(cluster.dataPort(node))) {
             return client.get(path, headers);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
-
-    private static JsonNode json(String text) {
-        try {
-            return JSON.readTree(text);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

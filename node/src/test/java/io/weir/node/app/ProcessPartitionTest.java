@@ -1,10 +1,10 @@
 package io.weir.node.app;
 
+import static io.weir.node.app.JsonText.json;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.weir.node.testkit.Admissions;
 import io.weir.node.testkit.Answer;
 import io.weir.node.testkit.ClusterSlot;
@@ -75,7 +75,6 @@ class ProcessPartitionTest {
         private static final List<String> SHARED = List.of("/share/busy", "/share/2", "/share/3");
         private static final String LOST_KEY = "a-key-that-somebody-lost";
         private static final String KEY = "a-key-of-somebody-else";
-        private static final ObjectMapper JSON = new ObjectMapper();
         private static final String DOCUMENT =
                 """
                 weir: 1
@@ -312,14 +311,6 @@ class ProcessPartitionTest {
         private Answer get(int node, String path, String headers) {
             try (KeepAliveClient client = new KeepAliveClient(address(node))) {
                 return client.get(path, headers);
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
-        }
-
-        private static JsonNode json(String text) {
-            try {
-                return JSON.readTree(text);
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }

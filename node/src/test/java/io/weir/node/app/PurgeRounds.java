@@ -1,13 +1,11 @@
 package io.weir.node.app;
 
+import static io.weir.node.app.JsonText.json;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.weir.node.app.PurgePromises.State;
 import io.weir.node.testkit.ProcessCluster;
 import io.weir.node.testkit.VersionedOrigin;
-import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URLEncoder;
 import java.net.http.HttpResponse;
@@ -32,7 +30,6 @@ final class PurgeRounds {
 
     private static final int NODES = 3;
     private static final int MAX_PEACE = 12;
-    private static final ObjectMapper JSON = new ObjectMapper();
 
     private final ProcessCluster cluster;
     private final VersionedOrigin origin;
@@ -176,13 +173,5 @@ final class PurgeRounds {
                 .path("missing")
                 .forEach(name -> nodes.add(Integer.parseInt(name.asText().substring("node-".length()))));
         return nodes;
-    }
-
-    private static JsonNode json(String text) {
-        try {
-            return JSON.readTree(text);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
     }
 }
