@@ -20,10 +20,15 @@ public record Route(
 
     /** The action of a route for requests that passed its policies. */
     public sealed interface Action {
-        /** To one of the upstreams, by weight. */
-        record Forward(List<Target> targets, Upstream.Overrides overrides) implements Action {
+        /**
+         * To one of the upstreams, by weight.
+         *
+         * @param splitBy requests with the same value of this key go to the same upstream
+         */
+        record Forward(List<Target> targets, Upstream.Overrides overrides, Optional<RequestKey> splitBy)
+                implements Action {
             public Forward(List<Target> targets) {
-                this(targets, Upstream.Overrides.NONE);
+                this(targets, Upstream.Overrides.NONE, Optional.empty());
             }
 
             public Forward {

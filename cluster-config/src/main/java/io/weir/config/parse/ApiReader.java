@@ -4,7 +4,6 @@ import io.weir.config.model.Api;
 import io.weir.config.model.Api.Adaptation;
 import io.weir.config.model.Route.Action;
 import io.weir.config.model.Route.Rewrite;
-import io.weir.config.model.Upstream;
 import io.weir.config.parse.ReadContext.NameRegistry;
 import io.weir.config.parse.RouteReader.ActionReader;
 import java.time.LocalDate;
@@ -104,10 +103,7 @@ final class ApiReader {
                     adapted.put(name, from.place("from"));
                     return AdaptationReader.read(from);
                 });
-        Upstream.Overrides overrides = UpstreamReader.overrides(fields);
-        Action.Forward to = adapt.isPresent()
-                ? NOWHERE
-                : new Action.Forward(ActionReader.forward(fields).targets(), overrides);
+        Action.Forward to = ForwardingReader.read(adapt.isPresent() ? NOWHERE : ActionReader.forward(fields), fields);
         if (adapt.isPresent()) {
             rejectOnAdapted(fields, "to");
             rejectOnAdapted(fields, "redirects");

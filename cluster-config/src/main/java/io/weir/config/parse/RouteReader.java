@@ -6,7 +6,6 @@ import io.weir.config.model.Route;
 import io.weir.config.model.Route.Action;
 import io.weir.config.model.Route.Match;
 import io.weir.config.model.Route.Rewrite;
-import io.weir.config.model.Upstream;
 import io.weir.config.parse.ConfigLocation.ConfigPath;
 import io.weir.config.parse.ReadContext.NameRegistry;
 import java.util.ArrayList;
@@ -43,7 +42,7 @@ final class RouteReader {
                         Optional.empty(),
                         priority));
         List<String> policies = policies(fields);
-        Action action = fields.reading().names().once(ActionReader.withOverrides(ActionReader.read(fields), fields));
+        Action action = fields.reading().names().once(ForwardingReader.read(ActionReader.read(fields), fields));
         if (action instanceof Action.Redirect redirect) {
             checkVariables(fields, redirect, match);
         }
@@ -278,11 +277,6 @@ final class RouteReader {
         private static final int MAX_BODY_LENGTH = 64 * 1024;
 
         private ActionReader() {}
-
-        static Action withOverrides(Action action, MappingReader fields) {
-            Upstream.Overrides overrides = UpstreamReader.overrides(fields);
-            return action instanceof Action.Forward forward ? new Action.Forward(forward.targets(), overrides) : action;
-        }
 
         /** Exactly one of the three. */
         static Action read(MappingReader fields) {

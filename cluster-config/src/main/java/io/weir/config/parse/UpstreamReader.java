@@ -172,7 +172,7 @@ final class UpstreamReader {
     }
 
     /** Excludes {@code route}, which would send all requests of a route to one endpoint. */
-    private static Optional<RequestKey> upstreamKey(MappingReader fields, String field) {
+    static Optional<RequestKey> upstreamKey(MappingReader fields, String field) {
         return fields.value(
                 field,
                 text -> ValueParsers.requestKey(text).filter(key -> key.kind() != RequestKey.Kind.ROUTE),
@@ -236,11 +236,7 @@ final class UpstreamReader {
                 timeouts.flatMap(fields -> timeout(fields, "total", Duration.ZERO)),
                 route.child("retry", "a mapping such as { attempts: 2 }").map(UpstreamReader::retry));
         timeouts.ifPresent(MappingReader::end);
-        for (String field : List.of("timeouts", "retry")) {
-            if (route.has(field) && !route.has("to")) {
-                route.mistake(field, "has no effect without an upstream", field + " only beside to");
-            }
-        }
+
         return overrides.equals(Upstream.Overrides.NONE) ? Upstream.Overrides.NONE : overrides;
     }
 

@@ -20,6 +20,7 @@ import io.weir.node.routing.decide.RouteTable;
 import io.weir.node.routing.decide.RouteTable.RouteSpec;
 import io.weir.node.routing.decide.SentPathGuards;
 import io.weir.node.routing.decide.VersionSelector;
+import io.weir.node.state.KeyReader;
 import io.weir.node.state.RoutePlan;
 import io.weir.node.state.RoutePlan.WeightedTargets;
 import io.weir.node.state.Routing;
@@ -33,6 +34,7 @@ import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.RouteMatch;
 import io.weir.policy.api.RouteRules;
+import io.weir.protocol.hash.Rendezvous;
 import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.Method;
 import io.weir.protocol.http.Problem;
@@ -429,7 +431,11 @@ final class RouteCompiler {
         }
         return new WeightedTargets(
                 chosen.toArray(UpstreamPlan[]::new),
-                cumulative.stream().mapToInt(Integer::intValue).toArray());
+                cumulative.stream().mapToInt(Integer::intValue).toArray(),
+                forward.splitBy().map(key -> KeyReader.of(key, new byte[0])).orElse(null),
+                chosen.stream()
+                        .mapToLong(upstream -> Rendezvous.hash(upstream.name()))
+                        .toArray());
     }
 
     /** The tables that find the number of a route, with their inputs. */

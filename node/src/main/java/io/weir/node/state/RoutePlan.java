@@ -7,6 +7,7 @@ import io.weir.config.model.Upstream;
 import io.weir.config.model.Upstream.UpstreamTimeouts;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
+import io.weir.protocol.hash.Rendezvous;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -83,9 +84,50 @@ public record RoutePlan(
         return max;
     }
 
-    /** Upstreams of a route with cumulative weights. Immutable. */
-    public record WeightedTargets(UpstreamPlan[] upstreams, int[] cumulative) {
-        public static final WeightedTargets NONE = new WeightedTargets(new UpstreamPlan[0], new int[0]);
+    /**
+     * Upstreams of a route with cumulative weights. Immutable.
+     *
+     * @param key that of {@code split-by}
+     * @param names a hash of each upstream's name
+     */
+    public record WeightedTargets(UpstreamPlan[] upstreams, int[] cumulative, @Nullable KeyReader key, long[] names) {
+        public static final WeightedTargets NONE =
+                new WeightedTargets(new UpstreamPlan[0], new int[0], null, new long[0]);
+
+        /** By the request's key, or at random if it has none. */
+        public UpstreamPlan pick(FilterContext exchange, int random) {
+            if (key == null) {
+                return pick(random);
+            }
+            byte[] array = key.array(exchange);
+            long range = key.range(exchange, array);
+            int start = KeyReader.start(range);
+            int end = KeyReader.end(range);
+            if (range == KeyReader.NONE || start == end) {
+                return pick(random);
+            }
+            byte[] decoded = key.decoded(array, start, end);
+            return pickByKey(
+                    decoded == null ? Rendezvous.hash(array, start, end) : Rendezvous.hash(decoded, 0, decoded.length));
+        }
+
+        /**
+         * Weighted rendezvous hashing: if one weight grows against the others, keys move only to its upstream. Ranges of a hash would
+         * also move keys between the others. All releases must compute the same result.
+         */
+        public UpstreamPlan pickByKey(long hash) {
+            int best = 0;
+            double bestScore = 0;
+            for (int i = 0; i < upstreams.length; i++) {
+                int weight = cumulative[i] - (i == 0 ? 0 : cumulative[i - 1]);
+                double score = Rendezvous.weighted(Rendezvous.rank(names[i], hash), weight);
+                if (score > bestScore) {
+                    best = i;
+                    bestScore = score;
+                }
+            }
+            return upstreams[best];
+        }
 
         /** @param random uniformly drawn from all ints */
         public UpstreamPlan pick(int random) {

@@ -72,7 +72,7 @@ public final class TestExchange implements StubContext, CoreContext {
 
     /** On a route with one upstream. */
     public static TestExchange to(UpstreamPlan upstream, String head) {
-        WeightedTargets targets = new WeightedTargets(new UpstreamPlan[] {upstream}, new int[] {1});
+        WeightedTargets targets = new WeightedTargets(new UpstreamPlan[] {upstream}, new int[] {1}, null, new long[1]);
         return new TestExchange(TestHead.of(head), route(targets));
     }
 

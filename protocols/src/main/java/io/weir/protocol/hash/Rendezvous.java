@@ -49,6 +49,11 @@ public final class Rendezvous {
         return mix(name ^ mix(key));
     }
 
+    /** A {@link #rank} as a score that wins in proportion to the weight (Schindelhauer and Schomaker, 2005). */
+    public static double weighted(long rank, int weight) {
+        return -weight / Math.log(((rank >>> 11) + 0.5) * 0x1.0p-53);
+    }
+
     /** FNV-1a, finished by {@link #mix}. */
     public static long hash(byte[] bytes, int start, int end) {
         return mix(fnv(bytes, start, end));

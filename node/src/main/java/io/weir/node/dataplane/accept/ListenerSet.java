@@ -16,7 +16,6 @@ import io.weir.node.dataplane.tls.ListenerTlsManager;
 import io.weir.node.state.RoutePlan;
 import io.weir.node.state.RoutePlan.WeightedTargets;
 import io.weir.node.state.SecretHeaders;
-import io.weir.node.state.UpstreamPlan;
 import io.weir.policy.api.Filter;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
@@ -177,7 +176,7 @@ public final class ListenerSet {
                     "",
                     new Filter[] {server},
                     new Action.Respond(404, "", ""),
-                    new WeightedTargets(new UpstreamPlan[0], new int[0]),
+                    WeightedTargets.NONE,
                     Optional.empty(),
                     FieldEdits.NONE,
                     FieldEdits.NONE,

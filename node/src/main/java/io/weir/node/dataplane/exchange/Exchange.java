@@ -998,7 +998,7 @@ public final class Exchange implements CoreContext, FilterContext.Background {
     @Override
     public UpstreamPlan upstream() {
         if (target == null) {
-            target = route().targets().pick((int) loop.random());
+            target = route().targets().pick(this, (int) loop.random());
         }
         return target;
     }
