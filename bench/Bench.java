@@ -2,7 +2,7 @@
  * {@code ./weir bench [plain|full|all|baseline|tls|auth|h2|websocket|cache] [--quick] [--rounds N] [--seconds N]}: Weir beside nginx and
  * HAProxy.
  *
- * <p>{@code ./weir bench cluster} is different: see {@link ClusterBench}.
+ * <p>{@code cluster} and {@code overload} are different: see {@link ClusterBench} and {@link OverloadBench}.
  *
  * <p>All run at the same time, in front of the same backend; rounds alternate between them, so that whatever else the
  * machine does meets all alike. What counts is CPU (user and system time of all of a proxy's processes, from /proc):
@@ -21,6 +21,7 @@ final class Bench {
             case "cache" -> new CacheBench(options).run();
             case "auth" -> new AuthBench(options).run();
             case "cluster" -> new ClusterBench(options).run();
+            case "overload" -> new OverloadBench(options).run();
             default -> new PlainBench(options).run();
         }
     }

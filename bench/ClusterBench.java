@@ -389,7 +389,7 @@ final class ClusterBench {
         report.row("row", row, "measured", what, "target", target, "result", result, "status", verdict);
     }
 
-    private static String amount(double value, String unit) {
+    static String amount(double value, String unit) {
         return String.format(Locale.ROOT, value < 10 ? "%.2f %s" : "%.1f %s", value, unit)
                 .replaceFirst("\\.?0+ ", " ")
                 .strip();

@@ -93,7 +93,7 @@ final class Fleet implements AutoCloseable {
     }
 
     /** Below the ports of outgoing connections, which could take the port of a node while it restarts. */
-    private static int freePorts(int count) {
+    static int freePorts(int count) {
         int first = ThreadLocalRandom.current().nextInt(10_000, 20_000);
         for (int port = first; port < first + count; port++) {
             try {
@@ -160,8 +160,7 @@ final class Fleet implements AutoCloseable {
 
         /** NaN if the node has no such metric. */
         double messagesSent() throws IOException {
-            String token = Files.readString(lab.work.resolve(name).resolve("admin-token"));
-            return get("/metrics", token.strip())
+            return get("/metrics", token())
                     .lines()
                     .filter(line -> line.startsWith("weir_cluster_messages_sent"))
                     .map(line -> Double.parseDouble(line.substring(line.lastIndexOf(' ') + 1)))
@@ -169,8 +168,24 @@ final class Fleet implements AutoCloseable {
                     .orElse(Double.NaN);
         }
 
-        /** The status and the body of a response of the admin API, or the error. */
+        /** Replaces the configuration of the cluster. */
+        void apply(Path configuration) throws IOException {
+            String response = call("/v1/config", token(), Files.readAllBytes(configuration));
+            if (!response.startsWith("200")) {
+                throw new IOException("the configuration is rejected: " + response);
+            }
+        }
+
+        private String token() throws IOException {
+            return Files.readString(lab.work.resolve(name).resolve("admin-token")).strip();
+        }
+
         private String get(String path, String token) {
+            return call(path, token, new byte[0]);
+        }
+
+        /** The status and the body of a response of the admin API, or the error. With content, the method is PUT. */
+        private String call(String path, String token, byte[] content) {
             try {
                 HttpURLConnection call = (HttpURLConnection) URI.create("http://127.0.0.1:" + (port() + ADMIN_PORTS) + path)
                         .toURL()
@@ -178,6 +193,12 @@ final class Fleet implements AutoCloseable {
                 call.setReadTimeout(10_000);
                 if (!token.isEmpty()) {
                     call.setRequestProperty("Authorization", "Bearer " + token);
+                }
+                if (content.length > 0) {
+                    call.setRequestMethod("PUT");
+                    call.setRequestProperty("Content-Type", "application/yaml");
+                    call.setDoOutput(true);
+                    call.getOutputStream().write(content);
                 }
                 int status = call.getResponseCode();
                 try (var body = status < 400 ? call.getInputStream() : call.getErrorStream()) {

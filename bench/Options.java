@@ -5,13 +5,23 @@ import java.util.List;
 /**
  * What was asked for.
  *
- * @param rows of {@link ClusterBench}; empty for all
+ * @param rows of {@link ClusterBench} or {@link OverloadBench}; empty for all
  */
-record Options(String kind, List<String> rows, int rounds, int seconds, boolean quick, String date, Path root, Path home) {
+record Options(
+        String kind,
+        List<String> rows,
+        int rounds,
+        int seconds,
+        boolean quick,
+        boolean onlyWeir,
+        String date,
+        Path root,
+        Path home) {
     private static final String USAGE =
             """
             usage: weir bench [plain|full|all|baseline|tls|auth|h2|websocket|cache] [--quick] [--rounds N] [--seconds N]
                    weir bench cluster [ROW...] [--quick]
+                   weir bench overload [ROW...] [--quick] [--only-weir]
               plain, full, all   plain HTTP, without and with gateway policies
               baseline           the same without Weir
               tls                HTTPS: keep-alive connections, handshakes, memory of idle connections
@@ -25,6 +35,11 @@ record Options(String kind, List<String> rows, int rounds, int seconds, boolean 
                 keys                     CPU with a limit on 20,000 clients
                 idle, idle25             CPU and messages a minute after the last request
                 update, grow             a rolling restart; adding nodes up to 25 (--quick: 6)
+              overload           3 nodes, 3 HAProxy and 3 nginx instances; the exit status is 1 if Weir misses a target
+                errors, fast-failure     one server fails a third of its requests; all of them, at once
+                slow                     one server is 20 times slower
+                double, places           twice the capacity; a service that takes 12 requests at a time
+                one-user                 one user calls a path that fails
               --dist DIR         measure this distribution, and build nothing""";
 
     /** The script that starts nodes. */
@@ -38,14 +53,18 @@ record Options(String kind, List<String> rows, int rounds, int seconds, boolean 
         int rounds = 0;
         int seconds = 0;
         boolean quick = false;
+        boolean onlyWeir = false;
         String date = "undated";
         for (int i = 0; i < args.length; i++) {
-            if (kind.equals("cluster") && ClusterBench.ROWS.contains(args[i])) {
+            if (kind.equals("cluster") && ClusterBench.ROWS.contains(args[i])
+                    || kind.equals("overload") && OverloadBench.ROWS.contains(args[i])) {
                 rows.add(args[i]);
                 continue;
             }
             switch (args[i]) {
-                case "plain", "full", "all", "baseline", "tls", "auth", "h2", "websocket", "cache", "cluster" -> kind = args[i];
+                case "plain", "full", "all", "baseline", "tls", "auth", "h2", "websocket", "cache", "cluster", "overload" ->
+                    kind = args[i];
+                case "--only-weir" -> onlyWeir = true;
                 case "--dist" -> i++; // the launcher has set weir.home
                 case "--quick" -> quick = true;
                 case "--rounds" -> rounds = Integer.parseInt(args[++i]);
@@ -65,6 +84,7 @@ record Options(String kind, List<String> rows, int rounds, int seconds, boolean 
                 rounds > 0 ? rounds : quick ? 2 : 3,
                 seconds > 0 ? seconds : quick ? 2 : 5,
                 quick,
+                onlyWeir,
                 date,
                 root,
                 home);
