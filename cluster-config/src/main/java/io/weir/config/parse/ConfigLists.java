@@ -155,7 +155,8 @@ final class ConfigLists implements ListItemSink {
                 .toList();
         fields.elsewhere("jwt", "authenticate: { jwt: … }")
                 .elsewhere("quota", "rate-limit: { quota: … }")
-                .reserved("concurrency", "mirror", "fault")
+                .reserved("concurrency")
+                .elsewhere("mirror", "mirror of a route")
                 .reserved("body", "timeout")
                 .end();
         if (PolicyKind.all().stream().filter(kind -> fields.has(kind.word())).count() != 1) {

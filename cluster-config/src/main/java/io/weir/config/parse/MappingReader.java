@@ -182,6 +182,11 @@ public final class MappingReader {
                 .orElse(normal);
     }
 
+    public double share(String field, double normal) {
+        return value(field, Units::share, "a share from 0% to 100%, e.g. 10% or 0.5%")
+                .orElse(normal);
+    }
+
     public int percent(String field, int normal) {
         return this.<Integer>value(
                         field,

@@ -2,6 +2,7 @@ package io.weir.config.parse;
 
 import io.weir.config.model.BrowserPolicy;
 import io.weir.config.model.CodingPolicy;
+import io.weir.config.model.FaultPolicy;
 import io.weir.config.model.FieldEdits;
 import io.weir.config.model.HttpsPolicy;
 import io.weir.config.model.Policy;
@@ -98,6 +99,7 @@ public record PolicyKind<P extends Policy>(
                             AuthorizeReader::read,
                             Rule.GUARDS)
                     .needsConsumer(policy -> policy.rule().requiresIdentity()),
+            of("fault", FaultPolicy.class, "a mapping such as { abort: 503, share: 10% }", FaultReader::read),
             of("headers", Policy.Headers.class, "a mapping with request and response", HeaderEditsReader::policy),
             of("errors", Policy.Errors.class, "a mapping with pages", ErrorPolicyReader::errors, Rule.ONCE_PER_ROUTE),
             of(

@@ -14,6 +14,7 @@ public final class Units {
     private static final Pattern AMOUNT = Pattern.compile("(\\d{1,15}(?:\\.\\d{1,9})?)\\s*([A-Za-z]*)");
     private static final Pattern RATE = Pattern.compile("(\\d{1,15}(?:\\.\\d{1,17})?)\\s*/\\s*([a-z]+)");
     private static final Pattern PERCENT = Pattern.compile("(\\d{1,3})\\s*%");
+    private static final Pattern SHARE = Pattern.compile("(\\d{1,3}(?:\\.\\d{1,4})?)\\s*%");
     private static final Duration MAX_DURATION = Duration.ofDays(365);
 
     private Units() {}
@@ -49,7 +50,7 @@ public final class Units {
     }
 
     /** The shortest text that {@link #duration} reads back. */
-    static String duration(Duration duration) {
+    public static String duration(Duration duration) {
         long nanos = duration.toNanos();
         if (nanos == 0) {
             return "0s";
@@ -123,6 +124,21 @@ public final class Units {
             }
         }
         return bytes + "B";
+    }
+
+    /** {@code 0%} to {@code 100%} with up to four decimals, as 0 to 1. */
+    static Optional<Double> share(String text) {
+        Matcher matcher = SHARE.matcher(text.strip());
+        return matcher.matches()
+                ? Optional.of(Double.parseDouble(matcher.group(1)) / 100).filter(share -> share <= 1)
+                : Optional.empty();
+    }
+
+    /** A text that {@link #share(String)} reads back. */
+    public static String share(double share) {
+        return BigDecimal.valueOf(Math.round(share * 1e6), 4)
+                        .stripTrailingZeros()
+                        .toPlainString() + "%";
     }
 
     /** {@code 0%} to {@code 100%}. */

@@ -301,7 +301,7 @@ final class UpstreamReader {
     }
 
     /** Parses a code such as {@code grpc-unavailable}. */
-    private static Optional<GrpcCode> code(String text) {
+    static Optional<GrpcCode> code(String text) {
         return text.startsWith(GRPC)
                 ? ValueParsers.oneOf(GrpcCode.values(), EnumNames::of, text.substring(GRPC.length()))
                         .filter(code -> code != GrpcCode.OK)

@@ -2,6 +2,7 @@ package io.weir.node.routing;
 
 import io.weir.config.model.BrowserPolicy;
 import io.weir.config.model.CodingPolicy;
+import io.weir.config.model.FaultPolicy;
 import io.weir.config.model.FieldEdits;
 import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.HttpsPolicy;
@@ -193,6 +194,7 @@ final class FilterChain implements PolicyModule.Gateway {
         filters.optional(Stage.ADAPT, route -> route.adapted().map(version -> version.filter(adaptWorkers)));
         filters.perPolicy(Stage.REWRITE, RewritePolicy.class, RewriteFilter::new);
         filters.anyRoute(Stage.REWRITE, RewriteFilter::locations);
+        filters.perPolicy(Stage.FAULT, FaultPolicy.class, FaultFilter::new);
         filters.optional(Stage.STICKY_SESSION, this::sticky);
     }
 

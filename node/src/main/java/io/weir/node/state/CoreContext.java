@@ -2,8 +2,11 @@ package io.weir.node.state;
 
 import io.weir.config.model.Policy;
 import io.weir.node.state.decide.LocationRewriter;
+import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
+import io.weir.protocol.grpc.GrpcCode;
 import io.weir.protocol.http.ParsedResponse;
+import io.weir.protocol.http.Problem;
 import java.time.Duration;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -43,6 +46,12 @@ public interface CoreContext extends FilterContext {
 
     /** Adds to the timeout of the wait that the calling filter is about to begin. */
     void extendWait(long nanos);
+
+    /** Returns {@code WAIT}, and runs {@code then} after the delay unless the request has ended. */
+    Filter.Outcome injectDelay(long nanos, Runnable then);
+
+    /** As {@link #deny}. A gRPC call gets {@code code}, if there is one. */
+    Filter.Outcome injectAbort(Problem problem, @Nullable GrpcCode code);
 
     /** For calls to other servers that are made for this request. Allocates. */
     default CallContext callContext() {

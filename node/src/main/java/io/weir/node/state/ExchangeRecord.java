@@ -83,6 +83,11 @@ public class ExchangeRecord implements FilterContext.Log {
     /** Attempts after the first. */
     public int retries;
 
+    /** By a {@code fault} policy. */
+    public boolean faultDelayed;
+
+    public boolean faultAborted;
+
     /** The problem that {@link #problemType} names, unless a filter has written the response itself. */
     public @Nullable Problem problem;
 
@@ -142,11 +147,21 @@ public class ExchangeRecord implements FilterContext.Log {
         problem = null;
         reset = null;
         retries = 0;
+        faultDelayed = false;
+        faultAborted = false;
     }
 
     /** 32 hex digits, or empty if the request has no trace. Allocates. */
     public String traceId() {
         return trace == null ? "" : TraceParent.traceId(trace.parent.traceHigh, trace.parent.traceLow);
+    }
+
+    /** What a {@code fault} policy did, or null. */
+    public @Nullable String fault() {
+        if (faultDelayed) {
+            return faultAborted ? "delay,abort" : "delay";
+        }
+        return faultAborted ? "abort" : null;
     }
 
     /** Why the request was rejected, or null if it was not. */

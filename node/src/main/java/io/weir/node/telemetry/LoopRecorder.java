@@ -152,6 +152,12 @@ final class LoopRecorder implements TrafficRecorder {
     private void count(ExchangeRecord exchange) {
         RoutePlan plan = exchange.route;
         route(plan).add(exchange);
+        if (exchange.faultDelayed) {
+            route(plan).add(Metric.FAULT_DELAYS, 1);
+        }
+        if (exchange.faultAborted) {
+            route(plan).add(Metric.FAULT_ABORTS, 1);
+        }
         if (plan != null && plan.version() != null) {
             version(plan, plan.version()).add(exchange);
         }

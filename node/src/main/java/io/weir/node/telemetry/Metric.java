@@ -37,6 +37,8 @@ enum Metric {
     RESPONSE_BODY(
             "weir.response.body", bytes(), "Body bytes to clients", Series.ROUTE, sum(exchange -> exchange.bytesOut)),
     RETRIES("weir.retries", "Further attempts after the first", Series.ROUTE, sum(exchange -> exchange.retries)),
+    FAULT_DELAYS("weir.fault.delays", "Requests that a fault policy delayed", Series.ROUTE, events()),
+    FAULT_ABORTS("weir.fault.aborts", "Requests that a fault policy failed", Series.ROUTE, events()),
     CONSUMER_REQUESTS(
             "weir.consumer.requests", "Completed requests of a consumer, by status class", Series.CONSUMER, statuses()),
     CONSUMER_REQUEST_BODY(

@@ -26,6 +26,7 @@ class FilterOrderTest {
             upstreams: [{ name: u, endpoints: ["127.0.0.1:1"], sticky: { learned: "header:X-S" } }]
             policies:
               - { name: security-headers, security-headers: {} }
+              - { name: fault, fault: { abort: 503 } }
               - { name: compress, compress: {} }
               - { name: headers, headers: { response: { remove: [Server] } } }
               - { name: transcode, transcode: { descriptors: "file:../policies/grpc/src/test/resources/grpc/library.pb", services: [weir.test.Library] } }
@@ -110,7 +111,7 @@ class FilterOrderTest {
                                 + " AddressFilter RequestLimitsFilter WebSocketFilter CsrfFilter AuthenticateFilter AuthorizeFilter"
                                 + " RateLimitFilter RateLimitFilter DecompressFilter JsonValidationFilter GraphqlFilter CacheFilter"
                                 + " CompressFilter WebBodyFilter EntityTagFilter TransformFilter RewriteFilter TranscodeFilter"
-                                + " StickyFilter");
+                                + " FaultFilter StickyFilter");
         assertThat(filters(document, "GET /other"))
                 .as("beside it")
                 .isEqualTo("StripIdentityHeadersFilter StripOtherCredentialsFilter RefererFilter StickyFilter");

@@ -124,6 +124,8 @@ class MetricsDocumentTest {
         var endpoint = SampleExchange.endpoint(new EndpointStatuses(), "orders", "10.0.0.1:80");
         SampleExchange retried = new SampleExchange().at(endpoint).of(ConsumerPlan.declared("acme", Set.of(), ""));
         retried.retries = 1;
+        retried.faultDelayed = true;
+        retried.faultAborted = true;
         loop.connectionOpened();
         loop.http2Connection(true);
         loop.http2Stream(true);

@@ -17,6 +17,7 @@ import io.weir.policy.api.Identity;
 import io.weir.policy.api.ResponseTranslation;
 import io.weir.policy.api.RouteMatch;
 import io.weir.policy.api.testkit.StubContext;
+import io.weir.protocol.grpc.GrpcCode;
 import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.ParsedResponse;
 import io.weir.protocol.http.Problem;
@@ -289,6 +290,16 @@ public final class TestExchange implements StubContext, CoreContext {
     @Override
     public void resume(Filter.Outcome outcome) {
         resumed = outcome;
+    }
+
+    @Override
+    public Filter.Outcome injectDelay(long nanos, Runnable then) {
+        throw new UnsupportedOperationException("needs an event loop");
+    }
+
+    @Override
+    public Filter.Outcome injectAbort(Problem problem, @Nullable GrpcCode code) {
+        return deny(problem);
     }
 
     @Override

@@ -34,5 +34,7 @@ public enum Stage {
     /** This and the later stages apply the policies of both versions. */
     REWRITE,
     TRANSCODE,
+    /** Stands in for the upstream, so it comes after all that may respond without one. */
+    FAULT,
     STICKY_SESSION
 }

@@ -53,6 +53,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -83,6 +84,9 @@ public final class Exchange implements CoreContext, FilterContext.Background {
     CredentialLifetime credentialLifetime;
 
     private long extraWaitNanos;
+
+    /** Cancelled at the end, so that it does not keep an abandoned request in memory. */
+    private @Nullable Future<?> delay;
 
     @Nullable
     Exchange nextIdentified;
@@ -649,6 +653,10 @@ public final class Exchange implements CoreContext, FilterContext.Background {
     /** Returns this object to the pool, unless a pending filter may still call back. */
     private void recycle() {
         setWeight(0);
+        if (delay != null) {
+            delay.cancel(false);
+            delay = null;
+        }
         traffic.identified().leave(this);
         held.clear();
         response.live = null; // these may hold a whole body
@@ -947,6 +955,23 @@ public final class Exchange implements CoreContext, FilterContext.Background {
     @Override
     public @Nullable String stuckTo() {
         return stuckTo;
+    }
+
+    @Override
+    public Filter.Outcome injectDelay(long nanos, Runnable then) {
+        record.faultDelayed = true;
+        long left = call.deadline() == Long.MAX_VALUE ? Long.MAX_VALUE : call.deadline() - System.nanoTime();
+        Runnable next = left > nanos ? then : () -> resume(deny(DataPlaneProblems.TOTAL_TIMEOUT));
+        delay = loop.events().schedule(next, Math.min(nanos, left), TimeUnit.NANOSECONDS);
+        extendWait(nanos);
+        return Filter.Outcome.WAIT;
+    }
+
+    @Override
+    public Filter.Outcome injectAbort(Problem problem, @Nullable GrpcCode code) {
+        record.faultAborted = true;
+        call.respondWith(code);
+        return deny(problem);
     }
 
     @Override

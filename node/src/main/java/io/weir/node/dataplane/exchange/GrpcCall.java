@@ -37,6 +37,7 @@ final class GrpcCall {
     private boolean timed;
     private long deadline = Long.MAX_VALUE;
     private @Nullable GrpcCode code;
+    private @Nullable GrpcCode localCode;
     private @Nullable GrpcWebForm web;
 
     void clear() {
@@ -47,6 +48,7 @@ final class GrpcCall {
         timed = false;
         deadline = Long.MAX_VALUE;
         code = null;
+        localCode = null;
         web = null;
     }
 
@@ -206,9 +208,14 @@ final class GrpcCall {
         }
     }
 
+    /** Sets the code of a local response; null derives it from the status. */
+    void respondWith(@Nullable GrpcCode own) {
+        localCode = own;
+    }
+
     /** Prepares a local response without messages. Returns its body: the status for gRPC-Web, otherwise empty. */
     byte[] localResponse(Exchange exchange, int status, String message) {
-        GrpcCode own = GrpcCode.ofGatewayStatus(status);
+        GrpcCode own = localCode == null ? GrpcCode.ofGatewayStatus(status) : localCode;
         code = own;
         if (web != null) {
             return web.trailers(GrpcMessage.lines(own, message));
