@@ -78,8 +78,8 @@ public final class SecretRecipients {
         if (!(action instanceof Action.Forward forward)) {
             return;
         }
-        for (Action.Target target : forward.targets()) {
-            Upstream upstream = upstreams.get(target.upstream());
+        for (String target : forward.upstreams()) {
+            Upstream upstream = upstreams.get(target);
             if (upstream != null) {
                 add(own, upstream, Optional.empty(), upstream.host(), upstream.tls());
                 for (String name : names) {

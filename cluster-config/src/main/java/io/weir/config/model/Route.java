@@ -4,6 +4,7 @@ import com.google.re2j.Pattern;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Match conditions and the handling of matching requests. */
 public record Route(
@@ -25,16 +26,35 @@ public record Route(
          *
          * @param splitBy requests with the same value of this key go to the same upstream
          */
-        record Forward(List<Target> targets, Upstream.Overrides overrides, Optional<RequestKey> splitBy)
+        record Forward(
+                List<Target> targets, Upstream.Overrides overrides, Optional<RequestKey> splitBy, List<Mirror> mirrors)
                 implements Action {
             public Forward(List<Target> targets) {
-                this(targets, Upstream.Overrides.NONE, Optional.empty());
+                this(targets, Upstream.Overrides.NONE, Optional.empty(), List.of());
             }
 
             public Forward {
                 targets = List.copyOf(targets);
+                mirrors = List.copyOf(mirrors);
+            }
+
+            /** The names of all upstreams that get requests, mirrors included. */
+            public List<String> upstreams() {
+                return Stream.concat(
+                                targets.stream().map(Target::upstream),
+                                mirrors.stream().map(Mirror::upstream))
+                        .toList();
             }
         }
+
+        /**
+         * An upstream that gets copies of requests.
+         *
+         * @param share of the requests, 0 to 1
+         * @param maxBodyBytes requests with a larger body are not copied
+         * @param maxInFlight copies that a node has at the upstream at once
+         */
+        record Mirror(String upstream, double share, int maxBodyBytes, int maxInFlight) {}
 
         /** @param weight 0 to 1,000,000, relative to the others */
         record Target(String upstream, int weight) {}

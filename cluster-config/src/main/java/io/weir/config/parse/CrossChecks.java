@@ -310,8 +310,8 @@ final class CrossChecks {
     private void checkUpstreams(
             Routable taker, Action.Forward forward, Map<String, Policy> policies, Map<String, Upstream> upstreams) {
         forward.splitBy().ifPresent(key -> checkKey(key, "the split", taker, policies));
-        for (Action.Target target : forward.targets()) {
-            Upstream upstream = upstreams.get(target.upstream());
+        for (String target : forward.upstreams()) {
+            Upstream upstream = upstreams.get(target);
             if (upstream == null) {
                 continue;
             }

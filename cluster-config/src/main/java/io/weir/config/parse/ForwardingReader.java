@@ -1,10 +1,16 @@
 package io.weir.config.parse;
 
 import io.weir.config.model.Route.Action;
+import io.weir.config.parse.ReadContext.NameRegistry;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 
 /** Reads the fields beside {@code to} of a route or of a version of an API. */
 final class ForwardingReader {
+    private static final String MIRROR = "a mapping such as { to: orders-next, share: 10% }";
+    private static final int MAX_MIRRORS = 8;
+
     private ForwardingReader() {}
 
     static Action read(Action action, MappingReader fields) {
@@ -14,12 +20,41 @@ final class ForwardingReader {
 
     static Action.Forward read(Action.Forward to, MappingReader fields) {
         Action.Forward forward = new Action.Forward(
-                to.targets(), UpstreamReader.overrides(fields), UpstreamReader.upstreamKey(fields, "split-by"));
-        for (String field : List.of("timeouts", "retry", "split-by")) {
+                to.targets(),
+                UpstreamReader.overrides(fields),
+                UpstreamReader.upstreamKey(fields, "split-by"),
+                mirrors(fields));
+        for (String field : List.of("timeouts", "retry", "split-by", "mirror")) {
             if (fields.has(field) && !fields.has("to")) {
                 fields.mistake(field, "has no effect without an upstream", field + " only beside to");
             }
         }
         return forward;
+    }
+
+    private static List<Action.Mirror> mirrors(MappingReader fields) {
+        Set<String> seen = new HashSet<>();
+        List<Action.Mirror> mirrors =
+                fields.items("mirror", MIRROR, (item, path) -> mirror(fields.item(item, path, MIRROR), seen));
+        if (mirrors.size() > MAX_MIRRORS) {
+            fields.mistake("mirror", "has " + mirrors.size() + " items", "at most " + MAX_MIRRORS);
+        }
+        return mirrors;
+    }
+
+    private static Action.Mirror mirror(MappingReader fields, Set<String> seen) {
+        Action.Mirror mirror = new Action.Mirror(
+                fields.required("to", ValueParsers::name, "an upstream's name", ""),
+                fields.share("share", 1),
+                (int) fields.size("body", 64 * 1024, 0, 16 * 1024 * 1024),
+                fields.integer("in-flight", 256, 1, 100_000));
+        fields.end();
+        if (!mirror.upstream().isEmpty()) {
+            fields.reading().names().use(NameRegistry.Kind.UPSTREAM, mirror.upstream(), fields.place("to"));
+            if (!seen.add(mirror.upstream())) {
+                fields.mistake("to", "upstream \"" + mirror.upstream() + "\" appears twice", "each upstream once");
+            }
+        }
+        return mirror;
     }
 }

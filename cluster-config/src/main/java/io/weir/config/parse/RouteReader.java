@@ -60,7 +60,7 @@ final class RouteReader {
                 rewrite,
                 HeaderEditsReader.read(fields, "request-headers", HeaderEditTarget.REQUEST),
                 HeaderEditsReader.read(fields, "response-headers", HeaderEditTarget.RESPONSE));
-        fields.reserved("mirror", "hedge", "metadata")
+        fields.reserved("hedge", "metadata")
                 .elsewhere("cache", "a policy with cache, named in policies")
                 .elsewhere("cors", "a policy with cors, named in policies")
                 .end();
@@ -75,9 +75,7 @@ final class RouteReader {
         route.match().listeners().forEach(name -> names.use(NameRegistry.Kind.LISTENER, name, ConfigLocation.NOWHERE));
         route.policies().forEach(name -> names.use(NameRegistry.Kind.POLICY, name, ConfigLocation.NOWHERE));
         if (route.action() instanceof Action.Forward forward) {
-            forward.targets()
-                    .forEach(
-                            target -> names.use(NameRegistry.Kind.UPSTREAM, target.upstream(), ConfigLocation.NOWHERE));
+            forward.upstreams().forEach(name -> names.use(NameRegistry.Kind.UPSTREAM, name, ConfigLocation.NOWHERE));
         }
         reading.checks().registerReused(route);
     }

@@ -84,7 +84,8 @@ final class UpstreamReader {
                 ProxyProtocolReader.sends(fields, health),
                 PathHandlingReader.read(fields, true),
                 fields.value("host", UpstreamReader::host, "client, endpoint or a host name, optionally with a port"));
-        fields.reserved("zone", "metadata", "slow-start", "priorities", "discovery", "mirror", "hedge")
+        fields.reserved("zone", "metadata", "slow-start", "priorities", "discovery", "hedge")
+                .elsewhere("mirror", "mirror of a route")
                 .reserved("outlier", "circuit-breaker", "adaptive-concurrency", "subset")
                 .end();
         checkProtocol(fields, upstream);

@@ -88,6 +88,9 @@ public class ExchangeRecord implements FilterContext.Log {
 
     public boolean faultAborted;
 
+    /** {@code sent}, or why a mirror was skipped; null if the request was drawn for none. */
+    public @Nullable String mirror;
+
     /** The problem that {@link #problemType} names, unless a filter has written the response itself. */
     public @Nullable Problem problem;
 
@@ -147,6 +150,7 @@ public class ExchangeRecord implements FilterContext.Log {
         problem = null;
         reset = null;
         retries = 0;
+        mirror = null;
         faultDelayed = false;
         faultAborted = false;
     }

@@ -145,7 +145,7 @@ public final class RequestTrace {
 
     /** The value of {@code traceparent} for the current attempt; valid until the next call. */
     public byte[] header() {
-        parent.write(header, attempts.get(attemptCount - 1).spanId, sampled);
+        parent.write(header, attemptCount == 0 ? spanId : attempts.get(attemptCount - 1).spanId, sampled);
         return header;
     }
 

@@ -14,6 +14,11 @@ public interface TrafficRecorder {
         return null;
     }
 
+    /** A copy of a request has ended. {@code copy} has no head; its status is 0 without a response. */
+    default void mirrorEnded(RoutePlan route, String upstream, ExchangeRecord copy) {}
+
+    default void mirrorSkipped(RoutePlan route, String upstream, MirrorSkip reason) {}
+
     /** A WebSocket has opened; its exchange ends when it closes. */
     default void tunnelOpened(RoutePlan route) {}
 
@@ -80,6 +85,21 @@ public interface TrafficRecorder {
 
         /** Called once on close. */
         void closed();
+    }
+
+    /** Why a request that was drawn for a mirror was not copied. */
+    enum MirrorSkip {
+        /** The body exceeds {@code body} of the mirror. */
+        BODY_TOO_LARGE,
+        /** The exchange ended before the whole body had arrived. */
+        INCOMPLETE,
+        /** The mirror has as many requests as it may. */
+        BUSY,
+        /** The node is low on memory or sockets. */
+        OVERLOADED,
+        NO_ENDPOINT,
+        /** A WebSocket, or authentication that is bound to a connection. */
+        UNSUPPORTED
     }
 
     /** Why a connection was rejected. The names match the listener's settings and {@code limits}. */

@@ -57,6 +57,7 @@ final class LoopRecorder implements TrafficRecorder {
     private final Map<String, Map<String, Meter>> tcp = new HashMap<>();
     private final CountersByName routesByName;
     private final CountersByName tunnels;
+    private final CountersByName mirrors;
     private final CountersByName consumers;
     private final CountersByName listeners;
     private final CountersByName calls;
@@ -107,6 +108,7 @@ final class LoopRecorder implements TrafficRecorder {
         this.log = log;
         routesByName = new CountersByName("route ", name -> new SeriesCounters(Series.ROUTE, name), names, all);
         tunnels = new CountersByName("route ", name -> new SeriesCounters(Series.TUNNEL, name), names, all);
+        mirrors = new CountersByName("mirror ", name -> pair(Series.MIRROR, name, ' '), names, all);
         consumers = new CountersByName("consumer ", name -> new SeriesCounters(Series.CONSUMER, name), names, all);
         listeners = new CountersByName("listener ", name -> new SeriesCounters(Series.LISTENER, name), names, all);
         calls = new CountersByName("", name -> pair(Series.GRPC_METHOD, name, '/'), methods, all);
@@ -255,6 +257,19 @@ final class LoopRecorder implements TrafficRecorder {
                 upstream + '/' + endpoint, key -> register(new SeriesCounters(Series.ENDPOINT, upstream, endpoint)));
         endpoints[slot] = tally;
         return tally;
+    }
+
+    @Override
+    public void mirrorEnded(RoutePlan route, String upstream, ExchangeRecord copy) {
+        mirrors.of(route.name() + ' ' + upstream).add(copy);
+        if (copy.endpoint != null) {
+            endpoint(copy.endpoint).add(copy);
+        }
+    }
+
+    @Override
+    public void mirrorSkipped(RoutePlan route, String upstream, MirrorSkip reason) {
+        mirrors.of(route.name() + ' ' + upstream).add(Metric.MIRROR_SKIPPED, reason);
     }
 
     @Override

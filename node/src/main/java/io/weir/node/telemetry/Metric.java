@@ -12,6 +12,7 @@ import static io.weir.node.telemetry.Measure.upstreamStatuses;
 
 import io.weir.node.state.TcpRecord.TcpCloseReason;
 import io.weir.node.state.TrafficRecorder.ConnectionRefusal;
+import io.weir.node.state.TrafficRecorder.MirrorSkip;
 import io.weir.node.state.TrafficRecorder.TlsHandshakeOutcome;
 import io.weir.node.telemetry.SeriesCounters.Series;
 import kamon.metric.MeasurementUnit;
@@ -39,6 +40,13 @@ enum Metric {
     RETRIES("weir.retries", "Further attempts after the first", Series.ROUTE, sum(exchange -> exchange.retries)),
     FAULT_DELAYS("weir.fault.delays", "Requests that a fault policy delayed", Series.ROUTE, events()),
     FAULT_ABORTS("weir.fault.aborts", "Requests that a fault policy failed", Series.ROUTE, events()),
+    MIRROR_REQUESTS("weir.mirror.requests", "Completed copies of requests, by status class", Series.MIRROR, statuses()),
+    MIRROR_CALLS("weir.mirror.grpc.calls", "Completed copies of gRPC calls, by code", Series.MIRROR, grpcCodes()),
+    MIRROR_SKIPPED(
+            "weir.mirror.skipped",
+            "Requests that could not be copied, by reason",
+            Series.MIRROR,
+            events("reason", MirrorSkip.values())),
     CONSUMER_REQUESTS(
             "weir.consumer.requests", "Completed requests of a consumer, by status class", Series.CONSUMER, statuses()),
     CONSUMER_REQUEST_BODY(

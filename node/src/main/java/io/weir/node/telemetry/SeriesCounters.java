@@ -18,6 +18,7 @@ final class SeriesCounters {
         LOOP,
         ROUTE("route"),
         TUNNEL("route"),
+        MIRROR("route", "upstream"),
         CONSUMER("consumer"),
         VERSION_CALLER("api", "version", "consumer"),
         GRPC_METHOD("service", "method"),

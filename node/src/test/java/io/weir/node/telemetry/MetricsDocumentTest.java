@@ -126,6 +126,8 @@ class MetricsDocumentTest {
         retried.retries = 1;
         retried.faultDelayed = true;
         retried.faultAborted = true;
+        loop.mirrorEnded(SampleExchange.route(0, "chat"), "shadow", new SampleExchange().ended(GrpcCode.OK));
+        loop.mirrorSkipped(SampleExchange.route(0, "chat"), "shadow", TrafficRecorder.MirrorSkip.BUSY);
         loop.connectionOpened();
         loop.http2Connection(true);
         loop.http2Stream(true);

@@ -10,6 +10,7 @@ import io.weir.config.model.Listener;
 import io.weir.config.model.Policy;
 import io.weir.config.model.Route.Action;
 import io.weir.config.model.Upstream.UpstreamProtocol;
+import io.weir.config.parse.Units;
 import io.weir.node.balancing.BalancingPicker;
 import io.weir.node.dataplane.loop.HeadBuffer;
 import io.weir.node.dataplane.loop.LoopContext;
@@ -34,6 +35,7 @@ import io.weir.protocol.http.RequestHead;
 import io.weir.protocol.http.value.IpAddress;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -144,6 +146,15 @@ public final class DryRunner {
                 "");
     }
 
+    /** What a route does besides forwarding by weight. */
+    private static List<String> options(Action.Forward forward) {
+        List<String> options = new ArrayList<>();
+        forward.splitBy().ifPresent(key -> options.add("split by " + key));
+        forward.mirrors()
+                .forEach(mirror -> options.add(Units.share(mirror.share()) + " mirrored to " + mirror.upstream()));
+        return options;
+    }
+
     private static ClientPeer peerOf(String client, Listener listener, ListenerState.Settings settings) {
         byte[] address = Objects.requireNonNull(IpAddress.parse(client));
         return new ClientPeer(
@@ -166,6 +177,7 @@ public final class DryRunner {
         private String endpoint = "";
         private String backendRequest = "";
         private String detail = "";
+        private List<String> options = List.of();
 
         Run(ExplainService.Request request, String certificate, Listener listener, ListenerState.Settings settings) {
             super(settings, peerOf(request.client(), listener, settings), UnpooledByteBufAllocator.DEFAULT, VIA, false);
@@ -218,11 +230,13 @@ public final class DryRunner {
             if (!(exchange.route().action() instanceof Action.Forward forward)) {
                 return Filter.Outcome.CONTINUE;
             }
+            options = options(forward);
             if (limits.isEmpty()) {
                 upstream = forward.targets().stream()
-                        .map(target -> target.upstream()
-                                + (forward.targets().size() == 1 ? "" : " (weight " + target.weight() + ")"))
-                        .collect(Collectors.joining(", "));
+                                .map(target -> target.upstream()
+                                        + (forward.targets().size() == 1 ? "" : " (weight " + target.weight() + ")"))
+                                .collect(Collectors.joining(", "))
+                        + options.stream().map(option -> "; " + option).collect(Collectors.joining());
                 backendRequest = exchange.changes.path();
                 return stop(exchange);
             }
@@ -242,7 +256,12 @@ public final class DryRunner {
             endpoint = chosen.id();
             HeadBuffer head = new HeadBuffer();
             RequestHeadWriter.write(
-                    head, exchange, chosen.origin(), false, target.model().protocol() != UpstreamProtocol.HTTP_1_1);
+                    head,
+                    exchange,
+                    chosen.origin(),
+                    false,
+                    target.model().protocol() != UpstreamProtocol.HTTP_1_1,
+                    System.nanoTime());
             head.add(Objects.requireNonNullElse(exchange.held.bytes(), new byte[0]));
             backendRequest = new String(head.bytes(), 0, head.length(), StandardCharsets.UTF_8);
             return stop(exchange);
@@ -282,7 +301,8 @@ public final class DryRunner {
                             .strip()
                     : upstream.isEmpty()
                             ? "The response comes from the cache."
-                            : "The request goes to " + endpoint + " of " + upstream + ".";
+                            : "The request goes to " + endpoint + " of " + upstream
+                                    + (options.isEmpty() ? "." : " (" + String.join("; ", options) + ").");
             result.complete(new ExplainReport(
                     snapshot.revision(),
                     summary,

@@ -102,6 +102,9 @@ final class Forwarder implements ConnectionRequester, ResponseSink {
         endBefore = total == 0 ? Long.MAX_VALUE : exchange.record.startNanos + total;
         endBefore = Math.min(endBefore, exchange.call.deadline());
         upload.prepare(target.model().protocol());
+        if (exchange.preparedRoute().mirrors.length > 0) {
+            upload.copyTo(RequestCopies.draw(exchange, traffic));
+        }
         attempt();
     }
 
@@ -185,7 +188,12 @@ final class Forwarder implements ConnectionRequester, ResponseSink {
         }
         upload.begin(taken);
         RequestHeadWriter.write(
-                loop.headBytes(), exchange, endpoint().origin(), upload.isChunked(), taken.framesBodies());
+                loop.headBytes(),
+                exchange,
+                endpoint().origin(),
+                upload.isChunked(),
+                taken.framesBodies(),
+                exchange.record.upstreamStartNanos);
         attempts.sent(taken.isReused());
         taken.sendHead(loop.headBytes(), upload.isEmpty());
         upload.start();
@@ -578,10 +586,8 @@ final class Forwarder implements ConnectionRequester, ResponseSink {
         if (span != null) {
             span.error = DataPlaneProblems.of(failure).type();
         }
-        switch (failure) {
-            case OVERLOADED, NO_SOCKET, NO_MEMORY, REFUSED, TOO_LARGE ->
-                releaseEndpoint(); // no evidence about endpoint health
-            case CONNECT, CONNECT_TIMEOUT, TLS, RESET, MALFORMED, TIMEOUT -> {}
+        if (!failure.blamesEndpoint()) {
+            releaseEndpoint();
         }
         attemptFailed();
         if (attempts.shouldRetry(failure, endpoint(), isReplayable())) {

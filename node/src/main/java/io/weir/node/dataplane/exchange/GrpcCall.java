@@ -78,6 +78,13 @@ final class GrpcCall {
         return timeout(request, nowNanos);
     }
 
+    /** The state for another response to the same request. */
+    GrpcCall copy() {
+        GrpcCall copy = new GrpcCall();
+        copy.active = needsTrailers();
+        return copy;
+    }
+
     private @Nullable Problem timeout(ParsedRequest request, long nowNanos) {
         int timeout = active || transcoded ? request.indexOf(TIMEOUT, 0) : -1;
         if (timeout < 0) {

@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 /** A route's header edits and path rewrite, precomputed as bytes. Immutable. */
 final class PreparedRoute {
     private static final HeaderName VIA = HeaderName.of("via");
+    private static final Action.Mirror[] NO_MIRRORS = {};
     private static final String TYPE = "Content-Type";
 
     final RoutePlan plan;
@@ -54,6 +55,7 @@ final class PreparedRoute {
     final @Nullable LocationRewriter relocation;
 
     final byte[] fixedBody;
+    final Action.Mirror[] mirrors;
     private final HeaderName[] requestRemoved;
     private final HeaderName[] responseRemoved;
     private final HeaderName[] missingNames;
@@ -62,6 +64,9 @@ final class PreparedRoute {
 
     PreparedRoute(RoutePlan plan) {
         this.plan = plan;
+        mirrors = plan.action() instanceof Action.Forward forward
+                ? forward.mirrors().toArray(Action.Mirror[]::new)
+                : NO_MIRRORS;
         requestRemoved = removed(plan.request());
         requestLines = lines(
                 new FieldEdits(

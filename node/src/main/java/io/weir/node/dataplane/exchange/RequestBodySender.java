@@ -24,6 +24,7 @@ final class RequestBodySender implements TranslatedRequestBody.Sink {
     private final ReplayBuffer replay = new ReplayBuffer();
     private final RequestBodyEncoder stream = new RequestBodyEncoder();
     private @Nullable TranslatedRequestBody translated;
+    private @Nullable RequestCopies copies;
     private boolean sent;
 
     RequestBodySender(Exchange exchange, Forwarder forwarding) {
@@ -46,6 +47,23 @@ final class RequestBodySender implements TranslatedRequestBody.Sink {
         if (!exchange.held.translations.isEmpty()) {
             translated = new TranslatedRequestBody(exchange.loop.events(), exchange.held.translations, this);
         }
+    }
+
+    /** Passes the body to {@code drawn} while it is sent, or at once if it is complete. Call after {@link #prepare}. */
+    void copyTo(@Nullable RequestCopies drawn) {
+        if (drawn == null) {
+            return;
+        }
+        byte[] whole = exchange.held.bytes();
+        if (translated == null && (whole != null || exchange.bodyReader().ended())) {
+            drawn.add(whole == null ? Unpooled.EMPTY_BUFFER : Unpooled.wrappedBuffer(whole));
+            drawn.send();
+            return;
+        }
+        if (framing() == Framing.CHUNKED) {
+            drawn.expectChunks();
+        }
+        copies = drawn;
     }
 
     /** Resets for another attempt. */
@@ -103,6 +121,11 @@ final class RequestBodySender implements TranslatedRequestBody.Sink {
 
     private void complete() {
         sent = true;
+        RequestCopies whole = copies;
+        if (whole != null) {
+            copies = null;
+            whole.send();
+        }
         forwarding.requestSent();
     }
 
@@ -147,6 +170,9 @@ final class RequestBodySender implements TranslatedRequestBody.Sink {
     }
 
     private void send(ByteBuf part, boolean last, byte[] trailers) {
+        if (copies != null) {
+            copies.add(part);
+        }
         replay.keep(part, exchange.loop.memory());
         stream.part(part, last, trailers);
         if (last) {
@@ -195,6 +221,10 @@ final class RequestBodySender implements TranslatedRequestBody.Sink {
     /** Releases all buffers. */
     void clear() {
         replay.clear();
+        if (copies != null) {
+            copies.abandon();
+            copies = null;
+        }
         TranslatedRequestBody ended = translated;
         translated = null;
         if (ended != null) {

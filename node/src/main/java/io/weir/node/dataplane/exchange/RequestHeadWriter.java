@@ -34,7 +34,12 @@ final class RequestHeadWriter {
      * @param trailers whether the protocol carries response trailers, so that they are worth requesting
      */
     static void write(
-            HeadBuffer out, Exchange exchange, EndpointPlan.Origin endpoint, boolean chunked, boolean trailers) {
+            HeadBuffer out,
+            Exchange exchange,
+            EndpointPlan.Origin endpoint,
+            boolean chunked,
+            boolean trailers,
+            long nowNanos) {
         ParsedRequest request = exchange.request;
         PreparedRoute preparedRoute = exchange.preparedRoute();
         RequestChanges changes = exchange.changes;
@@ -67,7 +72,7 @@ final class RequestHeadWriter {
                 preparedRoute.withheld | exchange.changes.withheld,
                 exchange.client().settings().addressHeader() != null);
         out.add(request.http10() ? VIA_10 : exchange.client().viaLine());
-        exchange.call.writeTimeout(out, exchange.record.upstreamStartNanos);
+        exchange.call.writeTimeout(out, nowNanos);
         if (changes.propagated != null) {
             out.add(TRACEPARENT).add(changes.propagated.header()).line();
         }

@@ -29,7 +29,7 @@ public final class BoundConnections {
 
     private BoundConnections() {}
 
-    static boolean hasCredentials(ParsedRequest request) {
+    public static boolean hasCredentials(ParsedRequest request) {
         return hasScheme(request.buffer(), request.headers(), AUTHORIZATION);
     }
 

@@ -35,4 +35,13 @@ public enum UpstreamFailure {
         }
         return cause instanceof ConnectTimeoutException ? CONNECT_TIMEOUT : CONNECT;
     }
+    ;
+
+    /** Whether it is evidence about the health of the endpoint. */
+    public boolean blamesEndpoint() {
+        return switch (this) {
+            case OVERLOADED, NO_SOCKET, NO_MEMORY, REFUSED, TOO_LARGE -> false;
+            case CONNECT, CONNECT_TIMEOUT, TLS, RESET, MALFORMED, TIMEOUT -> true;
+        };
+    }
 }

@@ -9,6 +9,7 @@ import io.weir.node.state.UpstreamPlan;
 import java.util.Arrays;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /** One loop's connection pools for all endpoints. Confined to that loop. */
@@ -28,6 +29,8 @@ public final class UpstreamPools {
     /** Per-endpoint connection counts, shared by all loops. Thread-safe. */
     public static final class ConnectionLimits {
         private final ConcurrentHashMap<Integer, EndpointConnectionLimit> bySlot = new ConcurrentHashMap<>();
+
+        private final ConcurrentHashMap<String, AtomicInteger> mirrored = new ConcurrentHashMap<>();
 
         EndpointConnectionLimit of(int slot) {
             return bySlot.computeIfAbsent(slot, any -> new EndpointConnectionLimit());
@@ -58,6 +61,12 @@ public final class UpstreamPools {
     /** Releases a slot reserved by {@link #tryOpen}. */
     public void closed(EndpointPlan endpoint) {
         gates.of(endpoint.status().slot()).closed();
+    }
+
+    /** The copies of requests that all loops have at this upstream. Outlives revisions. */
+    public AtomicInteger mirrored(UpstreamPlan upstream) {
+        AtomicInteger known = gates.mirrored.get(upstream.name());
+        return known != null ? known : gates.mirrored.computeIfAbsent(upstream.name(), name -> new AtomicInteger());
     }
 
     /** The handshake reporter for {@code endpoint}. */

@@ -5,17 +5,20 @@ import java.util.concurrent.atomic.AtomicLong;
 /** A heap budget for data whose volume clients and backends control, so that they cannot exhaust the heap. Thread-safe. */
 public final class HeapBudget {
     /** For responses being received into the caches. */
-    public static final HeapBudget ARRIVING_RESPONSES = new HeapBudget();
+    public static final HeapBudget ARRIVING_RESPONSES = new HeapBudget(4);
 
     /** For request and response bodies that are buffered for filters. */
-    public static final HeapBudget COLLECTED_BODIES = new HeapBudget();
+    public static final HeapBudget COLLECTED_BODIES = new HeapBudget(4);
 
-    private static final int PART = 4;
+    /** For copies of requests that are sent to mirrors. */
+    public static final HeapBudget MIRRORED_REQUESTS = new HeapBudget(16);
 
-    private final long max = Runtime.getRuntime().maxMemory() / PART;
+    private final long max;
     private final AtomicLong taken = new AtomicLong();
 
-    private HeapBudget() {}
+    private HeapBudget(int partOfHeap) {
+        max = Runtime.getRuntime().maxMemory() / partOfHeap;
+    }
 
     /** Reserves the bytes; returns false if they do not fit. */
     public boolean tryReserve(long bytes) {
