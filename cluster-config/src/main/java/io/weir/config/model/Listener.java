@@ -95,10 +95,11 @@ public record Listener(
      * @param head from the first byte of a request head to its last
      * @param idle a keep-alive connection without a request
      * @param body between two reads of a request body or two writes of a response
+     * @param maxAge after which a connection takes no new requests; zero means none
      */
-    public record ListenerTimeouts(Duration head, Duration idle, Duration body) {
-        public static final ListenerTimeouts DEFAULT =
-                new ListenerTimeouts(Duration.ofSeconds(10), Duration.ofSeconds(75), Duration.ofSeconds(60));
+    public record ListenerTimeouts(Duration head, Duration idle, Duration body, Duration maxAge) {
+        public static final ListenerTimeouts DEFAULT = new ListenerTimeouts(
+                Duration.ofSeconds(10), Duration.ofSeconds(75), Duration.ofSeconds(60), Duration.ZERO);
     }
 
     /**

@@ -263,21 +263,33 @@ public record Upstream(
      * @param total the whole exchange, including retries; zero means none
      * @param failover the part of {@code connect} after which another endpoint is tried, if there is one
      * @param tcpIdle takes the place of {@code idle} for a TCP listener
+     * @param maxAge after which a connection takes no new requests; zero means none
      */
     public record UpstreamTimeouts(
-            Duration connect, Duration response, Duration idle, Duration total, Duration failover, Duration tcpIdle) {
+            Duration connect,
+            Duration response,
+            Duration idle,
+            Duration total,
+            Duration failover,
+            Duration tcpIdle,
+            Duration maxAge) {
         public static final UpstreamTimeouts DEFAULT = new UpstreamTimeouts(
                 Duration.ofSeconds(5),
                 Duration.ofSeconds(60),
                 Duration.ofSeconds(60),
                 Duration.ZERO,
                 Duration.ofSeconds(1),
-                Duration.ofHours(1));
+                Duration.ofHours(1),
+                Duration.ZERO);
         /** Stands for no limit, and can still be added to a time. */
         private static final Duration UNLIMITED = Duration.ofDays(3650);
 
         public UpstreamTimeouts(Duration connect, Duration response, Duration idle, Duration total) {
-            this(connect, response, idle, total, connect, idle);
+            this(connect, response, idle, total, connect, idle, Duration.ZERO);
+        }
+
+        public UpstreamTimeouts withMaxAge(Duration age) {
+            return new UpstreamTimeouts(connect, response, idle, total, failover, tcpIdle, age);
         }
 
         public Duration responseLimit() {
@@ -398,7 +410,8 @@ public record Upstream(
                     idle.orElse(usual.idle()),
                     total.orElse(usual.total()),
                     usual.failover(),
-                    usual.tcpIdle());
+                    usual.tcpIdle(),
+                    usual.maxAge());
         }
     }
 }

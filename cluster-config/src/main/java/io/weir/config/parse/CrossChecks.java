@@ -410,6 +410,12 @@ final class CrossChecks {
                         owner + " has protocol: " + upstream.protocol().word() + ", which does not apply to tcp";
                 mistakes.add(use.place, message, "an upstream without protocol");
             }
+            if (!upstream.timeouts().maxAge().isZero()) {
+                mistakes.add(
+                        use.place,
+                        owner + " has max-connection-age, which does not apply to tcp",
+                        "an upstream without it");
+            }
             Balance balance = upstream.balance();
             if (balance.key()
                     .filter(key -> key.kind() != RequestKey.Kind.ADDRESS)

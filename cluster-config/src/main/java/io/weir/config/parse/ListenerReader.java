@@ -45,7 +45,7 @@ final class ListenerReader {
                 name,
                 address,
                 limits.map(ListenerReader::limits).orElse(ListenerLimits.DEFAULT),
-                timeouts.map(ListenerReader::timeouts).orElse(ListenerTimeouts.DEFAULT),
+                withMaxAge(timeouts.map(ListenerReader::timeouts).orElse(ListenerTimeouts.DEFAULT), fields),
                 fields.words("trusted", ValueParsers.NETWORK, ValueParsers::network),
                 fields.child("tls", "a mapping such as { certificates: [example-com] }")
                         .map(tcp.isPresent() ? ListenerTcpReader::tls : ListenerReader::readTls),
@@ -92,13 +92,18 @@ final class ListenerReader {
         return limits;
     }
 
+    private static ListenerTimeouts withMaxAge(ListenerTimeouts timeouts, MappingReader listener) {
+        return new ListenerTimeouts(timeouts.head(), timeouts.idle(), timeouts.body(), UpstreamReader.maxAge(listener));
+    }
+
     private static ListenerTimeouts timeouts(MappingReader fields) {
         ListenerTimeouts normal = ListenerTimeouts.DEFAULT;
         Duration min = Duration.ofMillis(1);
         ListenerTimeouts timeouts = new ListenerTimeouts(
                 fields.duration("head", normal.head(), min),
                 fields.duration("idle", normal.idle(), min),
-                fields.duration("body", normal.body(), min));
+                fields.duration("body", normal.body(), min),
+                normal.maxAge());
         fields.end();
         return timeouts;
     }
@@ -257,7 +262,13 @@ final class ListenerReader {
                 MappingReader listener, Optional<MappingReader> limits, Optional<MappingReader> timeouts) {
             limits.ifPresent(fields -> noMeaning(fields, "head", "fields", "body", "streams"));
             timeouts.ifPresent(fields -> noMeaning(fields, "idle", "body"));
-            noMeaning(listener, "protocols", "policies", "client-address-header", "underscore-headers");
+            noMeaning(
+                    listener,
+                    "protocols",
+                    "policies",
+                    "client-address-header",
+                    "underscore-headers",
+                    "max-connection-age");
             boolean perAddress = limits.filter(fields ->
                             fields.has("connections-per-address") || fields.has("new-connections-per-address"))
                     .isPresent();

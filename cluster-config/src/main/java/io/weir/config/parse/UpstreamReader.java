@@ -73,7 +73,8 @@ final class UpstreamReader {
                 health,
                 fields.child("timeouts", "a mapping such as { connect: 1s }")
                         .map(UpstreamReader::timeouts)
-                        .orElse(UpstreamTimeouts.DEFAULT),
+                        .orElse(UpstreamTimeouts.DEFAULT)
+                        .withMaxAge(maxAge(fields)),
                 fields.child("retry", "a mapping such as { attempts: 2 }")
                         .map(UpstreamReader::retry)
                         .orElse(Retry.DEFAULT),
@@ -245,6 +246,11 @@ final class UpstreamReader {
         return Optional.of(fields.duration(field, min, min)).filter(value -> fields.has(field));
     }
 
+    /** Of an upstream or a listener; zero if absent. */
+    static Duration maxAge(MappingReader fields) {
+        return fields.duration("max-connection-age", Duration.ZERO, Duration.ofMillis(100));
+    }
+
     private static UpstreamTimeouts timeouts(MappingReader fields) {
         UpstreamTimeouts normal = UpstreamTimeouts.DEFAULT;
         Duration connect = fields.duration("connect", normal.connect(), MIN);
@@ -256,7 +262,8 @@ final class UpstreamReader {
                 idle,
                 fields.duration("total", normal.total(), Duration.ZERO),
                 fields.has("connect") ? connect : normal.failover(),
-                fields.has("idle") ? idle : normal.tcpIdle());
+                fields.has("idle") ? idle : normal.tcpIdle(),
+                normal.maxAge());
         fields.end();
         return timeouts;
     }

@@ -19,6 +19,11 @@ public interface TrafficRecorder {
 
     default void mirrorSkipped(RoutePlan route, String upstream, MirrorSkip reason) {}
 
+    /** A client connection has reached {@code max-connection-age}. */
+    default void connectionExpired(String listener) {}
+
+    default void upstreamConnectionExpired(EndpointPlan endpoint) {}
+
     /** A WebSocket has opened; its exchange ends when it closes. */
     default void tunnelOpened(RoutePlan route) {}
 

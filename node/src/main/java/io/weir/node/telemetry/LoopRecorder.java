@@ -323,6 +323,16 @@ final class LoopRecorder implements TrafficRecorder {
     }
 
     @Override
+    public void connectionExpired(String listener) {
+        listeners.of(listener).add(Metric.CONNECTIONS_EXPIRED, 1);
+    }
+
+    @Override
+    public void upstreamConnectionExpired(EndpointPlan endpoint) {
+        endpoint(endpoint).add(Metric.UPSTREAM_CONNECTIONS_EXPIRED, 1);
+    }
+
+    @Override
     public void handshakeEnded(String listener, TlsHandshakeOutcome how) {
         listeners.of(listener).add(Metric.TLS_HANDSHAKES, how);
     }

@@ -110,6 +110,8 @@ enum Metric {
     HTTP2_CONNECTIONS("weir.http2.connections", "Open HTTP/2 client connections", Series.LOOP, open()),
     HTTP2_STREAMS_OPENED("weir.http2.streams.opened", "HTTP/2 streams opened by clients", Series.LOOP, events()),
     HTTP2_STREAMS("weir.http2.streams", "Open HTTP/2 client streams", Series.LOOP, open()),
+    CONNECTIONS_EXPIRED(
+            "weir.connections.expired", "Client connections that reached their maximum age", Series.LISTENER, events()),
     CONNECTIONS_REFUSED(
             "weir.connections.refused",
             "Connections rejected by a listener, by limit",
@@ -145,6 +147,11 @@ enum Metric {
             "Connections to an endpoint that are open, or opening",
             Series.ENDPOINT,
             open()),
+    UPSTREAM_CONNECTIONS_EXPIRED(
+            "weir.upstream.connections.expired",
+            "Connections to an endpoint that reached their maximum age",
+            Series.ENDPOINT,
+            events()),
     UPSTREAM_LATENCY(
             "weir.upstream.latency",
             micros(),

@@ -128,6 +128,8 @@ class MetricsDocumentTest {
         retried.faultAborted = true;
         loop.mirrorEnded(SampleExchange.route(0, "chat"), "shadow", new SampleExchange().ended(GrpcCode.OK));
         loop.mirrorSkipped(SampleExchange.route(0, "chat"), "shadow", TrafficRecorder.MirrorSkip.BUSY);
+        loop.connectionExpired("public");
+        loop.upstreamConnectionExpired(endpoint);
         loop.connectionOpened();
         loop.http2Connection(true);
         loop.http2Stream(true);

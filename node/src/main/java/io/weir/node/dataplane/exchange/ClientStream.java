@@ -79,6 +79,11 @@ public interface ClientStream {
     /** Aborts the response in a way that the client can detect. */
     void abort();
 
+    /** Whether the connection is to be closed after this response because of its age. HTTP/2 has GOAWAY for that. */
+    default boolean isTooOld(long nowNanos) {
+        return false;
+    }
+
     /** The client's connection; null for a request without a client. */
     default @Nullable Channel channel() {
         return null;

@@ -14,6 +14,7 @@ import io.weir.node.dataplane.exchange.ResponseHeadWriter.ReasonPhrases;
 import io.weir.node.dataplane.loop.HeadBuffer;
 import io.weir.node.dataplane.loop.LoopContext;
 import io.weir.node.dataplane.tls.TlsConnection;
+import io.weir.node.dataplane.upstream.BoundConnections;
 import io.weir.node.state.CallContext;
 import io.weir.node.state.CoreContext;
 import io.weir.node.state.EndpointPlan;
@@ -295,6 +296,14 @@ public final class Exchange implements CoreContext, FilterContext.Background {
         HeaderTable fields = request.headers();
         client().beginBody(body, fields, changes.refusedTrailers);
         keepAlive = request.keepsConnection();
+        // NTLM and Negotiate need one connection for several requests.
+        if (terms.maxAgeNanos() != 0
+                && keepAlive
+                && client().isTooOld(record.startNanos)
+                && !BoundConnections.hasCredentials(request)) {
+            keepAlive = false;
+            loop.recorder().connectionExpired(terms.name());
+        }
         if (stale) {
             awaitSnapshot(terms);
         } else {

@@ -14,6 +14,7 @@ import io.netty.handler.codec.DecoderException;
 import io.netty.handler.ssl.SslCloseCompletionEvent;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.weir.node.dataplane.body.BodyReader;
+import io.weir.node.dataplane.decide.ConnectionAge;
 import io.weir.node.dataplane.exchange.ClientPeer;
 import io.weir.node.dataplane.exchange.ClientPeer.PeerResolver;
 import io.weir.node.dataplane.exchange.ClientStream;
@@ -60,6 +61,7 @@ public final class Http1ClientConnection extends ChannelInboundHandlerAdapter im
         }
     };
     private @Nullable Channel channel;
+    private final ConnectionAge age;
     private final PeerResolver peer;
     private final ProtocolDetector detector;
     private final Http1InputBuffer requests = new Http1InputBuffer(this);
@@ -79,6 +81,7 @@ public final class Http1ClientConnection extends ChannelInboundHandlerAdapter im
         this.traffic = traffic;
         this.loop = traffic.loop();
         this.gate = gate;
+        this.age = new ConnectionAge(System.nanoTime(), loop.random());
         this.tls = tls;
         this.peer = new PeerResolver(gate, tls != null);
         this.detector = new ProtocolDetector(this, tls);
@@ -218,6 +221,11 @@ public final class Http1ClientConnection extends ChannelInboundHandlerAdapter im
         } else {
             channel().writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
         }
+    }
+
+    @Override
+    public boolean isTooOld(long nowNanos) {
+        return age.isOver(gate.settings().maxAgeNanos(), nowNanos);
     }
 
     @Override

@@ -216,8 +216,10 @@ public final class Http2ClientConnection extends Http2ConnectionHandler implemen
 
     @Override
     public void drain() {
-        if (!closing && !lifetime.isDraining()) {
-            lifetime.drain();
+        if (!closing) {
+            if (!lifetime.isDraining()) {
+                lifetime.drain();
+            }
             wire.forEachStream(Http2ClientStream::onDrain);
         }
     }
@@ -344,7 +346,7 @@ public final class Http2ClientConnection extends Http2ConnectionHandler implemen
 
     @Override
     public void channelInactive(ChannelHandlerContext own) throws Exception {
-        loop.timer().remove(lifetime);
+        lifetime.stop();
         heads.stop();
         closing = true;
         super.channelInactive(own);

@@ -5,6 +5,7 @@ import static io.netty.handler.codec.http2.Http2Error.SETTINGS_TIMEOUT;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.handler.codec.http2.Http2Exception;
+import io.weir.node.dataplane.decide.ConnectionAge;
 import io.weir.node.dataplane.http2.Http2FloodLimits.FrameInspector;
 import io.weir.node.dataplane.loop.LoopTimer;
 import io.weir.node.dataplane.loop.StreamWindow;
@@ -24,6 +25,13 @@ final class Http2ConnectionLifecycle extends TimerEntry {
     private final LoopTimer timer;
     private final long openedNanos = System.nanoTime();
     private long roundTripNanos = StreamWindow.ASSUMED_ROUND_TRIP_NANOS;
+    private final ConnectionAge age;
+    private final TimerEntry ageClock = new TimerEntry() {
+        @Override
+        protected void onDeadline(long nowNanos) {
+            checkAge(nowNanos);
+        }
+    };
     private boolean settled;
     private Draining draining = Draining.NO;
 
@@ -38,6 +46,7 @@ final class Http2ConnectionLifecycle extends TimerEntry {
     Http2ConnectionLifecycle(Http2ClientConnection connection, LoopTimer timer) {
         this.connection = connection;
         this.timer = timer;
+        this.age = new ConnectionAge(openedNanos, connection.traffic().loop().random());
     }
 
     void setDeadline(long afterNanos) {
@@ -51,6 +60,38 @@ final class Http2ConnectionLifecycle extends TimerEntry {
         }
         settled = true;
         watchIdle();
+        watchAge();
+    }
+
+    /** Also called for each stream, because a revision may have set or shortened the age. */
+    private void watchAge() {
+        long maxNanos = connection.settings().maxAgeNanos();
+        if (maxNanos != 0 && settled && !isDraining()) {
+            timer.set(ageClock, age.endNanos(maxNanos));
+        }
+    }
+
+    /** Streams that are open go on for as long as they need. */
+    private void checkAge(long nowNanos) {
+        if (isDraining() || connection.isClosing()) {
+            return;
+        }
+        if (age.isOver(connection.settings().maxAgeNanos(), nowNanos)) {
+            connection
+                    .traffic()
+                    .loop()
+                    .recorder()
+                    .connectionExpired(connection.settings().name());
+            drain();
+        } else {
+            watchAge();
+        }
+    }
+
+    /** The connection is closed. */
+    void stop() {
+        timer.remove(this);
+        timer.remove(ageClock);
     }
 
     /** From sending the settings to their acknowledgement. */
@@ -59,6 +100,7 @@ final class Http2ConnectionLifecycle extends TimerEntry {
     }
 
     void streamOpened() {
+        watchAge();
         if (settled && draining != Draining.ANNOUNCED && connection.reads()) {
             timer.clear(this);
         }

@@ -38,6 +38,11 @@ final class EndpointConnectionLimit {
         return false;
     }
 
+    /** @param max 0: unbounded */
+    boolean hasRoom(int max) {
+        return max == 0 || open.get() < max;
+    }
+
     void closed() {
         open.decrementAndGet();
         if (waiting.get() > 0) {

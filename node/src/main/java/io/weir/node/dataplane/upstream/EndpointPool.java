@@ -2,6 +2,7 @@ package io.weir.node.dataplane.upstream;
 
 import io.netty.handler.ssl.SslContext;
 import io.weir.config.model.Upstream.UpstreamProtocol;
+import io.weir.node.dataplane.decide.ConnectionAge;
 import io.weir.node.dataplane.decide.KeepAlive;
 import io.weir.node.dataplane.loop.LoopContext;
 import io.weir.node.dataplane.loop.LoopTimer;
@@ -299,13 +300,18 @@ final class EndpointPool {
             connection.close();
             return;
         }
+        long left = maxAgeNanos() == 0 ? Long.MAX_VALUE : connection.age.endNanos(maxAgeNanos()) - System.nanoTime();
+        if (left <= 0) {
+            connection.close();
+            return;
+        }
         PendingAcquire next = waiting.next();
         if (next != null) {
             next.taker().onConnection(connection);
         } else if (gate.hasWaiters()) {
             connection.close(); // another loop is waiting for a slot
         } else {
-            idle.add(connection, keepAlive.maxIdle(idleNanos()));
+            idle.add(connection, Math.min(left, keepAlive.maxIdle(idleNanos())));
         }
     }
 
@@ -355,6 +361,25 @@ final class EndpointPool {
         gate.closed();
     }
 
+    ConnectionAge newAge() {
+        return new ConnectionAge(System.nanoTime(), loop.random());
+    }
+
+    /** 0 for none. */
+    long maxAgeNanos() {
+        return settings().maxAgeNanos();
+    }
+
+    /** Whether {@code limits.connections} allows another connection. */
+    boolean mayOpenAnother() {
+        return gate.hasRoom(settings().maxConnections());
+    }
+
+    /** Counts a connection that has reached its maximum age. */
+    void expired() {
+        loop.recorder().upstreamConnectionExpired(endpoint());
+    }
+
     long idleNanos() {
         return settings().idleNanos();
     }
@@ -370,6 +395,11 @@ final class EndpointPool {
             keepAlive.closedAfter(now - connection.idleSinceNanos, now);
         }
         bound.remove(connection);
+        if (maxAgeNanos() != 0
+                && connection.isClosedHere()
+                && connection.age.isOver(maxAgeNanos(), System.nanoTime())) {
+            expired();
+        }
         gone();
     }
 

@@ -18,6 +18,7 @@ import io.netty.handler.ssl.SslCloseCompletionEvent;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.Future;
+import io.weir.node.dataplane.decide.ConnectionAge;
 import io.weir.node.dataplane.loop.EndpointChannels;
 import io.weir.node.dataplane.loop.HeadBuffer;
 import io.weir.node.dataplane.loop.IoTransport;
@@ -68,6 +69,7 @@ public final class Http1UpstreamConnection extends ChannelInboundHandlerAdapter 
     /** Of the pool when it was opened. */
     final int generation;
 
+    final ConnectionAge age;
     long idleSinceNanos;
 
     /** @param tls null for plaintext, as is {@code context} */
@@ -75,6 +77,7 @@ public final class Http1UpstreamConnection extends ChannelInboundHandlerAdapter 
             EndpointPool pool, HeadScratch scratch, @Nullable EndpointTls tls, @Nullable SslContext context) {
         this.pool = pool;
         this.generation = pool.generation();
+        this.age = pool.newAge();
         this.response = new Http1ResponseReader(this, scratch);
         this.tls = tls;
         this.context = context;

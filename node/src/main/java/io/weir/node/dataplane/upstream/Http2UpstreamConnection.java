@@ -3,6 +3,7 @@ package io.weir.node.dataplane.upstream;
 import io.netty.handler.codec.http2.Http2Connection;
 import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2Stream;
+import io.weir.node.dataplane.decide.ConnectionAge;
 import io.weir.node.dataplane.loop.LoopContext;
 import io.weir.node.dataplane.loop.TimerEntry;
 import io.weir.node.protection.decide.GcraRate;
@@ -35,6 +36,7 @@ final class Http2UpstreamConnection {
         }
     };
     private final ConnectionKeepAlive keepAlive = new ConnectionKeepAlive(System.nanoTime());
+    private final ConnectionAge age;
     private int nextId = 1;
     private int streams;
     private long resets = System.nanoTime();
@@ -52,6 +54,7 @@ final class Http2UpstreamConnection {
     Http2UpstreamConnection(EndpointPool pool, LoopContext loop, HeadScratch scratch, boolean secure) {
         this.pool = pool;
         this.loop = loop;
+        this.age = pool.newAge();
         this.frames = new Http2UpstreamHandler(this, scratch, secure);
     }
 
@@ -96,6 +99,8 @@ final class Http2UpstreamConnection {
         if (streams++ == 0) {
             keepAlive.busy(System.nanoTime());
             watch();
+        } else if (pool.maxAgeNanos() != 0) {
+            watch(); // a revision may have set it
         }
         used = true;
         return taken;
@@ -182,6 +187,14 @@ final class Http2UpstreamConnection {
             frames.abort();
             return;
         }
+        // At the connection limit, new requests would wait for the longest stream.
+        if (!retiring && age.isOver(pool.maxAgeNanos(), now) && (streams == 0 || pool.mayOpenAnother())) {
+            pool.expired();
+            retire();
+        }
+        if (closed) {
+            return;
+        }
         switch (keepAlive.check(now, pool.idleNanos())) {
             case WAIT -> watch();
             case ASK -> ping(now);
@@ -197,7 +210,8 @@ final class Http2UpstreamConnection {
     }
 
     private void watch() {
-        loop.timer().set(clock, keepAlive.next(pool.idleNanos()));
+        long end = retiring ? Long.MAX_VALUE : age.endNanos(pool.maxAgeNanos());
+        loop.timer().set(clock, Math.min(end, keepAlive.next(pool.idleNanos())));
     }
 
     /**

@@ -165,7 +165,8 @@ public final class UpstreamPools {
             int maxConnections,
             int maxWaiting,
             int connectMillis,
-            long idleNanos) {
+            long idleNanos,
+            long maxAgeNanos) {
 
         static EndpointSettings of(UpstreamPlan upstream, EndpointPlan endpoint) {
             UpstreamLimits limits = upstream.model().limits();
@@ -176,7 +177,8 @@ public final class UpstreamPools {
                     limits.connections(),
                     limits.pending(),
                     (int) Math.min(connectMillis, Integer.MAX_VALUE),
-                    upstream.model().timeouts().idle().toNanos());
+                    upstream.model().timeouts().idle().toNanos(),
+                    upstream.model().timeouts().maxAge().toNanos());
         }
 
         UpstreamProtocol protocol() {
