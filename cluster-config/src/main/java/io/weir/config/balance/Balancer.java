@@ -17,6 +17,11 @@ public interface Balancer {
         /** Requests in progress at the endpoint, from all nodes. */
         long load(int endpoint);
 
+        /** The endpoint's {@link PeakLatency}; 0 if it is not known. */
+        default long latencyNanos(int endpoint) {
+            return 0;
+        }
+
         /**
          * A hash of the endpoint and of the request's key: equal on all nodes, and for requests with the same key. Random where
          * there is no key.

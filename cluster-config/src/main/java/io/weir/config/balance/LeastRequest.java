@@ -42,14 +42,10 @@ public final class LeastRequest implements Balancer {
 
     private static int draw(int[] weights, int count, Request request) {
         int one = WeightedRandom.pick(weights, count, (int) request.random());
-        if (one < 0) {
-            return -1;
-        }
-        int kept = weights[one];
-        weights[one] = 0;
-        int other = WeightedRandom.pick(weights, count, (int) (request.random() >>> 32));
-        weights[one] = kept;
-        return other >= 0 && lighter(request.load(other), weights[other], request.load(one), kept) ? other : one;
+        int other = WeightedRandom.pickOther(weights, count, one, (int) (request.random() >>> 32));
+        return other >= 0 && lighter(request.load(other), weights[other], request.load(one), weights[one])
+                ? other
+                : one;
     }
 
     /** Compares load per weight: {@code a / wa < b / wb}. */

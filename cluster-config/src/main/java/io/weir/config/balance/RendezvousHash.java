@@ -11,7 +11,7 @@ public final class RendezvousHash implements Balancer {
         double bestScore = 0;
         for (int i = 0; i < count; i++) {
             if (weights[i] > 0) {
-                double score = -weights[i] / Math.log(unit(request.rank(i)));
+                double score = score(weights[i], request.rank(i));
                 if (best < 0 || score > bestScore) {
                     best = i;
                     bestScore = score;
@@ -19,6 +19,11 @@ public final class RendezvousHash implements Balancer {
             }
         }
         return best;
+    }
+
+    /** Above 0. */
+    static double score(int weight, long rank) {
+        return -weight / Math.log(unit(rank));
     }
 
     /** In (0, 1). */

@@ -1,8 +1,10 @@
 package io.weir.config.model;
 
 import io.weir.config.balance.Balancer;
+import io.weir.config.balance.BoundedHash;
 import io.weir.config.balance.First;
 import io.weir.config.balance.LeastRequest;
+import io.weir.config.balance.PeakEwma;
 import io.weir.config.balance.RendezvousHash;
 import io.weir.config.balance.SmoothRoundRobin;
 import io.weir.config.balance.WeightedRandom;
@@ -125,15 +127,32 @@ public record Upstream(
      * How an endpoint is chosen.
      *
      * @param key what is hashed; present exactly for {@link Kind#HASH}
+     * @param maxLoadPercent with a key, the bound of an endpoint's requests in flight relative to its share; 0: none
+     * @param slowStart in this time a new or returning endpoint reaches its weight; zero: at once
      */
-    public record Balance(Kind kind, Optional<RequestKey> key) {
+    public record Balance(Kind kind, Optional<RequestKey> key, int maxLoadPercent, Duration slowStart) {
         public static final Balance ROUND_ROBIN = new Balance(Kind.ROUND_ROBIN, Optional.empty());
+
+        public Balance(Kind kind, Optional<RequestKey> key) {
+            this(kind, key, 0, Duration.ZERO);
+        }
+
+        /** Whether the choice depends on the requests in flight. */
+        public boolean looksAtLoad() {
+            return kind == Kind.LEAST_REQUEST || kind == Kind.PEAK_EWMA || maxLoadPercent > 0;
+        }
+
+        /** @param seed random per event loop, so that loops do not all start with the first endpoint */
+        public Balancer balancer(int endpoints, long seed) {
+            return maxLoadPercent > 0 ? new BoundedHash(maxLoadPercent) : kind.factory.make(endpoints, seed);
+        }
 
         /** The strategies, each with its configuration keyword and implementation. */
         public enum Kind {
             ROUND_ROBIN("round-robin", SmoothRoundRobin::new),
             WEIGHTED_RANDOM("weighted-random", (endpoints, seed) -> new WeightedRandom()),
             LEAST_REQUEST("least-request", (endpoints, seed) -> new LeastRequest()),
+            PEAK_EWMA("peak-ewma", (endpoints, seed) -> new PeakEwma()),
             FIRST("first", (endpoints, seed) -> new First()),
             /** Written as {@code { hash: KEY }}. */
             HASH("hash", (endpoints, seed) -> new RendezvousHash());
@@ -150,11 +169,6 @@ public record Upstream(
                 return word;
             }
 
-            /** @param seed random per event loop, so that loops do not all start with the first endpoint */
-            public Balancer balancer(int endpoints, long seed) {
-                return factory.make(endpoints, seed);
-            }
-
             private interface Factory {
                 Balancer make(int endpoints, long seed);
             }
@@ -167,10 +181,35 @@ public record Upstream(
      * @param panicPercent below this percentage of healthy endpoints, all are used; 0 to 100
      * @param closesConnections whether the connections of an endpoint end when probes find it unhealthy
      */
-    public record Health(Optional<Active> active, Passive passive, int panicPercent, boolean closesConnections) {
+    public record Health(
+            Optional<Active> active,
+            Passive passive,
+            int panicPercent,
+            boolean closesConnections,
+            Optional<Outliers> outliers) {
         public Health(Optional<Active> active, Passive passive, int panicPercent) {
-            this(active, passive, panicPercent, false);
+            this(active, passive, panicPercent, false, Optional.empty());
         }
+
+        /**
+         * Ejects endpoints that do worse than the others.
+         *
+         * @param errorMarginPercent by how many points the error rate must exceed that of the others; 0: errors eject nobody
+         * @param latencyFactor how many times the latency must exceed the median; 0: latency ejects nobody
+         * @param ejection the first one; it doubles up to {@code maxEjection}
+         * @param maxPercent of the endpoints, those that are out for other reasons included
+         */
+        public record Outliers(
+                int errorMarginPercent,
+                int latencyFactor,
+                int minRequests,
+                Duration ejection,
+                Duration maxEjection,
+                int maxPercent) {
+            public static final Outliers DEFAULT =
+                    new Outliers(5, 3, 20, Duration.ofSeconds(10), Duration.ofMinutes(5), 50);
+        }
+
         /** Active checks: unhealthy after {@code fall} consecutive failures, healthy after {@code rise} successes. */
         public record Active(
                 Probe probe, Duration interval, Duration timeout, int rise, int fall, int probers, Target target) {}

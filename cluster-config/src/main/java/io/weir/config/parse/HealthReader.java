@@ -41,7 +41,8 @@ final class HealthReader {
                         .map(HealthReader::passive)
                         .orElse(Health.Passive.DEFAULT),
                 fields.renamed("panic", "panic-threshold").percent("panic-threshold", PANIC_PERCENT),
-                fields.flag("close-connections", false));
+                fields.flag("close-connections", false),
+                Optional.empty());
         if (health.closesConnections() && !fields.has("active")) {
             fields.mistake("close-connections", "has no effect without probes", "active as well");
         }

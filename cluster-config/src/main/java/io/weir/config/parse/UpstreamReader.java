@@ -155,22 +155,28 @@ final class UpstreamReader {
     }
 
     private static Balance balance(MappingReader fields) {
-        SyntaxNode tree = fields.tree("balance");
-        if (tree == null) {
-            return Balance.ROUND_ROBIN;
-        }
-        if (tree instanceof SyntaxNode.Mapping) {
+        Duration slowStart = Duration.ZERO;
+        if (fields.tree("balance") instanceof SyntaxNode.Mapping) {
             MappingReader hash = fields.child("balance", BALANCE).orElseThrow();
             Optional<RequestKey> key = upstreamKey(hash, "hash");
             if (!hash.has("hash")) {
                 hash.missing("hash", ValueParsers.KEY);
             }
+            int maxLoad = hash.value("max-load", UpstreamReader::maxLoad, "a percentage from 100% to 1000%, e.g. 125%")
+                    .orElse(0);
             hash.end();
-            return new Balance(Balance.Kind.HASH, key);
+            return new Balance(Balance.Kind.HASH, key, maxLoad, slowStart);
         }
-        return fields.value("balance", text -> ValueParsers.oneOf(WORDS, Balance.Kind::word, text), BALANCE)
-                .map(kind -> new Balance(kind, Optional.empty()))
-                .orElse(Balance.ROUND_ROBIN);
+        Balance.Kind kind = fields.value(
+                        "balance", text -> ValueParsers.oneOf(WORDS, Balance.Kind::word, text), BALANCE)
+                .orElse(Balance.Kind.ROUND_ROBIN);
+        return new Balance(kind, Optional.empty(), 0, slowStart);
+    }
+
+    private static Optional<Integer> maxLoad(String text) {
+        return text.endsWith("%")
+                ? ValueParsers.integer(text.substring(0, text.length() - 1), 100, 1000)
+                : Optional.empty();
     }
 
     /** Excludes {@code route}, which would send all requests of a route to one endpoint. */

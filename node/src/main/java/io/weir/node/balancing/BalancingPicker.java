@@ -12,6 +12,7 @@ import io.weir.node.state.UpstreamPlan;
 import io.weir.protocol.hash.Rendezvous;
 import io.weir.protocol.http.value.Cookies;
 import java.util.Arrays;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Picks by session affinity, then by the upstream's balancer. Confined to one event loop; never blocks. */
@@ -22,6 +23,7 @@ public final class BalancingPicker implements Balancer.Request {
     private final CookieSigner signer;
     private final String zone;
     private final long seed;
+    private final LongSupplier clock;
     private @Nullable BalancerState[] turns = new BalancerState[0];
     private int[] weights = new int[16];
     private EndpointPlan[] endpoints = new EndpointPlan[0];
@@ -29,6 +31,7 @@ public final class BalancingPicker implements Balancer.Request {
     private LoopLoad load = endpoint -> 0;
     private long key;
     private long random;
+    private long now;
 
     /** This loop's balancing state for one upstream in one revision. */
     private static final class BalancerState {
@@ -39,7 +42,7 @@ public final class BalancingPicker implements Balancer.Request {
 
         BalancerState(UpstreamPlan upstream, EndpointPlan[] endpoints, long seed) {
             this.endpoints = endpoints;
-            balancer = upstream.model().balance().kind().balancer(endpoints.length, seed);
+            balancer = upstream.model().balance().balancer(endpoints.length, seed);
             names = new long[endpoints.length];
             for (int i = 0; i < names.length; i++) {
                 names[i] = Rendezvous.hash(endpoints[i].id());
@@ -52,7 +55,8 @@ public final class BalancingPicker implements Balancer.Request {
         }
     }
 
-    BalancingPicker(CookieSigner signer, String zone, long seed) {
+    BalancingPicker(CookieSigner signer, String zone, long seed, LongSupplier clock) {
+        this.clock = clock;
         this.zone = zone;
         this.signer = signer;
         this.seed = Rendezvous.mix(seed);
@@ -77,9 +81,9 @@ public final class BalancingPicker implements Balancer.Request {
         if (kept != null && (panic || !kept.status().movesSessions())) {
             return kept;
         }
+        this.random = Rendezvous.mix(random);
         weigh(upstream, excludedMask, panic);
         BalancerState state = turns(upstream);
-        this.random = Rendezvous.mix(random);
         key = key(state, exchange);
         names = state.names;
         int index = state.balancer.pick(weights, endpoints.length, this);
@@ -103,9 +107,9 @@ public final class BalancingPicker implements Balancer.Request {
             UpstreamPlan upstream, byte[] client, LoopLoad loopLoad, long excludedMask, int random) {
         endpoints = upstream.endpoints();
         load = loopLoad;
+        this.random = Rendezvous.mix(random);
         weigh(upstream, excludedMask, Eligibility.panic(upstream));
         BalancerState state = turns(upstream);
-        this.random = Rendezvous.mix(random);
         key = Rendezvous.hash(client, 0, client.length);
         names = state.names;
         int index = state.balancer.pick(weights, endpoints.length, this);
@@ -125,6 +129,10 @@ public final class BalancingPicker implements Balancer.Request {
         // A key has the same endpoint on all nodes, whatever their zones.
         Eligibility.weigh(
                 endpoints, excludedMask, panic, upstream.model().balance().key().isPresent() ? "" : zone, weights);
+        if (upstream.reducesShares()) {
+            now = clock.getAsLong();
+            Shares.reduce(upstream.model().balance(), endpoints, weights, Rendezvous.mix(random), now);
+        }
     }
 
     /** A request without the key gets a random endpoint. */
@@ -144,6 +152,11 @@ public final class BalancingPicker implements Balancer.Request {
     public long load(int endpoint) {
         EndpointStatus status = endpoints[endpoint].status();
         return (long) load.inFlight(status) + status.remoteInFlight();
+    }
+
+    @Override
+    public long latencyNanos(int endpoint) {
+        return endpoints[endpoint].status().latency().nanos(now, load(endpoint) > 0);
     }
 
     @Override

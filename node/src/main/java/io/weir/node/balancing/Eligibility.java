@@ -21,7 +21,7 @@ public final class Eligibility {
         boolean tiered = upstream.model().balance().kind() == Upstream.Balance.Kind.FIRST;
         for (EndpointPlan endpoint : endpoints) {
             tiered |= endpoint.origin().priority() != endpoints[0].origin().priority();
-            if (isServing(endpoint) && !(skipsNew && endpoint.isNew())) {
+            if (endpoint.isServing() && !(skipsNew && endpoint.isNew())) {
                 serving++;
                 usable += endpoint.status().usable() ? 1 : 0;
             }
@@ -34,22 +34,18 @@ public final class Eligibility {
     /** Endpoints without a passed probe get no traffic, and do not count towards panic, while another is healthy. */
     private static boolean skipsNew(EndpointPlan[] endpoints) {
         for (EndpointPlan endpoint : endpoints) {
-            if (!endpoint.isNew() && isServing(endpoint) && endpoint.status().usable()) {
+            if (!endpoint.isNew() && endpoint.isServing() && endpoint.status().usable()) {
                 return true;
             }
         }
         return false;
     }
 
-    private static boolean isServing(EndpointPlan endpoint) {
-        return endpoint.weight() > 0 && !endpoint.status().draining();
-    }
-
     private static boolean isAvailable(
             EndpointPlan[] endpoints, int index, long excluded, boolean panic, boolean skipsNew) {
         return !isExcluded(excluded, index)
                 && !(skipsNew && endpoints[index].isNew())
-                && isServing(endpoints[index])
+                && endpoints[index].isServing()
                 && (panic || endpoints[index].status().usable());
     }
 

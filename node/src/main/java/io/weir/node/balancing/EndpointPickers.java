@@ -15,6 +15,6 @@ public final class EndpointPickers {
 
     /** @param seed differs from loop to loop, so that they do not all begin with the first endpoint */
     public BalancingPicker forLoop(long seed) {
-        return new BalancingPicker(signer, zone, seed);
+        return new BalancingPicker(signer, zone, seed, System::nanoTime);
     }
 }

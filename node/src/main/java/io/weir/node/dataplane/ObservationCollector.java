@@ -44,6 +44,7 @@ final class ObservationCollector {
                 one.inFlight() + other.inFlight(),
                 one.successes() + other.successes(),
                 one.failures() + other.failures(),
-                Math.max(one.consecutiveFailures(), other.consecutiveFailures()));
+                Math.max(one.consecutiveFailures(), other.consecutiveFailures()),
+                one.sample().plus(other.sample()));
     }
 }

@@ -1,6 +1,5 @@
 package io.weir.node.health;
 
-import io.weir.config.model.Upstream;
 import io.weir.config.model.Upstream.Health;
 import io.weir.node.cluster.Members;
 import io.weir.node.cluster.Periodic;
@@ -356,7 +355,7 @@ final class HealthMonitor extends AbstractBehavior<HealthCommand> {
             }
         });
         boolean balances = snapshot.upstreams().values().stream()
-                .anyMatch(upstream -> upstream.model().balance().kind() == Upstream.Balance.Kind.LEAST_REQUEST);
+                .anyMatch(upstream -> upstream.model().balance().looksAtLoad());
         gossip.publishLoad(healthResults.viewHash(), inFlight, balances);
         applyLoads();
     }
@@ -370,6 +369,7 @@ final class HealthMonitor extends AbstractBehavior<HealthCommand> {
                 elsewhere += load.node().equals(self) ? 0 : load.inFlight().getOrDefault(key, 0);
             }
             endpoint.plan().status().setRemoteInFlight(elsewhere);
+            endpoint.plan().status().setInFlight(elsewhere + endpoint.inFlight());
         });
     }
 

@@ -1,5 +1,6 @@
 package io.weir.node.state;
 
+import io.weir.protocol.cluster.HealthMessage.Sample;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -11,16 +12,27 @@ public interface EndpointObservations {
     /** Calls {@code listener} on a loop at the first change of its requests in flight after each collection. */
     void onInFlightChange(Runnable listener);
 
-    /** Calls {@code listener} on a loop as soon as an endpoint reaches its consecutive-failure threshold. */
+    /** Calls {@code listener} on a loop as soon as a run of failures should eject an endpoint. */
     void onConsecutiveFailures(Consumer<EndpointStatus> listener);
 
     /**
      * @param inFlight currently on this node
      * @param successes since the last collection, like {@code failures}
      * @param consecutiveFailures the longest current run on any loop
+     * @param sample since the last collection; only for upstreams with {@code health.outliers}
      */
     record EndpointObservation(
-            EndpointStatus endpoint, int inFlight, long successes, long failures, int consecutiveFailures) {}
+            EndpointStatus endpoint,
+            int inFlight,
+            long successes,
+            long failures,
+            int consecutiveFailures,
+            Sample sample) {
+        public EndpointObservation(
+                EndpointStatus endpoint, int inFlight, long successes, long failures, int consecutiveFailures) {
+            this(endpoint, inFlight, successes, failures, consecutiveFailures, Sample.NONE);
+        }
+    }
 
     /** One loop's in-flight counts. Confined to that loop. */
     interface LoopLoad {

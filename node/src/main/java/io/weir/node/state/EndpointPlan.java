@@ -71,6 +71,11 @@ public record EndpointPlan(
         return probe != null && !status.hasPassed();
     }
 
+    /** Whether it is meant to get new clients, healthy or not. */
+    public boolean isServing() {
+        return weight > 0 && !status.draining();
+    }
+
     public boolean isUnresolved() {
         return address instanceof InetSocketAddress inet && inet.isUnresolved();
     }

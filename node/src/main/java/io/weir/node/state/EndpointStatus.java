@@ -1,13 +1,21 @@
 package io.weir.node.state;
 
+import io.weir.config.balance.FailurePenalty;
+import io.weir.config.balance.PeakLatency;
+import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
 
 /**
- * An endpoint's cluster-wide status. Written by the control plane, read by every loop. Held in {@link
+ * An endpoint's cluster-wide status. Written by the control plane unless noted, read by every loop. Held in {@link
  * EndpointStatuses}, so it survives configuration changes. Thread-safe.
  */
 public final class EndpointStatus {
+    /** The share of its weight with which an endpoint begins a slow start, and that it has on trial. */
+    public static final int MIN_SHARE_PERCENT = 10;
+
     private final String upstream;
     private final String endpoint;
     private final int slot;
@@ -17,6 +25,15 @@ public final class EndpointStatus {
     private volatile boolean movesSessions;
     private volatile int remoteInFlight;
     private volatile boolean usesFallback;
+    private final PeakLatency latency = new PeakLatency();
+    private final FailurePenalty penalty = new FailurePenalty();
+    private volatile int inFlight;
+    private volatile long slowNanos = Long.MAX_VALUE;
+    private volatile boolean onTrial;
+    private volatile @Nullable SlowStart slowStart;
+    private volatile List<String> reasons = List.of();
+
+    private record SlowStart(long startNanos, long durationNanos) {}
 
     EndpointStatus(String upstream, String endpoint, int slot) {
         this.upstream = upstream;
@@ -89,6 +106,69 @@ public final class EndpointStatus {
 
     public void setRemoteInFlight(int value) {
         remoteInFlight = value;
+    }
+
+    /** In-flight exchanges of all nodes, as last gossiped. */
+    public int inFlight() {
+        return inFlight;
+    }
+
+    public void setInFlight(int value) {
+        inFlight = value;
+    }
+
+    /** From this node's requests; written by the loops. */
+    public PeakLatency latency() {
+        return latency;
+    }
+
+    /** From this node's requests; written by the loops. */
+    public FailurePenalty penalty() {
+        return penalty;
+    }
+
+    /** Above this latency a response counts as slow for outlier detection. */
+    public long slowNanos() {
+        return slowNanos;
+    }
+
+    public void setSlowNanos(long value) {
+        slowNanos = value;
+    }
+
+    /** Whether it was ejected as an outlier, and gets a trickle of requests that show whether it has recovered. */
+    public boolean isOnTrial() {
+        return onTrial;
+    }
+
+    public void setOnTrial(boolean value) {
+        onTrial = value;
+    }
+
+    /** A duration of zero ends a slow start. */
+    public void startSlowly(long now, Duration duration) {
+        slowStart = duration.isZero() ? null : new SlowStart(now, duration.toNanos());
+    }
+
+    /** How much of its weight applies, from {@link #MIN_SHARE_PERCENT} to 100. */
+    public int sharePercent(long now) {
+        if (onTrial) {
+            return MIN_SHARE_PERCENT;
+        }
+        SlowStart ramp = slowStart;
+        return ramp == null
+                ? 100
+                : (int) Math.max(
+                        MIN_SHARE_PERCENT, Math.min(100, 100.0 * (now - ramp.startNanos) / ramp.durationNanos));
+    }
+
+    /** The reasons for its health status, as text. */
+    public List<String> reasons() {
+        return reasons;
+    }
+
+    public void setReasons(List<String> value) {
+        reasons = value;
     }
 
     /** All endpoints this node has ever known, by upstream and endpoint. Thread-safe; never on the request path. */

@@ -1,15 +1,23 @@
 package io.weir.node.state;
 
+import io.weir.config.model.RequestKey;
 import io.weir.config.model.Upstream;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** A compiled upstream. Its endpoints change without a new revision when names get other addresses. Thread-safe. */
 public final class UpstreamPlan {
+    /** All cookies, because the session cookie only names the endpoint. */
+    private static final RequestKey COOKIES = new RequestKey(RequestKey.Kind.HEADER, "Cookie");
+
     private final int id;
     private final String name;
     private final Upstream model;
     private final Supplier<EndpointPlan[]> source;
 
+    private final @Nullable KeyReader affinity;
+    private final boolean findsOutliers;
+    private final boolean reducesShares;
     private volatile EndpointPlan[] endpoints;
 
     public UpstreamPlan(int id, String name, Upstream model, EndpointPlan[] endpoints) {
@@ -23,6 +31,29 @@ public final class UpstreamPlan {
         this.model = model;
         this.source = source;
         this.endpoints = source.get();
+        affinity = model.sticky()
+                .map(sticky -> sticky instanceof Upstream.Sticky.Learned learned ? learned.key() : COOKIES)
+                .or(model.balance()::key)
+                .map(key -> KeyReader.of(key, new byte[0]))
+                .orElse(null);
+        findsOutliers = model.health().outliers().isPresent();
+        reducesShares = findsOutliers
+                || model.balance().looksAtLoad()
+                || !model.balance().slowStart().isZero();
+    }
+
+    /** Reads what binds a client's requests to one endpoint; null if nothing does. */
+    public @Nullable KeyReader affinity() {
+        return affinity;
+    }
+
+    public boolean findsOutliers() {
+        return findsOutliers;
+    }
+
+    /** Whether a healthy endpoint may get less than its weight. */
+    public boolean reducesShares() {
+        return reducesShares;
     }
 
     /** Dense, from 0. */

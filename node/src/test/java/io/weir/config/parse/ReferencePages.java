@@ -97,6 +97,9 @@ final class ReferencePages {
             String section = dot < 0 ? path : path.substring(0, dot);
             String field = dot < 0 ? "" : path.substring(dot + 1);
             String page = field.startsWith("acme.") ? "acme.md" : SECTIONS.getOrDefault(section, "configuration.md");
+            if (path.matches("upstreams\\.(balance|slow-start|sticky|health)\\b.*")) {
+                page = field.startsWith("health") ? "health.md" : "balancing.md";
+            }
             return new Entry(DOCS.resolve(page), field);
         }
         String policy = path.substring(POLICIES.length());

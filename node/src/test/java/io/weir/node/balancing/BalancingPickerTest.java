@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 final class BalancingPickerTest {
     private static final String PLAIN = "GET /";
 
-    private final BalancingPicker picker = new BalancingPicker(new PlainSigner(), "", 1);
+    private final BalancingPicker picker = new BalancingPicker(new PlainSigner(), "", 1, () -> 0);
     private final Random random = new Random(1);
 
     @Test

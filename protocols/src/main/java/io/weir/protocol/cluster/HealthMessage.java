@@ -64,6 +64,30 @@ public sealed interface HealthMessage extends ClusterMessage {
      */
     record Digest(String node, Map<String, Versions> versions, boolean reply) implements HealthMessage {}
 
+    /**
+     * Requests to an endpoint, without the bad ones that a client or a path has caused. Older requests may count as fractions.
+     *
+     * @param timed those of them that have a latency; errors have none
+     * @param slow those of the timed ones that took much longer than is usual in the upstream
+     * @param logLatency the sum of the natural logarithms of their nanoseconds
+     */
+    record Sample(double requests, double errors, double timed, double slow, double logLatency) {
+        public static final Sample NONE = new Sample(0, 0, 0, 0, 0);
+
+        public Sample plus(Sample other) {
+            return new Sample(
+                    requests + other.requests,
+                    errors + other.errors,
+                    timed + other.timed,
+                    slow + other.slow,
+                    logLatency + other.logLatency);
+        }
+
+        public Sample times(double factor) {
+            return new Sample(requests * factor, errors * factor, timed * factor, slow * factor, logLatency * factor);
+        }
+    }
+
     /** 0 for none. */
     record Versions(long health, long load) {}
 }

@@ -1,11 +1,14 @@
 package io.weir.node.dataplane.exchange;
 
 import io.netty.buffer.ByteBuf;
+import io.weir.node.balancing.RequestSource;
 import io.weir.node.dataplane.body.BodyReader;
 import io.weir.node.dataplane.exchange.LoopExchanges.ForwardingRules;
 import io.weir.node.dataplane.exchange.ResponseHeadWriter.EventStream;
 import io.weir.node.dataplane.exchange.ResponseHeadWriter.RelocatedHead;
 import io.weir.node.dataplane.loop.LoopContext;
+import io.weir.node.dataplane.loop.LoopCounters;
+import io.weir.node.dataplane.loop.LoopCounters.Outcome;
 import io.weir.node.dataplane.upstream.BoundConnections;
 import io.weir.node.dataplane.upstream.Http1UpstreamConnection;
 import io.weir.node.dataplane.upstream.ResponseSink;
@@ -29,7 +32,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The upstream half of an exchange: attempts endpoints and streams the request and response. Reused; confined to its loop. */
-final class Forwarder implements ConnectionRequester, ResponseSink {
+final class Forwarder implements ConnectionRequester, RequestSource, ResponseSink {
     private static final Logger LOG = LoggerFactory.getLogger(Forwarder.class);
     private static final long MAX_TRANSLATING_NANOS = 5_000_000_000L;
 
@@ -68,6 +71,9 @@ final class Forwarder implements ConnectionRequester, ResponseSink {
     private boolean bound;
 
     private boolean busy;
+    /** When this attempt's request was sent completely; 0 before that. */
+    private long sentNanos;
+
     private ResponseLength responseLength = ResponseLength.KNOWN;
     private @Nullable WebSocketTunnel tunnel;
 
@@ -126,6 +132,7 @@ final class Forwarder implements ConnectionRequester, ResponseSink {
         exchange.record.endpoint = endpoint;
         exchange.enter(Phase.CONNECT);
         busy = true;
+        sentNanos = 0;
         upload.rewind();
         loop.counters().begun(endpoint.status());
         ticket++;
@@ -261,6 +268,7 @@ final class Forwarder implements ConnectionRequester, ResponseSink {
     void requestSent() {
         if (exchange.phase() == Phase.FORWARD) {
             long now = System.nanoTime();
+            sentNanos = now;
             // The time of an upload is the client's, and does not count against the attempt.
             long perTry = rules().perTryNanos == 0
                     ? Long.MAX_VALUE
@@ -406,12 +414,7 @@ final class Forwarder implements ConnectionRequester, ResponseSink {
             abandonConnection();
         }
         connection = null;
-        if (status >= 502 && status <= 504) {
-            attemptFailed();
-        } else {
-            busy = false;
-            loop.counters().succeeded(endpoint().status());
-        }
+        responded(status);
         leave();
         exchange.replyServed();
     }
@@ -424,7 +427,7 @@ final class Forwarder implements ConnectionRequester, ResponseSink {
         }
         endTranslation();
         leave();
-        loop.counters().tunnelOpened(endpoint().status());
+        record(Outcome.SUCCESS, exchange.record.upstreamHeadNanos);
         exchange.enter(Phase.TUNNEL);
         exchange.snapshot = Snapshot.EMPTY; // it may outlive many revisions
         exchange.record.status = head.status();
@@ -527,13 +530,7 @@ final class Forwarder implements ConnectionRequester, ResponseSink {
     }
 
     private void onResponseComplete() {
-        boolean unavailable = exchange.call.code() == GrpcCode.UNAVAILABLE;
-        if (exchange.record.status >= 502 && exchange.record.status <= 504 || unavailable) {
-            attemptFailed();
-        } else {
-            busy = false;
-            loop.counters().succeeded(endpoint().status());
-        }
+        responded(exchange.record.status);
         leave();
         exchange.end(exchange.keepAlive(), !exchange.bodyReader().ended());
     }
@@ -636,13 +633,38 @@ final class Forwarder implements ConnectionRequester, ResponseSink {
                         TimeUnit.NANOSECONDS);
     }
 
-    private void attemptFailed() {
-        EndpointPlan endpoint = endpoint();
-        attempts.failed(endpoint);
-        if (busy) {
-            busy = false;
-            loop.counters().failed(endpoint, rules().maxFailuresInARow, loop.ejected());
+    private void responded(int status) {
+        Outcome outcome = Outcome.of(status, exchange.call.code());
+        if (outcome == Outcome.FAILURE) {
+            attemptFailed();
+        } else if (busy) {
+            record(outcome, exchange.record.upstreamHeadNanos);
+            releaseEndpoint();
         }
+    }
+
+    private void attemptFailed() {
+        attempts.failed(endpoint());
+        if (busy) {
+            record(exchange.phase() == Phase.CONNECT ? Outcome.UNREACHABLE : Outcome.FAILURE, System.nanoTime());
+            releaseEndpoint();
+        }
+    }
+
+    private void record(Outcome outcome, long now) {
+        long end = exchange.phase() == Phase.RESPOND ? exchange.record.upstreamHeadNanos : now;
+        long latency = sentNanos == 0 ? LoopCounters.NO_LATENCY : end - sentNanos;
+        loop.counters().record(rules().plan, endpoint(), this, outcome, latency, now);
+    }
+
+    @Override
+    public long pathHash() {
+        return RequestSource.path(rules().plan, exchange);
+    }
+
+    @Override
+    public long clientHash() {
+        return RequestSource.client(rules().plan, exchange);
     }
 
     /** Releases the endpoint without recording an outcome. */
@@ -707,6 +729,9 @@ final class Forwarder implements ConnectionRequester, ResponseSink {
         abandonConnection();
         if (busy) {
             traffic.pools().cancel(endpoint(), this, ticket);
+            if (exchange.phase() == Phase.FORWARD) {
+                record(Outcome.CANCELLED, System.nanoTime());
+            }
             releaseEndpoint();
         }
         ticket++;

@@ -411,7 +411,6 @@ public final class LoopExchanges {
         final long totalNanos;
 
         final long perTryNanos;
-        final int maxFailuresInARow;
 
         ForwardingRules(UpstreamPlan plan, Upstream.Overrides overrides) {
             this.plan = plan;
@@ -424,7 +423,6 @@ public final class LoopExchanges {
             idleNanos = timeouts.idle().toNanos();
             totalNanos = timeouts.total().toNanos();
             perTryNanos = retry.perTry().toNanos();
-            maxFailuresInARow = plan.model().health().passive().consecutiveFailures();
         }
     }
 }

@@ -5,10 +5,13 @@ import io.netty.buffer.Unpooled;
 import io.weir.config.model.Route.Action.Mirror;
 import io.weir.config.model.Upstream;
 import io.weir.config.model.Upstream.UpstreamProtocol;
+import io.weir.node.balancing.RequestSource;
 import io.weir.node.dataplane.body.BodyReader;
 import io.weir.node.dataplane.exchange.LoopExchanges.ForwardingRules;
 import io.weir.node.dataplane.loop.HeadBuffer;
 import io.weir.node.dataplane.loop.LoopContext;
+import io.weir.node.dataplane.loop.LoopCounters;
+import io.weir.node.dataplane.loop.LoopCounters.Outcome;
 import io.weir.node.dataplane.loop.TimerEntry;
 import io.weir.node.dataplane.upstream.ResponseSink;
 import io.weir.node.dataplane.upstream.UpstreamFailure;
@@ -20,7 +23,6 @@ import io.weir.node.state.RoutePlan;
 import io.weir.node.state.TrafficRecorder.MirrorSkip;
 import io.weir.node.state.UpstreamPlan;
 import io.weir.policy.api.support.HeapBudget;
-import io.weir.protocol.grpc.GrpcCode;
 import io.weir.protocol.http.Method;
 import io.weir.protocol.http.Octets;
 import io.weir.protocol.http.ParsedResponse;
@@ -30,7 +32,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /** One copy of a request at a mirror. It keeps no reference to its exchange, and its response is discarded. Confined to its loop. */
-final class MirroredRequest extends TimerEntry implements ConnectionRequester, ResponseSink {
+final class MirroredRequest extends TimerEntry implements ConnectionRequester, RequestSource, ResponseSink {
     private static final byte[] MARK = Octets.ascii("X-Weir-Mirror: true\r\n");
     private static final byte[] LENGTH = Octets.ascii("Content-Length: ");
     /** An estimate of the heap that a copy needs with its connection, without head and body. */
@@ -54,6 +56,8 @@ final class MirroredRequest extends TimerEntry implements ConnectionRequester, R
 
     private final byte[] body;
     private final int length;
+    private final long pathHash;
+    private final long clientHash;
     private final boolean isHead;
     /** The request has a body whose length the client did not declare. */
     private final boolean lacksLength;
@@ -78,6 +82,8 @@ final class MirroredRequest extends TimerEntry implements ConnectionRequester, R
         this.call = exchange.call.copy();
         this.body = body;
         this.length = length;
+        pathHash = RequestSource.path(upstream, exchange);
+        clientHash = RequestSource.client(upstream, exchange);
         isHead = exchange.changes.retriedMethod() == Method.HEAD && !exchange.call.needsTrailers();
         lacksLength = length > 0
                 && exchange.held.replacement == null
@@ -260,15 +266,31 @@ final class MirroredRequest extends TimerEntry implements ConnectionRequester, R
             record.status = 0;
             record.problemType = DataPlaneProblems.of(failure).type();
         }
-        if (failure != null && !failure.blamesEndpoint()) {
-            loop.counters().ended(endpoint.status());
-        } else if (failure != null
-                || record.status >= 502 && record.status <= 504
-                || record.grpcCode == GrpcCode.UNAVAILABLE) {
-            loop.counters().failed(endpoint, rules.maxFailuresInARow, loop.ejected());
-        } else {
-            loop.counters().succeeded(endpoint.status());
+        loop.counters().ended(endpoint.status());
+        if (failure == null) {
+            long latency = record.upstreamHeadNanos - record.upstreamStartNanos;
+            loop.counters()
+                    .record(
+                            rules.plan,
+                            endpoint,
+                            this,
+                            Outcome.of(record.status, record.grpcCode),
+                            latency,
+                            record.endNanos);
+        } else if (failure.blamesEndpoint()) {
+            Outcome outcome = record.upstreamStartNanos == 0 ? Outcome.UNREACHABLE : Outcome.FAILURE;
+            loop.counters().record(rules.plan, endpoint, this, outcome, LoopCounters.NO_LATENCY, record.endNanos);
         }
         loop.recorder().mirrorEnded(route, rules.plan.name(), record);
+    }
+
+    @Override
+    public long pathHash() {
+        return pathHash;
+    }
+
+    @Override
+    public long clientHash() {
+        return clientHash;
     }
 }

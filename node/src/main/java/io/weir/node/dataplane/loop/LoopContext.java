@@ -34,11 +34,11 @@ public final class LoopContext {
     private final BalancingPicker picker;
     private final TrafficRecorder recorder;
     private final LoopTimer timer = new LoopTimer(System.nanoTime(), this::wake);
-    private final LoopCounters counters = new LoopCounters();
+    private final LoopCounters counters;
     private final EndpointChannels channels = new EndpointChannels();
     private final HeadBuffer headBytes = new HeadBuffer();
     private final DateLine dateLine = new DateLine();
-    private final Consumer<EndpointStatus> ejected;
+
     private long random;
     private volatile long dueAt = System.nanoTime();
     private final Runnable tick = this::tick;
@@ -46,7 +46,7 @@ public final class LoopContext {
     /** The next tick, if it is further away than usual. */
     private @Nullable Future<?> sleep;
 
-    /** @param ejected called on the loop when an endpoint reaches its consecutive-failure threshold */
+    /** @param ejected called on the loop when a run of failures should eject an endpoint */
     public LoopContext(
             int index,
             EventLoop events,
@@ -61,7 +61,7 @@ public final class LoopContext {
         this.snapshots = snapshots;
         this.picker = picker;
         this.recorder = recorder;
-        this.ejected = ejected;
+        this.counters = new LoopCounters(ejected);
         this.random = new java.security.SecureRandom().nextLong() | 1;
     }
 
@@ -159,10 +159,6 @@ public final class LoopContext {
 
     public DateLine dateLine() {
         return dateLine;
-    }
-
-    public Consumer<EndpointStatus> ejected() {
-        return ejected;
     }
 
     /** 64 random bits (xorshift64*, Vigna 2016): for balancing and request ids, not for secrets. */

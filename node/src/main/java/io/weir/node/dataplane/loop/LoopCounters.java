@@ -1,108 +1,261 @@
 package io.weir.node.dataplane.loop;
 
+import io.weir.config.model.Upstream.Balance;
+import io.weir.node.balancing.Attribution;
+import io.weir.node.balancing.RequestSource;
 import io.weir.node.state.EndpointObservations.EndpointObservation;
 import io.weir.node.state.EndpointObservations.LoopLoad;
 import io.weir.node.state.EndpointPlan;
 import io.weir.node.state.EndpointStatus;
+import io.weir.node.state.UpstreamPlan;
+import io.weir.protocol.cluster.HealthMessage.Sample;
+import io.weir.protocol.grpc.GrpcCode;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** In-flight, success and failure counts per endpoint. Confined to one loop. */
+/** Counts the attempts at each endpoint, and passes their outcomes to balancing and health checks. Confined to one loop. */
 public final class LoopCounters implements LoopLoad {
-    private @Nullable EndpointStatus[] endpoints = new EndpointStatus[0];
-    private int[] inFlight = new int[0];
-    private long[] successes = new long[0];
-    private long[] failures = new long[0];
-    private int[] consecutiveFailures = new int[0];
+    /** In place of a latency that was not measured. */
+    public static final long NO_LATENCY = -1;
+
+    /** After a failure, {@link Attribution} gets this many successes; otherwise one in {@link #SAMPLING}. */
+    private static final int WATCHED_SUCCESSES = 4096;
+
+    private static final int SAMPLING = 64;
+
+    /** How an attempt has ended. */
+    public enum Outcome {
+        SUCCESS,
+        /** An error of the application, such as 500. It does not count for {@code health.passive}. */
+        ERROR,
+        /** 502, 503, 504, a timeout, a reset or an invalid response. */
+        FAILURE,
+        /** No connection was made. */
+        UNREACHABLE,
+        /** The gateway or the client stopped waiting for the response. */
+        CANCELLED;
+
+        /** Of a complete response. */
+        public static Outcome of(int status, @Nullable GrpcCode code) {
+            if (status >= 502 && status <= 504 || code == GrpcCode.UNAVAILABLE) {
+                return FAILURE;
+            }
+            return status >= 500 || code == GrpcCode.UNKNOWN || code == GrpcCode.INTERNAL || code == GrpcCode.DATA_LOSS
+                    ? ERROR
+                    : SUCCESS;
+        }
+    }
+
+    private static final class Tally {
+        final EndpointStatus endpoint;
+        int inFlight;
+        long successes;
+        long failures;
+        int consecutiveFailures;
+        int untilSample;
+        // The parts of a Sample.
+        int requests;
+        int errors;
+        int timed;
+        int slow;
+        double logLatency;
+
+        Tally(EndpointStatus endpoint) {
+            this.endpoint = endpoint;
+        }
+    }
+
+    private final Consumer<EndpointStatus> ejected;
+    private final Attribution attribution = new Attribution();
+    private final List<Tally> used = new ArrayList<>();
+    private @Nullable Tally[] tallies = new Tally[0];
     private Runnable listener = () -> {};
     private boolean changed;
+    private int watchedSuccesses;
 
-    /** The listener is called now, and at the first change of the requests in flight after each {@link #collect}. */
+    /** @param ejected called when a run of failures should eject an endpoint */
+    public LoopCounters(Consumer<EndpointStatus> ejected) {
+        this.ejected = ejected;
+    }
+
+    /** The listener is called now, and at the first change of the counts after each {@link #collect}. */
     public void onChange(Runnable next) {
         listener = next;
         next.run();
     }
 
-    private void addInFlight(int slot, int delta) {
-        inFlight[slot] += delta;
+    private Tally changing(EndpointStatus endpoint) {
         if (!changed) {
             changed = true;
             listener.run();
         }
+        return Objects.requireNonNull(tallies[endpoint.slot()]);
     }
 
     @Override
     public int inFlight(EndpointStatus endpoint) {
-        int slot = endpoint.slot();
-        return slot < inFlight.length ? inFlight[slot] : 0;
+        Tally tally = endpoint.slot() < tallies.length ? tallies[endpoint.slot()] : null;
+        return tally == null ? 0 : tally.inFlight;
     }
 
     public void begun(EndpointStatus endpoint) {
         int slot = endpoint.slot();
-        if (slot >= inFlight.length) {
-            grow(slot);
+        if (slot >= tallies.length) {
+            tallies = Arrays.copyOf(tallies, 2 * slot + 16);
         }
-        endpoints[slot] = endpoint;
-        addInFlight(slot, 1);
+        if (tallies[slot] == null) {
+            Tally added = new Tally(endpoint);
+            tallies[slot] = added;
+            used.add(added);
+        }
+        changing(endpoint).inFlight++;
     }
 
-    /** Ends an exchange without an outcome, as when the client disconnects. */
+    /** The attempt is no longer in flight. */
     public void ended(EndpointStatus endpoint) {
-        addInFlight(endpoint.slot(), -1);
+        changing(endpoint).inFlight--;
     }
 
-    /** Records a success for a tunnel, which stays in flight. */
-    public void tunnelOpened(EndpointStatus endpoint) {
-        int slot = endpoint.slot();
-        successes[slot]++;
-        consecutiveFailures[slot] = 0;
-    }
-
-    public void succeeded(EndpointStatus endpoint) {
-        ended(endpoint);
-        countSuccess(endpoint);
-    }
-
-    /** Records a success while the connection stays in flight. */
-    public void countSuccess(EndpointStatus endpoint) {
-        int slot = endpoint.slot();
-        successes[slot]++;
-        consecutiveFailures[slot] = 0;
-    }
-
-    /** Calls {@code ejected} each time the consecutive failures reach the upstream's threshold. */
-    public void failed(EndpointPlan endpoint, int maxInARow, Consumer<EndpointStatus> ejected) {
-        int slot = endpoint.status().slot();
-        addInFlight(slot, -1);
-        failures[slot]++;
-        consecutiveFailures[slot]++;
-        if (maxInARow > 0 && consecutiveFailures[slot] % maxInARow == 0) {
-            ejected.accept(endpoint.status());
+    /**
+     * Records the outcome of an attempt that has {@link #begun}. A tunnel or a TCP connection stays in flight after it.
+     *
+     * @param request null for a TCP connection
+     * @param latencyNanos from the end of the request to the response head or the failure
+     */
+    public void record(
+            UpstreamPlan upstream,
+            EndpointPlan endpoint,
+            @Nullable RequestSource request,
+            Outcome outcome,
+            long latencyNanos,
+            long now) {
+        EndpointStatus status = endpoint.status();
+        Tally tally = changing(status);
+        if (outcome == Outcome.SUCCESS || outcome == Outcome.ERROR) {
+            tally.successes++;
+            tally.consecutiveFailures = 0;
+            attribution.responded(status.slot(), now);
+        }
+        if (latencyNanos >= 0 && upstream.model().balance().kind() == Balance.Kind.PEAK_EWMA) {
+            if (outcome == Outcome.SUCCESS) {
+                status.latency().add(latencyNanos, now);
+            } else {
+                status.latency().addLowerBound(latencyNanos, now);
+            }
+        }
+        boolean slow = upstream.findsOutliers() && latencyNanos > status.slowNanos();
+        if (outcome == Outcome.SUCCESS && !slow) {
+            served(upstream, tally, request, latencyNanos, now);
+        } else if (outcome == Outcome.SUCCESS || outcome == Outcome.CANCELLED) {
+            if (outcome == Outcome.SUCCESS) {
+                status.penalty().succeeded();
+            }
+            if (slow && blames(status, request, now)) {
+                tally.slow++;
+                sample(tally, latencyNanos);
+            }
+        } else {
+            failed(upstream, endpoint, tally, outcome == Outcome.UNREACHABLE ? null : request, outcome, now);
         }
     }
 
-    private void grow(int slot) {
-        int size = Math.max(16, Integer.highestOneBit(slot + 1) * 2);
-        endpoints = Arrays.copyOf(endpoints, size);
-        inFlight = Arrays.copyOf(inFlight, size);
-        successes = Arrays.copyOf(successes, size);
-        failures = Arrays.copyOf(failures, size);
-        consecutiveFailures = Arrays.copyOf(consecutiveFailures, size);
+    private void served(
+            UpstreamPlan upstream, Tally tally, @Nullable RequestSource request, long latencyNanos, long now) {
+        tally.endpoint.penalty().succeeded();
+        if (upstream.findsOutliers()) {
+            sample(tally, latencyNanos);
+        }
+        if (request != null && (upstream.findsOutliers() || watchedSuccesses > 0 || tally.untilSample-- == 0)) {
+            watchedSuccesses = Math.max(0, watchedSuccesses - 1);
+            tally.untilSample = SAMPLING;
+            attribution.served(tally.endpoint.slot(), request.pathHash(), request.clientHash(), now);
+        }
     }
 
-    /** Adds each endpoint's counts to {@code sink} and resets successes and failures. */
+    private static void sample(Tally tally, long latencyNanos) {
+        tally.requests++;
+        if (latencyNanos >= 0) {
+            tally.timed++;
+            tally.logLatency += Math.log1p((double) latencyNanos);
+        }
+    }
+
+    /** @param request null if it cannot be the cause */
+    private void failed(
+            UpstreamPlan upstream,
+            EndpointPlan endpoint,
+            Tally tally,
+            @Nullable RequestSource request,
+            Outcome outcome,
+            long now) {
+        boolean looksAtLoad = upstream.model().balance().looksAtLoad();
+        if (looksAtLoad || outcome != Outcome.ERROR) {
+            watchedSuccesses = WATCHED_SUCCESSES;
+        }
+        if ((looksAtLoad || upstream.findsOutliers()) && blames(tally.endpoint, request, now)) {
+            if (looksAtLoad) {
+                tally.endpoint.penalty().failed(failureRateOfOthers(upstream, endpoint), now);
+            }
+            if (upstream.findsOutliers()) {
+                tally.requests++;
+                tally.errors++;
+            }
+        }
+        if (outcome != Outcome.ERROR) {
+            tally.failures++;
+            tally.consecutiveFailures++;
+            long path = request == null ? 0 : request.pathHash();
+            long client = request == null ? 0 : request.clientHash();
+            if (attribution.ejects(upstream, endpoint, request == null, path, client, now)) {
+                ejected.accept(tally.endpoint);
+            }
+        }
+    }
+
+    private boolean blames(EndpointStatus status, @Nullable RequestSource request, long now) {
+        return request == null || attribution.blames(status.slot(), request.pathHash(), request.clientHash(), now);
+    }
+
+    /** 1 if no other endpoint could take the requests. */
+    private static double failureRateOfOthers(UpstreamPlan upstream, EndpointPlan endpoint) {
+        double sum = 0;
+        int count = 0;
+        for (EndpointPlan other : upstream.endpoints()) {
+            if (other.status().slot() != endpoint.status().slot()
+                    && other.isServing()
+                    && other.status().usable()
+                    && other.origin().priority() == endpoint.origin().priority()) {
+                sum += other.status().penalty().failureRate();
+                count++;
+            }
+        }
+        return count == 0 ? 1 : sum / count;
+    }
+
+    /** Adds each endpoint's counts to {@code sink}, and resets those of ended attempts. */
     public void collect(List<EndpointObservation> sink) {
         changed = false;
-        for (int slot = 0; slot < endpoints.length; slot++) {
-            EndpointStatus endpoint = endpoints[slot];
-            if (endpoint != null) {
-                sink.add(new EndpointObservation(
-                        endpoint, inFlight[slot], successes[slot], failures[slot], consecutiveFailures[slot]));
-                successes[slot] = 0;
-                failures[slot] = 0;
-            }
+        for (Tally tally : used) {
+            sink.add(new EndpointObservation(
+                    tally.endpoint,
+                    tally.inFlight,
+                    tally.successes,
+                    tally.failures,
+                    tally.consecutiveFailures,
+                    tally.requests == 0
+                            ? Sample.NONE
+                            : new Sample(tally.requests, tally.errors, tally.timed, tally.slow, tally.logLatency)));
+            tally.successes = 0;
+            tally.failures = 0;
+            tally.requests = 0;
+            tally.errors = 0;
+            tally.timed = 0;
+            tally.slow = 0;
+            tally.logLatency = 0;
         }
     }
 }

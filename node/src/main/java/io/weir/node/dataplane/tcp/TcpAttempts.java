@@ -16,6 +16,7 @@ import io.weir.node.dataplane.decide.RetryRules;
 import io.weir.node.dataplane.exchange.LoopExchanges;
 import io.weir.node.dataplane.exchange.ProxiedAddresses;
 import io.weir.node.dataplane.loop.LoopContext;
+import io.weir.node.dataplane.loop.LoopCounters.Outcome;
 import io.weir.node.dataplane.loop.Sockets;
 import io.weir.node.dataplane.tls.EndpointTls;
 import io.weir.node.dataplane.tls.TlsFailure;
@@ -45,6 +46,8 @@ final class TcpAttempts {
     private int begun;
     /** What remains of the connect timeout after the time for a failover. */
     private long restToConnectNanos;
+
+    private long begunNanos;
 
     private @Nullable EndpointPlan reached;
 
@@ -133,9 +136,15 @@ final class TcpAttempts {
         private void reached() {
             current = null;
             reached = target;
-            loop.counters().countSuccess(target.status());
+            record(target, Outcome.SUCCESS);
             connection.onReached(side);
         }
+    }
+
+    /** The latency of a TCP connection is the time to open it. */
+    private void record(EndpointPlan target, Outcome outcome) {
+        long now = System.nanoTime();
+        loop.counters().record(upstream, target, null, outcome, now - begunNanos, now);
     }
 
     private Handshakes handshakes(EndpointPlan target) {
@@ -162,7 +171,8 @@ final class TcpAttempts {
         loop.counters().begun(target.status());
         UpstreamTimeouts timeouts = upstream.model().timeouts();
         restToConnectNanos = timeouts.connect().minus(timeouts.failover()).toNanos();
-        connection.setDeadline(System.nanoTime() + timeouts.failover().toNanos());
+        begunNanos = System.nanoTime();
+        connection.setDeadline(begunNanos + timeouts.failover().toNanos());
         Attempt attempt = new Attempt(target);
         current = attempt;
         EndpointTls tls = (EndpointTls) target.tls();
@@ -181,11 +191,9 @@ final class TcpAttempts {
         current = null;
         EndpointPlan target = attempt.target;
         traffic.pools().closed(target);
-        int max = upstream.model().health().passive().consecutiveFailures();
-        if (why == TcpCloseReason.OVERLOADED) {
-            loop.counters().ended(target.status());
-        } else {
-            loop.counters().failed(target, max, loop.ejected());
+        loop.counters().ended(target.status());
+        if (why != TcpCloseReason.OVERLOADED) {
+            record(target, Outcome.UNREACHABLE);
         }
         retry(target, why);
     }

@@ -1,0 +1,139 @@
+package io.weir.node.dataplane.loop;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.weir.config.model.Upstream.Balance;
+import io.weir.config.model.Upstream.Sticky;
+import io.weir.node.balancing.RequestSource;
+import io.weir.node.dataplane.loop.LoopCounters.Outcome;
+import io.weir.node.state.EndpointPlan;
+import io.weir.node.state.UpstreamPlan;
+import io.weir.node.testkit.TestExchange;
+import io.weir.node.testkit.TestUpstream;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeSet;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Which failures count against an endpoint. */
+final class LoopCountersTest {
+    private final Set<Character> ejected = new TreeSet<>();
+    private final LoopCounters counters = new LoopCounters(status -> ejected.add((char) ('A' + status.slot())));
+    private UpstreamPlan upstream =
+            TestUpstream.weights(1, 1, 1).sticky(new Sticky.Cookie("weir")).plan();
+    private long now;
+
+    private record Source(UpstreamPlan upstream, TestExchange request) implements RequestSource {
+        @Override
+        public long pathHash() {
+            return RequestSource.path(upstream, request);
+        }
+
+        @Override
+        public long clientHash() {
+            return RequestSource.client(upstream, request);
+        }
+    }
+
+    /** A step is an endpoint, a client, a path, and + (success), - (503), ! (500) or x (no connection). */
+    private void play(String steps, int times) {
+        for (int i = 0; i < times; i++) {
+            for (String step : steps.split(" +", -1)) {
+                Outcome outcome = List.of(Outcome.SUCCESS, Outcome.ERROR, Outcome.FAILURE, Outcome.UNREACHABLE)
+                        .get("+!-x".indexOf(step.charAt(3)));
+                EndpointPlan endpoint = upstream.endpoints()[step.charAt(0) - 'A'];
+                String head = "GET /" + step.charAt(2) + " HTTP/1.1\r\nCookie: user=" + step.charAt(1);
+                now += 1_000_000;
+                counters.begun(endpoint.status());
+                counters.record(
+                        upstream,
+                        endpoint,
+                        new Source(upstream, TestExchange.to(upstream, head)),
+                        outcome,
+                        1_000_000,
+                        now);
+                counters.ended(endpoint.status());
+            }
+        }
+    }
+
+    @ParameterizedTest(name = "{2}")
+    @CsvSource({
+        "A1p-,                     [],  one client and one path",
+        "A1p- B2q+,                [],  the same while others are served",
+        "A1p- A1q- B2p+ B2q+,      [],  one client whose session is broken",
+        "A1p- A2p- B1q+ B2q+,      [],  one path that is broken",
+        "A1p- B1p- C1p-,           [],  one request that fails everywhere",
+        "A1p- B2q- C3r- A2q- B3r- C1p-, [], an outage behind all endpoints",
+        "A1px B1px C1px,           [],  no endpoint can be reached",
+        "A1p! A2q! B1p+,           [],  errors of the application",
+        "A1p- A2q- A3r+,           [],  successes in between",
+        "A1p- A2q-,                [A], several clients and paths",
+        "A1p- B1p+,                [A], another endpoint serves the same request",
+        "A1p- A2p- B3p+,           [A], another endpoint serves the path",
+        "A1px,                     [A], no connection",
+        "A1px B1px C1p+,           '[A, B]', two of three are gone",
+    })
+    void ejectsOnlyTheCauseOfFailures(String steps, String expected, String situation) {
+        play("A8y+ B9y+ C9y+", 1);
+        play(steps, 50);
+        assertThat(ejected).hasToString(expected);
+    }
+
+    @Test
+    void ejectsAtTheStatedNumberOfFailures() {
+        play("A1p- B1p+", 4);
+        assertThat(ejected).isEmpty();
+        play("A1p-", 1);
+        assertThat(ejected).containsExactly('A');
+    }
+
+    @Test
+    void failsOverFromAnApiWithOnePath() {
+        upstream = TestUpstream.weights(1, 1)
+                .balance(new Balance(Balance.Kind.FIRST, Optional.empty()))
+                .plan();
+        play("A1p+", 1);
+        play("A1p-", 50);
+        assertThat(ejected).isEmpty();
+        upstream = TestUpstream.weights(1, 1)
+                .sticky(new Sticky.Cookie("weir"))
+                .balance(upstream.model().balance())
+                .plan();
+        play("A1p- A2p-", 1);
+        assertThat(ejected).containsExactly('A');
+    }
+
+    @Test
+    void anErrorRateOfAllEndpointsEjectsNobody() {
+        Random random = new Random(1);
+        for (int i = 0; i < 20_000; i++) {
+            play(
+                    "" + "ABC".charAt(i % 3) + random.nextInt(9) + random.nextInt(9)
+                            + (random.nextInt(10) < 3 ? '-' : '+'),
+                    1);
+        }
+        assertThat(ejected).isEmpty();
+    }
+
+    @ParameterizedTest(name = "{2}")
+    @CsvSource({
+        "A1p! B1p+ C1p+, true,  errors of one endpoint",
+        "A1px B1p+ C1p+, true,  no connection",
+        "A1p! B2q+ C2q+, false, errors of one client",
+        "A1p! B2q! C3r! A2q! B3r! C1p!, false, errors of all endpoints",
+        "A1p! A1p+ A1p+ A1p+ A1p+ A1p+ A1p+ B1p+, false, a few errors",
+    })
+    void countsAFailingEndpointAsSlow(String steps, boolean slow, String situation) {
+        upstream = TestUpstream.weights(1, 1, 1)
+                .sticky(new Sticky.Cookie("weir"))
+                .balance(new Balance(Balance.Kind.LEAST_REQUEST, Optional.empty()))
+                .plan();
+        play(steps, 20);
+        assertThat(upstream.endpoints()[0].status().penalty().applies(now)).isEqualTo(slow);
+    }
+}
