@@ -47,6 +47,12 @@ enum Kind {
             "objects",
             "name KEY=value/rate-limit/key RATE=value/rate-limit/rate BURST=value/rate-limit/burst QUOTA=value/rate-limit/quota | part",
             "name"),
+    QUEUES(
+            "queue",
+            "concurrency",
+            "limits",
+            "name max adaptive active queued held rejected HELD-UNTIL=heldUntil",
+            "name"),
     LISTENERS(
             "listener",
             "config/listeners",

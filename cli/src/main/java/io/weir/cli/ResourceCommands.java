@@ -20,7 +20,7 @@ final class ResourceCommands {
     private static final String KINDS =
             """
 
-            Kinds: nodes, routes, upstreams, endpoints, consumers, policies, limits, listeners, apis, versions,
+            Kinds: nodes, routes, upstreams, endpoints, consumers, policies, limits, queues, listeners, apis, versions,
             certificates, sessions, registrations, revocations, tokens, maintenance, caches, errors, alerts, parts,
             revisions, audit. Endpoints and registrations are named UPSTREAM/ADDRESS.""";
 

@@ -67,6 +67,22 @@ final class RuntimeCommands {
                         RuntimeCommands::maintenance,
                         Command.OUTPUT),
                 new Command(
+                        "hold",
+                        "UPSTREAM",
+                        "Lets new requests for an upstream wait on all nodes. Repeat it to extend the hold.\nExample: weir hold orders --for 30s",
+                        RuntimeCommands::hold,
+                        new Option("--for DURATION", "required; from 1s to 1h"),
+                        new Option("--queue N", "how many requests may wait; default: 10000"),
+                        new Option("--rate RATE", "at which they go on afterwards, such as 100/s; default: at once"),
+                        Command.OUTPUT),
+                new Command(
+                        "release",
+                        "UPSTREAM",
+                        "Ends a hold.",
+                        RuntimeCommands::release,
+                        new Option("--rate RATE", "at which the waiting requests go on; default: that of the hold"),
+                        Command.OUTPUT),
+                new Command(
                         "purge",
                         "[URL]",
                         "Removes responses from the caches of all nodes.",
@@ -156,6 +172,21 @@ final class RuntimeCommands {
                 : call.api().send("POST", path + "/" + call.operand(0));
         return applied(
                 call, result, policies.get(0) + (result.path("enabled").asBoolean() ? " is enabled" : " is disabled"));
+    }
+
+    private static int hold(Invocation call) {
+        if (!call.has("for")) {
+            throw call.usage("--for is missing");
+        }
+        JsonNode result = call.api()
+                .send("POST", call.withQuery(Api.path("upstreams", call.operand(0), "hold"), "for", "queue", "rate"));
+        return applied(call, result, call.operand(0) + " is on hold until " + Json.text(result, "until"));
+    }
+
+    private static int release(Invocation call) {
+        JsonNode result =
+                call.api().send("POST", call.withQuery(Api.path("upstreams", call.operand(0), "release"), "rate"));
+        return applied(call, result, call.operand(0) + " is released");
     }
 
     private static int purge(Invocation call) {

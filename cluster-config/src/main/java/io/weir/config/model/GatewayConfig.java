@@ -37,9 +37,10 @@ public record GatewayConfig(
      *
      * @param deniesWithoutRule routes without an authorize policy deny all requests
      * @param paths how backends handle paths, unless their upstream overrides it
+     * @param importance by consumer plan, for routes that have none
      */
-    public record Defaults(boolean deniesWithoutRule, PathHandling paths) {
-        public static final Defaults NONE = new Defaults(false, PathHandling.NONE);
+    public record Defaults(boolean deniesWithoutRule, PathHandling paths, Map<String, Importance> importance) {
+        public static final Defaults NONE = new Defaults(false, PathHandling.NONE, Map.of());
     }
 
     /** The names of endpoints that have to be looked up. */

@@ -271,8 +271,8 @@ public record Upstream(
      * @param connections open connections per node and endpoint; 0 means unbounded
      * @param pending exchanges per node and endpoint that wait for a connection; 0 means none may wait once {@code connections} is reached
      */
-    public record UpstreamLimits(int connections, int pending) {
-        public static final UpstreamLimits DEFAULT = new UpstreamLimits(0, 1024);
+    public record UpstreamLimits(int connections, int pending, Optional<Concurrency> concurrency) {
+        public static final UpstreamLimits DEFAULT = new UpstreamLimits(0, 1024, Optional.empty());
     }
 
     /** The protocol used to reach an upstream's endpoints. */
@@ -435,11 +435,15 @@ public record Upstream(
         record Learned(RequestKey key, Duration idle) implements Sticky {}
     }
 
-    /** The timeouts and the retry policy that a route has in place of those of its upstreams. */
+    /** The timeouts and the retry policy that a route has in place of those of its upstreams, and its importance. */
     public record Overrides(
-            Optional<Duration> response, Optional<Duration> idle, Optional<Duration> total, Optional<Retry> retry) {
+            Optional<Duration> response,
+            Optional<Duration> idle,
+            Optional<Duration> total,
+            Optional<Retry> retry,
+            Optional<Importance> importance) {
         public static final Overrides NONE =
-                new Overrides(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
+                new Overrides(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
 
         public UpstreamTimeouts timeouts(Upstream upstream) {
             UpstreamTimeouts usual = upstream.timeouts();

@@ -155,7 +155,6 @@ final class ConfigLists implements ListItemSink {
                 .toList();
         fields.elsewhere("jwt", "authenticate: { jwt: … }")
                 .elsewhere("quota", "rate-limit: { quota: … }")
-                .reserved("concurrency")
                 .elsewhere("mirror", "mirror of a route")
                 .reserved("body", "timeout")
                 .end();

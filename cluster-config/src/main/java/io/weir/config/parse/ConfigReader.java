@@ -139,7 +139,8 @@ public final class ConfigReader {
         Defaults defaults = new Defaults(
                 fields.value("authorize", ValueParsers.either("deny", "allow"), "allow or deny")
                         .orElse(false),
-                PathHandlingReader.read(fields, false));
+                PathHandlingReader.read(fields, false),
+                ConcurrencyReader.importanceOfPlans(fields));
         fields.reserved("timeouts", "limits", "policies", "retry").end();
         return defaults;
     }

@@ -1,6 +1,7 @@
 package io.weir.config.parse;
 
 import io.weir.config.model.Api;
+import io.weir.config.model.Concurrency;
 import io.weir.config.model.FieldEdits;
 import io.weir.config.model.HostPort;
 import io.weir.config.model.Listener;
@@ -226,6 +227,8 @@ final class CrossChecks {
             }
             if (policy instanceof Policy.RateLimit limit) {
                 limit.keys().forEach(key -> checkPath(key, "\"" + name + "\"", taker));
+            } else if (policy instanceof Concurrency.PerKey limit) {
+                limit.keys().forEach(key -> checkPath(key, "\"" + name + "\"", taker));
             }
         }
     }
@@ -402,6 +405,9 @@ final class CrossChecks {
 
         private void check(Use use, Upstream upstream) {
             String owner = "upstream \"" + upstream.name() + "\"";
+            if (upstream.limits().concurrency().isPresent()) {
+                mistakes.add(use.place, owner + " has limits.concurrency, which requires HTTP", "limits.connections");
+            }
             if (upstream.sticky().isPresent()) {
                 mistakes.add(use.place, owner + " is sticky, which requires HTTP", "balance: { hash: address }");
             }

@@ -24,7 +24,7 @@ final class ForwardingReader {
                 UpstreamReader.overrides(fields),
                 UpstreamReader.upstreamKey(fields, "split-by"),
                 mirrors(fields));
-        for (String field : List.of("timeouts", "retry", "split-by", "mirror")) {
+        for (String field : List.of("timeouts", "retry", "importance", "split-by", "mirror")) {
             if (fields.has(field) && !fields.has("to")) {
                 fields.mistake(field, "has no effect without an upstream", field + " only beside to");
             }

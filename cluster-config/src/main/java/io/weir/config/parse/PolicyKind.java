@@ -2,6 +2,7 @@ package io.weir.config.parse;
 
 import io.weir.config.model.BrowserPolicy;
 import io.weir.config.model.CodingPolicy;
+import io.weir.config.model.Concurrency;
 import io.weir.config.model.FaultPolicy;
 import io.weir.config.model.FieldEdits;
 import io.weir.config.model.HttpsPolicy;
@@ -82,6 +83,14 @@ public record PolicyKind<P extends Policy>(
                             Policy.RateLimit.class,
                             "a mapping such as { key: address, rate: 100/s }",
                             RateLimitReader::read,
+                            Rule.GUARDS)
+                    .needsConsumer(limit -> limit.keys().stream().anyMatch(RequestKey::requiresConsumer)
+                            || !limit.plans().isEmpty()),
+            of(
+                            "concurrency",
+                            Concurrency.PerKey.class,
+                            "a mapping such as { key: consumer, max: 20 }",
+                            ConcurrencyReader::policy,
                             Rule.GUARDS)
                     .needsConsumer(limit -> limit.keys().stream().anyMatch(RequestKey::requiresConsumer)
                             || !limit.plans().isEmpty()),

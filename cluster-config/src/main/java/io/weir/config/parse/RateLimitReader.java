@@ -38,7 +38,7 @@ final class RateLimitReader {
         return new Policy.RateLimit(name, keys, allowance, lost, plans, cost, shadow);
     }
 
-    private static List<RequestKey> keys(MappingReader fields) {
+    static List<RequestKey> keys(MappingReader fields) {
         List<RequestKey> keys = fields.oneOrMore("key", ValueParsers.KEY, ValueParsers::requestKey);
         if (!fields.has("key")
                 || fields.json("key") instanceof SyntaxNode.Sequence list

@@ -2,6 +2,7 @@ package io.weir.config.parse;
 
 import io.weir.config.model.AccessRule;
 import io.weir.config.model.Alert;
+import io.weir.config.model.Concurrency;
 import io.weir.config.model.Consumer;
 import io.weir.config.model.Credential;
 import io.weir.config.model.GatewayConfig;
@@ -23,8 +24,11 @@ public final class UnknownNames {
         for (Policy policy : config.policies()) {
             if (policy instanceof Policy.RateLimit limit) {
                 plans.addAll(limit.plans().keySet());
+            } else if (policy instanceof Concurrency.PerKey limit) {
+                plans.addAll(limit.plans().keySet());
             }
         }
+        plans.addAll(config.defaults().importance().keySet());
         forEachCondition(config, (policy, condition) -> {
             if (condition instanceof AccessRule.Plan plan) {
                 plans.add(plan.name());

@@ -242,7 +242,8 @@ final class UpstreamReader {
                 timeouts.flatMap(fields -> timeout(fields, "response", Duration.ZERO)),
                 timeouts.flatMap(fields -> timeout(fields, "idle", MIN)),
                 timeouts.flatMap(fields -> timeout(fields, "total", Duration.ZERO)),
-                route.child("retry", "a mapping such as { attempts: 2 }").map(UpstreamReader::retry));
+                route.child("retry", "a mapping such as { attempts: 2 }").map(UpstreamReader::retry),
+                ConcurrencyReader.importance(route));
         timeouts.ifPresent(MappingReader::end);
 
         return overrides.equals(Upstream.Overrides.NONE) ? Upstream.Overrides.NONE : overrides;
@@ -278,8 +279,9 @@ final class UpstreamReader {
         UpstreamLimits normal = UpstreamLimits.DEFAULT;
         UpstreamLimits limits = new UpstreamLimits(
                 fields.integer("connections", normal.connections(), 0, 1_000_000),
-                fields.integer("pending", normal.pending(), 0, 1_000_000));
-        fields.reserved("concurrency").end();
+                fields.integer("pending", normal.pending(), 0, 1_000_000),
+                ConcurrencyReader.ofUpstream(fields));
+        fields.end();
         return limits;
     }
 

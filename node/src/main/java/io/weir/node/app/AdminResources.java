@@ -14,6 +14,8 @@ import io.weir.node.cache.PurgeService;
 import io.weir.node.certificates.CertificateResource;
 import io.weir.node.certificates.CertificateService;
 import io.weir.node.cluster.NodeCalls;
+import io.weir.node.concurrency.ConcurrencyResource;
+import io.weir.node.concurrency.HoldService;
 import io.weir.node.configuration.ConfigChanges;
 import io.weir.node.configuration.ConfigResource;
 import io.weir.node.configuration.RouteResource;
@@ -67,6 +69,7 @@ public record AdminResources(
         ClusterErrors errors,
         ClusterAlerts alerts,
         MaintenanceService maintenance,
+        HoldService holds,
         RegistrationService registrations,
         RecentRequests recent,
         ExplainService explainer,
@@ -92,6 +95,7 @@ public record AdminResources(
                 new VersionResource(config, traffic),
                 new UpstreamResource(config, health),
                 new MaintenanceResource(config, maintenance),
+                new ConcurrencyResource(config, holds, calls, clock),
                 new LimitResource(config, limits),
                 new ConsumerLimitsResource(limits, usage),
                 new SessionResource(config, sessions),

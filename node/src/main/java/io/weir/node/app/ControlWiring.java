@@ -20,6 +20,7 @@ import io.weir.node.cluster.ClusterCalls;
 import io.weir.node.cluster.EdgeLink;
 import io.weir.node.cluster.EdgeRoster;
 import io.weir.node.cluster.SentMessages;
+import io.weir.node.concurrency.ClusterConcurrency;
 import io.weir.node.configuration.ConfigControl;
 import io.weir.node.dataplane.DataPlane;
 import io.weir.node.discovery.ClusterDns;
@@ -66,6 +67,7 @@ final class ControlWiring {
     private final ClusterDns dns;
     private final AlertWiring alerts;
     final ClusterLimits limits;
+    final ClusterConcurrency concurrency;
     final ClusterSessions sessions;
     final ClusterRevocations revocations;
     final ClusterTokens tokens;
@@ -82,6 +84,7 @@ final class ControlWiring {
         this.snapshots = snapshots;
         calls = ClusterCalls.start(system);
         limits = ClusterLimits.start(system);
+        concurrency = new ClusterConcurrency(system);
         sessions = ClusterSessions.start(system, calls, snapshots, settings.dataDir());
         revocations = ClusterRevocations.start(system);
         replays = ClusterReplays.start(system);
@@ -103,6 +106,7 @@ final class ControlWiring {
         SentMessages.of(system).registerMetrics(telemetry);
         PeriodicWork.registerMetrics(telemetry);
         limits.registerMetrics(telemetry);
+        concurrency.registerMetrics(telemetry);
         sessions.registerMetrics(telemetry);
         revocations.registerMetrics(telemetry);
         replays.registerMetrics(telemetry);
@@ -169,6 +173,7 @@ final class ControlWiring {
                 alerts.errors(),
                 alerts.open(config, usage, health, keys.certificates()),
                 maintenance,
+                concurrency,
                 registrations,
                 telemetry.recentRequests(),
                 dataPlane.explainer(limits, telemetry.recentRequests(), calls, stager::candidate),
@@ -193,7 +198,10 @@ final class ControlWiring {
                 audit,
                 limits,
                 revocations.freshness(),
-                () -> revocations.caughtUp() && tokens.caughtUp() && maintenance.caughtUp(),
+                () -> revocations.caughtUp()
+                        && tokens.caughtUp()
+                        && maintenance.caughtUp()
+                        && concurrency.entries().caughtUp(),
                 telemetry::metricsText,
                 resources);
         admin.open(ports);
@@ -241,6 +249,7 @@ final class ControlWiring {
             cache.purges().wasAway();
             tokens.wasAway();
             maintenance.entries().wasAway();
+            concurrency.entries().wasAway();
             registrations.wasAway();
         }
 

@@ -358,7 +358,8 @@ final class WeirNode implements RejoinLoop.Node {
                 CryptoWorkers.start(),
                 providers,
                 control.replays,
-                control.cache.caches()));
+                control.cache.caches(),
+                control.concurrency.limits()));
         GatewayStager stager = new GatewayStager(
                 certificates,
                 compiler,

@@ -42,7 +42,8 @@ public final class SystemActors {
     }
 
     /** Starts an actor of that name, whose messages are handled as tasks of {@code tasks}. */
-    static <M> ActorRef<M> receive(ActorSystem<?> system, String name, ActorRef<Runnable> tasks, Consumer<M> handler) {
+    public static <M> ActorRef<M> receive(
+            ActorSystem<?> system, String name, ActorRef<Runnable> tasks, Consumer<M> handler) {
         return system.systemActorOf(
                 forwarding(tasks, (M message) -> () -> handler.accept(message)), name, membershipDispatcher(system));
     }

@@ -4,6 +4,7 @@ import io.weir.node.auth.AuthPorts;
 import io.weir.node.auth.ReplayDetector;
 import io.weir.node.auth.Revocations;
 import io.weir.node.auth.token.IdentityProviders;
+import io.weir.node.concurrency.ConcurrencyLimits;
 import io.weir.node.discovery.HostResolver;
 import io.weir.node.sessions.SessionService;
 import io.weir.node.state.Certificates;
@@ -38,5 +39,6 @@ public record CompilerPorts(
         Executor workers,
         IdentityProviders providers,
         ReplayDetector replays,
-        Caches caches)
+        Caches caches,
+        ConcurrencyLimits concurrency)
         implements AuthPorts {}

@@ -2,6 +2,7 @@ package io.weir.node.routing;
 
 import io.weir.config.model.BrowserPolicy;
 import io.weir.config.model.CodingPolicy;
+import io.weir.config.model.Concurrency;
 import io.weir.config.model.FaultPolicy;
 import io.weir.config.model.FieldEdits;
 import io.weir.config.model.GatewayConfig;
@@ -27,6 +28,7 @@ import io.weir.node.auth.decide.AccessCondition;
 import io.weir.node.compression.CompressFilter;
 import io.weir.node.compression.CompressFilter.FixedResponseFilter;
 import io.weir.node.compression.DecompressFilter;
+import io.weir.node.concurrency.ConcurrencyFilter;
 import io.weir.node.limits.RateLimitFilter;
 import io.weir.node.limits.RateLimitFilter.CompiledRateLimit;
 import io.weir.node.protection.AddressFilter;
@@ -180,6 +182,8 @@ final class FilterChain implements PolicyModule.Gateway {
         filters.optional(Stage.PROTECT, this::denyWithoutRule);
         filters.perPolicy(Stage.AUTHENTICATE, Policy.Authenticate.class, this::authenticator);
         filters.withRoute(Stage.AUTHORIZE, Policy.Authorize.class, this::authorize);
+        // Before rates, so that a request which finds no slot uses no token.
+        filters.withRoute(Stage.RATE_LIMIT, Concurrency.PerKey.class, this::concurrency);
         // Quotas come last, so that requests which a rate denies do not use them.
         filters.withRoute(
                 Stage.RATE_LIMIT,
@@ -252,6 +256,13 @@ final class FilterChain implements PolicyModule.Gateway {
                 ? new RateLimitFilter(policy.keys(), terms, route.key())
                 : limitFilters.computeIfAbsent(
                         policy.name(), name -> new RateLimitFilter(policy.keys(), terms, NO_ROUTE));
+    }
+
+    private Filter concurrency(Concurrency.PerKey policy, RouteFilters route) {
+        return policy.keys().stream().anyMatch(key -> key.kind() == RequestKey.Kind.ROUTE)
+                ? ConcurrencyFilter.of(policy, route.key(), ports.concurrency())
+                : limitFilters.computeIfAbsent(
+                        policy.name(), name -> ConcurrencyFilter.of(policy, NO_ROUTE, ports.concurrency()));
     }
 
     Optional<Filter> sticky(RouteFilters route) {

@@ -6,6 +6,7 @@ import io.weir.config.model.Listener.ListenerTcp;
 import io.weir.config.model.Upstream;
 import io.weir.config.size.HeapGuard.HeapFullException;
 import io.weir.node.auth.AuthenticationState;
+import io.weir.node.concurrency.ConcurrencyFilter;
 import io.weir.node.discovery.HostResolver;
 import io.weir.node.state.EndpointStatus;
 import io.weir.node.state.Snapshot;
@@ -77,7 +78,12 @@ public final class SnapshotCompiler {
 
             plans.put(
                     upstream.name(),
-                    new UpstreamPlan(plans.size(), upstream.name(), upstream, new EndpointTable(upstream, ports)));
+                    new UpstreamPlan(
+                            plans.size(),
+                            upstream.name(),
+                            upstream,
+                            new EndpointTable(upstream, ports),
+                            ConcurrencyFilter.of(upstream, ports.concurrency())));
         }
         return plans;
     }
@@ -98,7 +104,8 @@ public final class SnapshotCompiler {
                         ports.workers(),
                         ports.providers(),
                         ports.replays(),
-                        Caches.NONE))
+                        Caches.NONE,
+                        ports.concurrency()))
                 .compile(0, "", document);
     }
 }

@@ -1,7 +1,9 @@
 package io.weir.node.state;
 
+import io.weir.config.model.Importance;
 import io.weir.config.model.Policy;
 import io.weir.node.state.decide.LocationRewriter;
+import io.weir.node.state.decide.Slot;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
 import io.weir.protocol.grpc.GrpcCode;
@@ -43,6 +45,12 @@ public interface CoreContext extends FilterContext {
 
     /** Calls {@code listener} with the head of the upstream response, unless the attempt is retried. */
     void onUpstreamHead(Consumer<ParsedResponse> listener);
+
+    /** Releases the slot when the exchange ends. */
+    void releaseAtEnd(Slot slot);
+
+    /** That of the route, or else that of the consumer's plan. */
+    Importance importance();
 
     /** Adds to the timeout of the wait that the calling filter is about to begin. */
     void extendWait(long nanos);

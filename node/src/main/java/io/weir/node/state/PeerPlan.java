@@ -30,7 +30,7 @@ public record PeerPlan(String member, UpstreamPlan upstream, EndpointPlan endpoi
     private static final UpstreamTimeouts TIMEOUTS =
             new UpstreamTimeouts(Duration.ofSeconds(1), Duration.ofSeconds(4), Duration.ofSeconds(10), Duration.ZERO);
 
-    private static final UpstreamLimits LIMITS = new UpstreamLimits(512, 1024);
+    private static final UpstreamLimits LIMITS = new UpstreamLimits(512, 1024, Optional.empty());
 
     /** @param tls null: in plain text */
     public static PeerPlan of(

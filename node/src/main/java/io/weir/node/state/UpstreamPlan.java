@@ -2,6 +2,7 @@ package io.weir.node.state;
 
 import io.weir.config.model.RequestKey;
 import io.weir.config.model.Upstream;
+import io.weir.policy.api.Filter;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -18,14 +19,17 @@ public final class UpstreamPlan {
     private final @Nullable KeyReader affinity;
     private final boolean findsOutliers;
     private final boolean reducesShares;
+    private final UpstreamAdmission admission;
     private volatile EndpointPlan[] endpoints;
 
     public UpstreamPlan(int id, String name, Upstream model, EndpointPlan[] endpoints) {
-        this(id, name, model, () -> endpoints);
+        this(id, name, model, () -> endpoints, exchange -> Filter.Outcome.CONTINUE);
     }
 
     /** @param source returns the same array until the endpoints change */
-    public UpstreamPlan(int id, String name, Upstream model, Supplier<EndpointPlan[]> source) {
+    public UpstreamPlan(
+            int id, String name, Upstream model, Supplier<EndpointPlan[]> source, UpstreamAdmission admission) {
+        this.admission = admission;
         this.id = id;
         this.name = name;
         this.model = model;
@@ -67,6 +71,10 @@ public final class UpstreamPlan {
 
     public Upstream model() {
         return model;
+    }
+
+    public UpstreamAdmission admission() {
+        return admission;
     }
 
     /** Never empty. A decision reads it once. */

@@ -9,6 +9,8 @@ import io.weir.config.parse.ParseResult;
 import io.weir.node.admin.AdminServices.NodeInfo;
 import io.weir.node.app.AdminResources;
 import io.weir.node.cluster.ClusterView;
+import io.weir.node.concurrency.HoldService;
+import io.weir.node.concurrency.decide.GateTable;
 import io.weir.node.discovery.RegistrationService;
 import io.weir.node.errors.ClusterErrors;
 import io.weir.node.health.HealthService;
@@ -125,6 +127,7 @@ public final class FakeNode implements LimitQuery, ClusterView, ConfigService, H
                 errors,
                 TestErrors.NO_ALERTS,
                 maintenance,
+                new NoHolds(),
                 new NoRegistrations(),
                 telemetry.recentRequests(),
                 new NoExplanations(),
@@ -263,6 +266,23 @@ public final class FakeNode implements LimitQuery, ClusterView, ConfigService, H
     }
 
     /** Switches reach this node, but not node-2. */
+    private static final class NoHolds implements HoldService {
+        @Override
+        public Optional<Hold> hold(String upstream) {
+            return Optional.empty();
+        }
+
+        @Override
+        public CompletionStage<ReplicationResult> set(String upstream, Hold hold) {
+            return CompletableFuture.completedFuture(new ReplicationResult(List.of("node-1"), List.of(), true));
+        }
+
+        @Override
+        public Map<String, GateTable.Counts> counts() {
+            return Map.of();
+        }
+    }
+
     private final MaintenanceService maintenance = new MaintenanceService() {
         private final Switches switches = new Switches();
 

@@ -8,6 +8,7 @@ import io.weir.protocol.admin.AuditReport;
 import io.weir.protocol.admin.CachesReport;
 import io.weir.protocol.admin.CertificatesReport;
 import io.weir.protocol.admin.ClusterReport;
+import io.weir.protocol.admin.ConcurrencyReport;
 import io.weir.protocol.admin.ConfigReport;
 import io.weir.protocol.admin.DiagnosticsReport;
 import io.weir.protocol.admin.ErrorsReport;
@@ -47,6 +48,8 @@ import org.junit.jupiter.api.Test;
 /** The description of the admin API says what is so, and nothing else. */
 class OpenApiTest {
     private static final Map<String, Class<? extends Record>> RESPONSES = Map.ofEntries(
+            Map.entry("Concurrency", ConcurrencyReport.class),
+            Map.entry("HoldChanged", ConcurrencyReport.HoldChanged.class),
             Map.entry("Maintenance", RoutesReport.Maintenance.class),
             Map.entry("MaintenanceSwitched", RoutesReport.Maintenance.Switched.class),
             Map.entry("Problem", ProblemReport.class),

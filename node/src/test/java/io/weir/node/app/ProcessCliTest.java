@@ -273,6 +273,17 @@ class ProcessCliTest {
     }
 
     @Test
+    void holdsAndReleasesAnUpstream() {
+        change("hold app --for 10m");
+        CompletableFuture<Integer> status =
+                CompletableFuture.supplyAsync(() -> get(1, "/hello/x", "").status());
+        Await.until(
+                () -> "a held request", () -> cluster.get(0, "/v1/concurrency").matches("(?s).*\"held\" ?: ?1.*"));
+        change("release app --rate 100/s");
+        assertThat(status.join()).isEqualTo(200);
+    }
+
+    @Test
     void switchesMaintenanceAndPurges() {
         change("maintenance on");
         awaitStatus("/hello/x", "", 503);

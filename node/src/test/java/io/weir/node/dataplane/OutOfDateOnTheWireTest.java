@@ -52,7 +52,8 @@ final class OutOfDateOnTheWireTest {
                 ports.workers(),
                 ports.providers(),
                 ports.replays(),
-                ports.caches());
+                ports.caches(),
+                ports.concurrency());
         return TestGateway.start(change, DOCUMENT.replace("@BODY@", body));
     }
 

@@ -157,7 +157,8 @@ final class RefusedCredentialsOnTheWireTest {
                 workers,
                 ports.providers(),
                 ports.replays(),
-                ports.caches());
+                ports.caches(),
+                ports.concurrency());
         return TestGateway.start(
                 change,
                 Documents.to(backend).route("policies: [in]").more(POLICIES).toString());

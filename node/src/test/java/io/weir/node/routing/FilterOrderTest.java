@@ -38,6 +38,7 @@ class FilterOrderTest {
               - { name: decompress, decompress: {} }
               - { name: rate-limit, rate-limit: { key: address, rate: 5/s } }
               - { name: route-limit, rate-limit: { key: route, rate: 5/s } }
+              - { name: concurrency, concurrency: { key: address, max: 5 } }
               - { name: authorize, authorize: { group: gold } }
               - { name: authenticate, authenticate: { any-of: [{ api-key: { query: key } }] } }
               - { name: csrf, csrf: {} }
@@ -109,7 +110,7 @@ class FilterOrderTest {
                 .isEqualTo(
                         "RequestIdFilter ErrorPagesFilter CorsFilter WebCallFilter HttpsRedirectFilter HstsFilter MaintenanceFilter StripIdentityHeadersFilter RefererFilter"
                                 + " AddressFilter RequestLimitsFilter WebSocketFilter CsrfFilter AuthenticateFilter AuthorizeFilter"
-                                + " RateLimitFilter RateLimitFilter DecompressFilter JsonValidationFilter GraphqlFilter CacheFilter"
+                                + " ConcurrencyFilter RateLimitFilter RateLimitFilter DecompressFilter JsonValidationFilter GraphqlFilter CacheFilter"
                                 + " CompressFilter WebBodyFilter EntityTagFilter TransformFilter RewriteFilter TranscodeFilter"
                                 + " FaultFilter StickyFilter");
         assertThat(filters(document, "GET /other"))

@@ -53,7 +53,8 @@ final class IssuedSessionsTest {
                         ports.workers(),
                         ports.providers(),
                         ports.replays(),
-                        ports.caches()),
+                        ports.caches(),
+                        ports.concurrency()),
                 document.toString());
     }
 

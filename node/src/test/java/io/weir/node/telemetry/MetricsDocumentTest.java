@@ -11,6 +11,7 @@ import io.weir.node.auth.token.IdentityProviders;
 import io.weir.node.certificates.CertificateWiring;
 import io.weir.node.cluster.ClusterCalls;
 import io.weir.node.cluster.SentMessages;
+import io.weir.node.concurrency.ClusterConcurrency;
 import io.weir.node.discovery.ClusterDns;
 import io.weir.node.limits.ClusterLimits;
 import io.weir.node.membership.Membership;
@@ -70,6 +71,7 @@ class MetricsDocumentTest {
             SentMessages.of(system).registerMetrics(metrics);
             PeriodicWork.registerMetrics(metrics);
             ClusterLimits.start(system).registerMetrics(metrics);
+            new ClusterConcurrency(system).registerMetrics(metrics);
             ClusterSessions.start(system, ClusterCalls.start(system), snapshots, folder)
                     .registerMetrics(metrics);
             ClusterRevocations.start(system).registerMetrics(metrics);

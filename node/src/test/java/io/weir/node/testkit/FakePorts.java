@@ -4,6 +4,7 @@ import io.weir.node.auth.ReplayDetector;
 import io.weir.node.auth.Revocations;
 import io.weir.node.auth.Revocations.SessionRevoker;
 import io.weir.node.auth.token.IdentityProviders;
+import io.weir.node.concurrency.ConcurrencyLimits;
 import io.weir.node.discovery.HostResolver;
 import io.weir.node.routing.CompilerPorts;
 import io.weir.node.secrets.Sealer;
@@ -111,7 +112,8 @@ public final class FakePorts {
                 Runnable::run,
                 new IdentityProviders(FakePorts::nobodyThere, NO_SECRETS, Sealer.UNAVAILABLE, Runnable::run, NO_ENDS),
                 new LocalReplays(),
-                new CacheStores());
+                new CacheStores(),
+                new ConcurrencyLimits(() -> {}));
     }
 
     /** Others can be asked, secrets are there, and work is done by {@code workers}; what else there is stays. */
@@ -137,7 +139,8 @@ public final class FakePorts {
                 new IdentityProviders(
                         calls, secrets, sealing, workers, revocations instanceof SessionRevoker ends ? ends : NO_ENDS),
                 ports.replays(),
-                ports.caches());
+                ports.caches(),
+                ports.concurrency());
     }
 
     /** The same ports, but for whose word counts about what came before. */
@@ -156,7 +159,8 @@ public final class FakePorts {
                 ports.workers(),
                 ports.providers(),
                 replays,
-                ports.caches());
+                ports.caches(),
+                ports.concurrency());
     }
 
     /** The same ports with caches of the test's own. */
@@ -175,7 +179,8 @@ public final class FakePorts {
                 ports.workers(),
                 ports.providers(),
                 ports.replays(),
-                caches);
+                caches,
+                ports.concurrency());
     }
 
     private record Same(Limiter.Admission admission) implements Limiter {

@@ -1,6 +1,7 @@
 package io.weir.node.testkit;
 
 import io.weir.config.model.FieldEdits;
+import io.weir.config.model.Importance;
 import io.weir.config.model.Policy;
 import io.weir.config.model.Route.Action;
 import io.weir.node.state.CoreContext;
@@ -10,6 +11,7 @@ import io.weir.node.state.RoutePlan.WeightedTargets;
 import io.weir.node.state.SecretHeaders;
 import io.weir.node.state.UpstreamPlan;
 import io.weir.node.state.decide.LocationRewriter;
+import io.weir.node.state.decide.Slot;
 import io.weir.policy.api.ClientTls;
 import io.weir.policy.api.ConsumerPlan;
 import io.weir.policy.api.Filter;
@@ -304,6 +306,16 @@ public final class TestExchange implements StubContext, CoreContext {
 
     @Override
     public void extendWait(long nanos) {}
+
+    @Override
+    public void releaseAtEnd(Slot slot) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public Importance importance() {
+        return Importance.NORMAL;
+    }
 
     @Override
     public void onUpstreamHead(Consumer<ParsedResponse> listener) {

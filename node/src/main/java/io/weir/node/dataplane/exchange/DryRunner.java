@@ -5,6 +5,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.channel.EventLoop;
+import io.weir.config.model.EnumNames;
 import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.Listener;
 import io.weir.config.model.Policy;
@@ -150,6 +151,7 @@ public final class DryRunner {
     private static List<String> options(Action.Forward forward) {
         List<String> options = new ArrayList<>();
         forward.splitBy().ifPresent(key -> options.add("split by " + key));
+        forward.overrides().importance().ifPresent(importance -> options.add("importance " + EnumNames.of(importance)));
         forward.mirrors()
                 .forEach(mirror -> options.add(Units.share(mirror.share()) + " mirrored to " + mirror.upstream()));
         return options;
@@ -177,7 +179,7 @@ public final class DryRunner {
         private String endpoint = "";
         private String backendRequest = "";
         private String detail = "";
-        private List<String> options = List.of();
+        private List<String> options = new ArrayList<>();
 
         Run(ExplainService.Request request, String certificate, Listener listener, ListenerState.Settings settings) {
             super(settings, peerOf(request.client(), listener, settings), UnpooledByteBufAllocator.DEFAULT, VIA, false);
@@ -231,6 +233,9 @@ public final class DryRunner {
                 return Filter.Outcome.CONTINUE;
             }
             options = options(forward);
+            if (limits.isPresent()) {
+                exchange.upstream().admission().explain(exchange, options::add);
+            }
             if (limits.isEmpty()) {
                 upstream = forward.targets().stream()
                                 .map(target -> target.upstream()

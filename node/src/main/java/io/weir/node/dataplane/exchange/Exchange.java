@@ -2,6 +2,7 @@ package io.weir.node.dataplane.exchange;
 
 import io.netty.buffer.ByteBuf;
 import io.weir.config.formation.OtlpSettings;
+import io.weir.config.model.Importance;
 import io.weir.config.model.Policy;
 import io.weir.config.model.Route.Action;
 import io.weir.config.model.WebSocketPolicy;
@@ -26,6 +27,7 @@ import io.weir.node.state.Routing;
 import io.weir.node.state.Snapshot;
 import io.weir.node.state.UpstreamPlan;
 import io.weir.node.state.decide.LocationRewriter;
+import io.weir.node.state.decide.Slot;
 import io.weir.policy.api.ClientResponse;
 import io.weir.policy.api.ClientTls;
 import io.weir.policy.api.Filter;
@@ -53,6 +55,7 @@ import io.weir.protocol.http.RequestParser;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -118,6 +121,7 @@ public final class Exchange implements CoreContext, FilterContext.Background {
     private final Forwarder forwarding;
     private final @Nullable RequestTrace reusedTrace;
     private final BodyReader body = new BodyReader();
+    private final HeldSlots slots = new HeldSlots();
     private final StoredResponseSender serving = new StoredResponseSender(this);
     private @Nullable ClientStream client;
     private Phase phase = Phase.DONE;
@@ -137,6 +141,9 @@ public final class Exchange implements CoreContext, FilterContext.Background {
     private boolean keepAlive;
     private boolean decided;
     private boolean awaited;
+    /** Whether the admission of the upstream has been run. */
+    private boolean admitted;
+
     private boolean background;
 
     Exchange(LoopExchanges traffic) {
@@ -173,6 +180,7 @@ public final class Exchange implements CoreContext, FilterContext.Background {
         keepAlive = false;
         decided = false;
         awaited = false;
+        admitted = false;
         nextFilter = 0;
         setWeight(1);
         enter(Phase.READ_HEAD);
@@ -424,18 +432,39 @@ public final class Exchange implements CoreContext, FilterContext.Background {
             Filter.Outcome outcome = nextFilter < filters.length
                     ? filters[nextFilter++].onRequest(this)
                     : held.collect(Integer.MAX_VALUE, () -> resume(Filter.Outcome.CONTINUE));
-            if (outcome == Filter.Outcome.RESPONDED) {
-                respondDenied();
-                return;
-            }
-            if (outcome == Filter.Outcome.WAIT) {
-                enter(Phase.AWAIT);
-                awaited = true;
-                awaitOthersOrBody();
+            if (!passes(outcome)) {
                 return;
             }
         }
         act();
+    }
+
+    private boolean passes(Filter.Outcome outcome) {
+        if (outcome == Filter.Outcome.RESPONDED) {
+            respondDenied();
+        } else if (outcome == Filter.Outcome.WAIT) {
+            enter(Phase.AWAIT);
+            awaited = true;
+            awaitOthersOrBody();
+        }
+        return outcome == Filter.Outcome.CONTINUE;
+    }
+
+    /** Returns false if the request waits in the upstream's queue. That counts towards its total timeout. */
+    private boolean admit() {
+        if (admitted) {
+            return true;
+        }
+        admitted = true;
+        if (passes(upstream().admission().onRequest(this))) {
+            return true;
+        }
+        long total = route().overrides().timeouts(upstream().model()).total().toNanos();
+        long end = Math.min(call.deadline(), total == 0 ? Long.MAX_VALUE : record.startNanos + total);
+        if (phase == Phase.AWAIT && end != Long.MAX_VALUE) {
+            client().setDeadline(end);
+        }
+        return false;
     }
 
     /** Sets the timeout for the pending body or filter. */
@@ -540,7 +569,7 @@ public final class Exchange implements CoreContext, FilterContext.Background {
             }
             response.addHeader("Location", location);
             reply(redirect.status(), "", NOTHING);
-        } else {
+        } else if (admit()) {
 
             if (identity != null && !background) {
                 traffic.identified().enter(this, identity.lifetime());
@@ -677,6 +706,7 @@ public final class Exchange implements CoreContext, FilterContext.Background {
 
     private void record() {
         response.endWatch();
+        slots.release(record, decided ? body.data() : 0);
         if (background) {
             return;
         }
@@ -714,7 +744,10 @@ public final class Exchange implements CoreContext, FilterContext.Background {
                 }
             }
             case AWAIT ->
-                respondWithProblem(held.isAwaited() ? DataPlaneProblems.HEAD_TIMEOUT : DataPlaneProblems.UNDECIDED);
+                respondWithProblem(
+                        held.isAwaited()
+                                ? DataPlaneProblems.HEAD_TIMEOUT
+                                : admitted ? DataPlaneProblems.TOTAL_TIMEOUT : DataPlaneProblems.UNDECIDED);
             case CONNECT, FORWARD, RESPOND -> {
                 if (serving.isActive()) {
                     client().abort();
@@ -981,6 +1014,23 @@ public final class Exchange implements CoreContext, FilterContext.Background {
         record.faultAborted = true;
         call.respondWith(code);
         return deny(problem);
+    }
+
+    @Override
+    public void releaseAtEnd(Slot slot) {
+        slots.add(slot);
+    }
+
+    @Override
+    public Importance importance() {
+        Optional<Importance> ofRoute = route().overrides().importance();
+        if (ofRoute.isPresent() || identity == null) {
+            return ofRoute.orElse(Importance.NORMAL);
+        }
+        return snapshot.document()
+                .defaults()
+                .importance()
+                .getOrDefault(identity.consumer().plan(), Importance.NORMAL);
     }
 
     @Override

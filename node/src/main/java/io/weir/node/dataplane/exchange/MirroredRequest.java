@@ -22,6 +22,7 @@ import io.weir.node.state.ExchangeRecord;
 import io.weir.node.state.RoutePlan;
 import io.weir.node.state.TrafficRecorder.MirrorSkip;
 import io.weir.node.state.UpstreamPlan;
+import io.weir.node.state.decide.Slot;
 import io.weir.policy.api.support.HeapBudget;
 import io.weir.protocol.http.Method;
 import io.weir.protocol.http.Octets;
@@ -63,6 +64,7 @@ final class MirroredRequest extends TimerEntry implements ConnectionRequester, R
     private final boolean lacksLength;
 
     private @Nullable UpstreamStream stream;
+    private Slot slot = Slot.NONE;
     private int sent;
     private boolean over;
 
@@ -127,6 +129,12 @@ final class MirroredRequest extends TimerEntry implements ConnectionRequester, R
             copy.release();
             return MirrorSkip.BUSY;
         }
+        Slot taken = upstream.admission().tryAcquire();
+        if (taken == null) {
+            copy.release();
+            return MirrorSkip.BUSY;
+        }
+        copy.slot = taken;
         loop.counters().begun(endpoint.status());
         loop.events().execute(copy::connect); // after the original has been sent
         return null;
@@ -138,6 +146,7 @@ final class MirroredRequest extends TimerEntry implements ConnectionRequester, R
 
     private void release() {
         inFlight.decrementAndGet();
+        slot.release(record.upstreamStartNanos, HeldSlots.latency(record));
         HeapBudget.MIRRORED_REQUESTS.release(heapBytes());
     }
 

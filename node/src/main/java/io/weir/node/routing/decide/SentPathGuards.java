@@ -28,8 +28,15 @@ import java.util.TreeMap;
  */
 public final class SentPathGuards {
     /** The kinds of guards that treat all paths of a route alike. */
-    private static final Set<String> IGNORE_PATH =
-            Set.of("rate-limit", "address", "maintenance", "request-limits", "csrf", "https-redirect", "websocket");
+    private static final Set<String> IGNORE_PATH = Set.of(
+            "rate-limit",
+            "concurrency",
+            "address",
+            "maintenance",
+            "request-limits",
+            "csrf",
+            "https-redirect",
+            "websocket");
 
     private final List<GuardedRoute> routes;
     private final Map<Integer, Boolean> asSent;

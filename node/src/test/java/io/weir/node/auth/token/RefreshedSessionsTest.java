@@ -92,7 +92,8 @@ class RefreshedSessionsTest {
                             workers,
                             new IdentityProviders(calls, secrets, Secret.of(1), workers, revocations, clock),
                             ports.replays(),
-                            ports.caches());
+                            ports.caches(),
+                            ports.concurrency());
                 },
                 Documents.to(backend)
                         .route("policies: [in]")

@@ -85,7 +85,8 @@ final class RenewedSessionTest {
                 plain.workers(),
                 providers,
                 plain.replays(),
-                new CacheStores());
+                new CacheStores(),
+                plain.concurrency());
         return AuthenticateFilter.of(
                 Policy.Authenticate.of("in", Requirement.anyOf(OIDC)),
                 new ConsumerIndex(List.of(), Revocations.NONE),

@@ -1,0 +1,198 @@
+package io.weir.node.concurrency;
+
+import io.weir.config.model.Concurrency;
+import io.weir.config.model.Importance;
+import io.weir.config.model.Upstream;
+import io.weir.node.concurrency.decide.GateTable;
+import io.weir.node.concurrency.decide.SlotRequest;
+import io.weir.node.state.CoreContext;
+import io.weir.node.state.KeyReader;
+import io.weir.node.state.UpstreamAdmission;
+import io.weir.node.state.decide.Slot;
+import io.weir.policy.api.ConsumerPlan;
+import io.weir.policy.api.FilterContext;
+import io.weir.protocol.hash.Rendezvous;
+import io.weir.protocol.http.Problem;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Takes a slot of an upstream or of a policy's key for the rest of the exchange, or puts the request in the queue. Allocates nothing
+ * while the node has a free slot.
+ */
+public final class ConcurrencyFilter implements UpstreamAdmission {
+    public static final Problem BUSY = Problem.of(503, "upstream-busy", "The service is busy");
+    public static final Problem LIMITED = Problem.of(429, "concurrency-limited", "Too many concurrent requests");
+
+    /** The queue has its own time limits. This one is beyond the longest hold. */
+    private static final long LONGEST_WAIT_NANOS = 86_400_000_000_000L;
+
+    private final Limit usual;
+    private final Map<String, Limit> plans;
+    private final KeyReader[] keys;
+    private final Problem problem;
+    private final AtomicBoolean asksForSlots = new AtomicBoolean();
+
+    /**
+     * @param policy the name for logs; null for an upstream
+     * @param terms null for an upstream that only waits during holds
+     */
+    private record Limit(@Nullable String policy, GateTable table, @Nullable Concurrency terms) {}
+
+    private ConcurrencyFilter(Limit usual, Map<String, Limit> plans, KeyReader[] keys, Problem problem) {
+        this.usual = usual;
+        this.plans = plans;
+        this.keys = keys;
+        this.problem = problem;
+    }
+
+    public static ConcurrencyFilter of(Upstream upstream, ConcurrencyLimits limits) {
+        GateTable table = limits.table(ConcurrencyLimits.UPSTREAM + upstream.name());
+        Limit limit = new Limit(null, table, upstream.limits().concurrency().orElse(null));
+        return new ConcurrencyFilter(limit, Map.of(), new KeyReader[0], BUSY);
+    }
+
+    /** @param routeKey the value for the {@code route} key */
+    public static ConcurrencyFilter of(Concurrency.PerKey policy, byte[] routeKey, ConcurrencyLimits limits) {
+        Map<String, Limit> plans = new HashMap<>();
+        policy.plans().forEach((plan, terms) -> plans.put(plan, limit(policy.name() + "/" + plan, terms, limits)));
+        KeyReader[] keys =
+                policy.keys().stream().map(key -> KeyReader.of(key, routeKey)).toArray(KeyReader[]::new);
+        return new ConcurrencyFilter(limit(policy.name(), policy.limit(), limits), plans, keys, LIMITED);
+    }
+
+    private static Limit limit(String name, Concurrency terms, ConcurrencyLimits limits) {
+        return new Limit(name, limits.table(ConcurrencyLimits.POLICY + name), terms);
+    }
+
+    @Override
+    public String phase() {
+        return "queue";
+    }
+
+    @Override
+    public Outcome onRequest(FilterContext exchange) {
+        Limit limit = limitOf(exchange);
+        Concurrency terms = limit.terms();
+        boolean onHold = limit.table().isOnHold();
+        if (terms == null && !onHold) {
+            return Outcome.CONTINUE;
+        }
+        long key = key(exchange);
+        // Read the clock afresh: a paused process must find its lease expired.
+        Slot slot = terms == null || onHold ? null : limit.table().tryAcquire(key, terms, System.nanoTime());
+        CoreContext context = CoreContext.of(exchange);
+        if (slot != null) {
+            context.releaseAtEnd(slot);
+            return Outcome.CONTINUE;
+        }
+        Waiting waiting = new Waiting(context, limit, key);
+        context.releaseAtEnd(waiting);
+        context.extendWait(LONGEST_WAIT_NANOS);
+        limit.table().await(waiting);
+        return Outcome.WAIT;
+    }
+
+    @Override
+    public @Nullable Slot tryAcquire() {
+        Concurrency terms = usual.terms();
+        if (usual.table().isOnHold()) {
+            return null;
+        }
+        Slot slot = terms == null ? Slot.NONE : usual.table().tryAcquire(0, terms, System.nanoTime());
+        if (slot == null && !asksForSlots.getAndSet(true)) {
+            // Only waiting requests cause the node to lease slots.
+            usual.table().await(new SlotRequest(usual.table(), 0, terms, Importance.LOW, 0) {
+                @Override
+                protected void onVerdict(Verdict verdict) {
+                    release(0, NO_LATENCY);
+                    asksForSlots.set(false);
+                }
+            });
+        }
+        return slot;
+    }
+
+    @Override
+    public Outcome explain(FilterContext exchange, Consumer<String> note) {
+        Limit limit = limitOf(exchange);
+        Concurrency terms = limit.terms();
+        if (limit.table().isOnHold()) {
+            note.accept("waits until the hold ends");
+        } else if (terms != null) {
+            note.accept(terms.isAdaptive() ? "adaptive concurrency limit" : "at most " + terms.max() + " at a time");
+        }
+        return Outcome.CONTINUE;
+    }
+
+    private Limit limitOf(FilterContext exchange) {
+        ConsumerPlan consumer = plans.isEmpty() ? null : exchange.consumer();
+        return consumer == null ? usual : plans.getOrDefault(consumer.plan(), usual);
+    }
+
+    /** Requests without a part of the key share its empty value. */
+    private long key(FilterContext exchange) {
+        long hash = 0;
+        for (KeyReader key : keys) {
+            byte[] array = key.array(exchange);
+            long range = key.range(exchange, array);
+            int start = range == KeyReader.NONE ? 0 : KeyReader.start(range);
+            int end = range == KeyReader.NONE ? 0 : KeyReader.end(range);
+            byte[] decoded = key.decoded(array, start, end);
+            hash = Rendezvous.mix(hash) + (decoded == null ? Rendezvous.hash(array, start, end) : hash(decoded));
+        }
+        return hash;
+    }
+
+    private static long hash(byte[] bytes) {
+        return Rendezvous.hash(bytes, 0, bytes.length);
+    }
+
+    private static long client(FilterContext exchange) {
+        ConsumerPlan consumer = exchange.consumer();
+        return hash(consumer == null ? exchange.head().clientAddress() : consumer.keyBytes());
+    }
+
+    private final class Waiting extends SlotRequest {
+        private final FilterContext exchange;
+        private final Executor loop;
+        private final @Nullable String policy;
+
+        Waiting(CoreContext exchange, Limit limit, long key) {
+            super(limit.table(), key, limit.terms(), exchange.importance(), client(exchange));
+            this.exchange = exchange;
+            this.loop = exchange.loop();
+            this.policy = limit.policy();
+        }
+
+        @Override
+        protected void onVerdict(Verdict verdict) {
+            try {
+                loop.execute(() -> resume(verdict));
+            } catch (RejectedExecutionException stopping) {
+                // The connection is closed with its loop.
+            }
+        }
+
+        private void resume(Verdict verdict) {
+            if (hasEnded()) {
+                return;
+            }
+            if (verdict == Verdict.ADMITTED) {
+                exchange.resume(Outcome.CONTINUE);
+                return;
+            }
+            if (policy != null) {
+                exchange.log().deniedBy(policy);
+            }
+            exchange.response().addHeader("Retry-After", "1");
+            exchange.resume(exchange.deny(
+                    verdict == Verdict.TIMED_OUT ? problem.withDetail("The request has waited too long.") : problem));
+        }
+    }
+}

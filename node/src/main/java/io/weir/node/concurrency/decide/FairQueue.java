@@ -1,0 +1,88 @@
+package io.weir.node.concurrency.decide;
+
+import io.weir.config.model.Importance;
+import java.util.ArrayDeque;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.EnumMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Set;
+
+/** Waiting requests. The most important go first, and among equals the clients take turns. Not thread-safe. */
+final class FairQueue {
+    /** Without empty values. Clients are in the order of their turns. */
+    private final Map<Importance, Map<Long, Deque<SlotRequest>>> classes = new EnumMap<>(Importance.class);
+
+    private final Set<SlotRequest> byArrival = new LinkedHashSet<>();
+
+    int size() {
+        return byArrival.size();
+    }
+
+    boolean isEmpty() {
+        return byArrival.isEmpty();
+    }
+
+    void add(SlotRequest request) {
+        byArrival.add(request);
+        classes.computeIfAbsent(request.importance, any -> new LinkedHashMap<>())
+                .computeIfAbsent(request.client, any -> new ArrayDeque<>(2))
+                .add(request);
+    }
+
+    /** The queue must not be empty, as for the following methods. */
+    SlotRequest oldest() {
+        return first(byArrival);
+    }
+
+    SlotRequest removeNext() {
+        Map<Long, Deque<SlotRequest>> clients = first(classes.values());
+        SlotRequest next = first(clients.values()).element();
+        remove(next);
+        Deque<SlotRequest> rest = clients.remove(next.client);
+        if (rest != null) {
+            clients.put(next.client, rest);
+        }
+        return next;
+    }
+
+    /** Removes the newest request of the client that has most, among the least important. */
+    SlotRequest removeLast() {
+        Map<Long, Deque<SlotRequest>> clients = Map.of();
+        for (Map<Long, Deque<SlotRequest>> less : classes.values()) {
+            clients = less;
+        }
+        SlotRequest last = Collections.max(
+                        clients.values(),
+                        Comparator.<Deque<SlotRequest>>comparingInt(Deque::size)
+                                .thenComparingLong(requests -> requests.getLast().sinceNanos))
+                .getLast();
+        remove(last);
+        return last;
+    }
+
+    void remove(SlotRequest request) {
+        if (!byArrival.remove(request)) {
+            return;
+        }
+        classes.computeIfPresent(request.importance, (importance, clients) -> {
+            clients.computeIfPresent(request.client, (client, requests) -> {
+                if (requests.getLast().equals(request)) {
+                    requests.removeLast();
+                } else {
+                    requests.remove(request);
+                }
+                return requests.isEmpty() ? null : requests;
+            });
+            return clients.isEmpty() ? null : clients;
+        });
+    }
+
+    private static <T> T first(Collection<T> items) {
+        return items.iterator().next();
+    }
+}

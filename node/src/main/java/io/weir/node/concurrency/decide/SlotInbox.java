@@ -1,0 +1,32 @@
+package io.weir.node.concurrency.decide;
+
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+
+/** What the event loops and the {@link SlotNode} of a node share. Thread-safe, without locks. */
+public final class SlotInbox {
+    /** Requests that have arrived or ended. */
+    final Queue<SlotRequest> requests = new ConcurrentLinkedQueue<>();
+    /** Watched gates whose use has changed. */
+    final Queue<Gate> gates = new ConcurrentLinkedQueue<>();
+
+    /** No slot of this node may be taken from then on. */
+    volatile long leaseEndNanos;
+
+    private final Runnable wake;
+
+    /** @param wake causes a {@link SlotNode#step} */
+    public SlotInbox(Runnable wake) {
+        this.wake = wake;
+    }
+
+    public void add(SlotRequest request) {
+        requests.add(request);
+        wake.run();
+    }
+
+    void add(Gate gate) {
+        gates.add(gate);
+        wake.run();
+    }
+}

@@ -1,0 +1,224 @@
+package io.weir.node.concurrency.decide;
+
+import io.weir.config.model.Concurrency;
+import io.weir.protocol.cluster.SlotMessage;
+import io.weir.protocol.cluster.SlotMessage.Candidacy;
+import io.weir.protocol.cluster.SlotMessage.Claims;
+import io.weir.protocol.cluster.SlotMessage.Coordinator;
+import io.weir.protocol.cluster.SlotMessage.Find;
+import io.weir.protocol.cluster.SlotMessage.Grants;
+import io.weir.protocol.cluster.SlotMessage.Promise;
+import io.weir.protocol.cluster.SlotMessage.Unknown;
+import java.util.ArrayDeque;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.function.BiConsumer;
+
+/**
+ * One member's part in concurrency limits: its queues and slots, and on a core node the election and the coordinator. Call
+ * {@link #step} after each other method, when the inbox wakes, and after the time that it has returned. Not thread-safe.
+ */
+public final class SlotNode {
+    public static final long NEVER = Long.MAX_VALUE;
+
+    /** The interval of steps while requests wait. */
+    static final long TICK_NANOS = 20 * SlotTimes.MILLISECOND;
+
+    private static final long LEDGER_NANOS = 100 * SlotTimes.MILLISECOND;
+    /** A flood of requests must not delay the renewal of leases. */
+    private static final int MAX_REQUESTS_IN_STEP = 2000;
+
+    /**
+     * @param queue how many requests may wait on all nodes together
+     * @param ratePerSecond at which they go on, on all nodes together; 0 for all at once
+     */
+    public record Hold(long endNanos, int queue, double ratePerSecond) {}
+
+    private final String self;
+    private final SlotInbox inbox;
+    private final BiConsumer<String, SlotMessage> network;
+    private final Queue<SlotMessage> local = new ArrayDeque<>();
+    private final SlotClient client;
+    private final SlotLedger ledger;
+    private final CoordinatorTerm term;
+    /** The last claims of each node, while this one is a candidate. */
+    private final Map<String, Claims> deferred = new LinkedHashMap<>();
+
+    private final Map<GateTable, HeldRequests> holds = new HashMap<>();
+    private int members = 1;
+    private long tickedNanos;
+
+    /** @param network gets the messages for other members, and may lose them */
+    public SlotNode(String self, SlotInbox inbox, BiConsumer<String, SlotMessage> network, long nowNanos) {
+        this.self = self;
+        this.inbox = inbox;
+        this.network = network;
+        this.client = new SlotClient(self, inbox, this::send, nowNanos);
+        this.ledger = new SlotLedger(self, this::send);
+        this.term = new CoordinatorTerm(self, this::send, ledger::clear, nowNanos);
+        this.tickedNanos = nowNanos;
+    }
+
+    private void send(String member, SlotMessage message) {
+        if (member.equals(self)) {
+            local.add(message);
+        } else {
+            network.accept(member, message);
+        }
+    }
+
+    /**
+     * @param cores all that count for the majority, in the same order on each node
+     * @param count the nodes that take traffic
+     */
+    public void members(List<String> cores, List<String> reachableCores, int count) {
+        members = Math.max(1, count);
+        term.members(cores);
+        client.members(reachableCores, count);
+    }
+
+    /** Begins, changes or ends the hold of an upstream. */
+    public void hold(GateTable table, Hold hold, long nowNanos) {
+        holds.computeIfAbsent(table, absent -> new HeldRequests(table, hold, nowNanos))
+                .change(hold);
+    }
+
+    public void receive(SlotMessage message, long nowNanos) {
+        advance(nowNanos);
+        if (message instanceof Claims claims) {
+            onClaims(claims, nowNanos);
+        } else if (message instanceof Grants grants) {
+            client.onGrants(grants, nowNanos);
+        } else if (message instanceof Unknown unknown) {
+            client.onUnknown(unknown.sequence());
+        } else if (message instanceof Coordinator found) {
+            client.onCoordinator(found, nowNanos);
+        } else if (message instanceof Find find) {
+            term.needed(nowNanos);
+            if (term.isElected(nowNanos)) {
+                send(find.from(), new Coordinator(self, find.sequence(), self));
+            }
+        } else if (message instanceof Candidacy candidacy) {
+            term.onCandidacy(candidacy, nowNanos);
+        } else if (message instanceof Promise promise) {
+            term.onPromise(promise, nowNanos);
+        }
+    }
+
+    private void advance(long nowNanos) {
+        client.advance(nowNanos);
+        ledger.advance(term.mayGrant(nowNanos), nowNanos);
+    }
+
+    private void onClaims(Claims claims, long nowNanos) {
+        String rival = term.rival(nowNanos);
+        if (term.isElected(nowNanos)) {
+            term.needed(nowNanos);
+            ledger.onClaims(claims, nowNanos);
+        } else if (rival.isEmpty()) {
+            term.needed(nowNanos);
+            deferred.put(claims.from(), claims);
+        } else {
+            send(claims.from(), new Coordinator(self, claims.sequence(), rival));
+        }
+    }
+
+    /** Decides the waiting requests and sends what is due. Returns the nanoseconds until the next step, or {@link #NEVER}. */
+    public long step(long nowNanos) {
+        advance(nowNanos);
+        readInbox(nowNanos);
+        if (nowNanos - tickedNanos >= TICK_NANOS / 2) {
+            tickedNanos = nowNanos;
+            client.tick(nowNanos);
+            ledger.tick(nowNanos);
+        }
+        long next = serveHolds(nowNanos);
+        exchangeMessages(nowNanos);
+        next = Math.min(next, Math.min(client.nextStep(nowNanos), term.nextStep(nowNanos)));
+        return inbox.requests.isEmpty() ? Math.min(next, ledger.isEmpty() ? NEVER : LEDGER_NANOS) : 0;
+    }
+
+    private void exchangeMessages(long nowNanos) {
+        do {
+            while (!local.isEmpty()) {
+                receive(local.remove(), nowNanos);
+            }
+            if (!deferred.isEmpty()
+                    && (term.isElected(nowNanos) || !term.rival(nowNanos).isEmpty())) {
+                List<Claims> waiting = List.copyOf(deferred.values());
+                deferred.clear();
+                waiting.forEach(claims -> receive(claims, nowNanos));
+            }
+            term.send(nowNanos);
+            if (term.isElected(nowNanos)) {
+                ledger.send(nowNanos);
+            }
+            client.send(nowNanos);
+        } while (!local.isEmpty());
+    }
+
+    private void readInbox(long nowNanos) {
+        for (int i = 0; i < MAX_REQUESTS_IN_STEP && !inbox.requests.isEmpty(); i++) {
+            SlotRequest request = inbox.requests.remove();
+            HeldRequests held = holds.get(request.table);
+            if (request.hasEnded()) {
+                drop(request, nowNanos);
+            } else if (held == null || !held.add(request, members, nowNanos)) {
+                enqueue(request, nowNanos);
+            }
+        }
+        for (int left = inbox.gates.size(); left > 0; left--) {
+            client.serve(inbox.gates.remove(), nowNanos);
+        }
+    }
+
+    private void drop(SlotRequest request, long nowNanos) {
+        Gate gate = request.gate;
+        HeldRequests held = holds.get(request.table);
+        if (gate != null) {
+            gate.queue.remove(request);
+            client.serve(gate, nowNanos);
+        } else if (held != null) {
+            held.remove(request);
+        }
+    }
+
+    private void enqueue(SlotRequest request, long nowNanos) {
+        Concurrency limit = request.limit;
+        if (limit == null) {
+            request.admit(null);
+            return;
+        }
+        Gate gate = client.gate(request, limit, nowNanos);
+        gate.enqueue(request, nowNanos);
+        client.serve(gate, nowNanos);
+    }
+
+    private long serveHolds(long nowNanos) {
+        long next = NEVER;
+        for (HeldRequests held : List.copyOf(holds.values())) {
+            long due = held.serve(members, SlotNode::hasRoom, request -> enqueue(request, nowNanos), nowNanos);
+            if (due == NEVER) {
+                holds.remove(held.table);
+            }
+            next = Math.min(next, due);
+        }
+        return next;
+    }
+
+    /** Held requests take only a part of the queue, so that neither they nor new ones are rejected for it. */
+    private static boolean hasRoom(SlotRequest request) {
+        Gate gate = request.table.find(request.key);
+        return gate == null
+                || gate.queue.size() < Math.min(gate.max(), (gate.room() + 1) / 2)
+                || gate.used() < gate.allowed();
+    }
+
+    /** Whether this node has found no coordinator for seconds, and uses its fallback shares. */
+    public boolean isIsolated() {
+        return client.isIsolated();
+    }
+}

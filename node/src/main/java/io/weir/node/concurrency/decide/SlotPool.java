@@ -1,0 +1,199 @@
+package io.weir.node.concurrency.decide;
+
+import io.weir.protocol.cluster.SlotMessage.Claim;
+import io.weir.protocol.cluster.SlotMessage.Grant;
+import io.weir.protocol.cluster.SlotMessage.Latencies;
+import io.weir.protocol.cluster.SlotMessage.SlotKey;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The slots of one key at the coordinator. While there are enough, a node that needs more gets half of the free ones, and no other
+ * node is involved. When they are scarce, they are divided by demand. A slot is granted only after its last holder has reported
+ * that it is free. Not thread-safe.
+ */
+final class SlotPool {
+    private static final long SCARCE_NANOS = SlotTimes.WATCH / 2;
+
+    final SlotKey key;
+    private final List<Holder> holders = new ArrayList<>(1);
+    private int max;
+    private @Nullable AdaptiveLimit adaptive;
+    private long scarceUntilNanos;
+
+    /** What one node has and needs. */
+    final class Holder {
+        final String node;
+        /** The number of the last message with its grant. */
+        long sentNumber;
+
+        private int allowed;
+        /** The most that the node may be using. */
+        private int held;
+
+        private int used;
+        private int demand;
+        private int waiting;
+        private long oldestNanos;
+        private int target;
+        private int share = -1;
+        private int sentMax;
+        /** Whether it has reported its demand since the slots became scarce. */
+        private boolean current;
+
+        private long watchedNanos;
+
+        private Holder(String node, long nowNanos) {
+            this.node = node;
+            this.watchedNanos = nowNanos - SlotTimes.WATCH;
+        }
+
+        SlotPool pool() {
+            return SlotPool.this;
+        }
+
+        /** @param granting false while the limit has no effect on the nodes */
+        void claim(Claim claim, boolean granting, long nowNanos) {
+            allowed = claim.allowed();
+            held = Math.max(allowed, claim.used());
+            waiting = claim.waiting();
+            used = claim.used();
+            demand = used + waiting;
+            oldestNanos = nowNanos - claim.waitedNanos();
+            current = true;
+            Latencies latencies = claim.latencies();
+            if (latencies == null) {
+                adaptive = null;
+                max = claim.max();
+                return;
+            }
+            AdaptiveLimit limit =
+                    adaptive == null ? new AdaptiveLimit(claim.max(), latencies.baselineMicros(), nowNanos) : adaptive;
+            adaptive = limit;
+            if (granting && claim.max() == limit.max()) {
+                limit.add(latencies, used(), nowNanos);
+            }
+            max = limit.max();
+        }
+
+        boolean isEmpty() {
+            return held == 0 && demand == 0;
+        }
+
+        Grant grant(long nowNanos) {
+            sentMax = max;
+            boolean scarce = isScarce(nowNanos);
+            if (scarce) {
+                watchedNanos = nowNanos;
+            }
+            int othersWaiting =
+                    holders.stream().mapToInt(holder -> holder.waiting).sum() - waiting;
+            AdaptiveLimit limit = adaptive;
+            return new Grant(
+                    key,
+                    max,
+                    allowed,
+                    share,
+                    scarce,
+                    scarce && !current,
+                    othersWaiting,
+                    holders.size(),
+                    limit != null && limit.isOverloaded(nowNanos),
+                    limit == null ? 0 : limit.baselineMicros());
+        }
+    }
+
+    SlotPool(SlotKey key, long nowNanos) {
+        this.key = key;
+        this.scarceUntilNanos = nowNanos;
+    }
+
+    Holder add(String node, long nowNanos) {
+        Holder holder = new Holder(node, nowNanos);
+        holders.add(holder);
+        return holder;
+    }
+
+    /** Returns whether no holder is left. */
+    boolean remove(Holder holder) {
+        holders.remove(holder);
+        return holders.isEmpty();
+    }
+
+    private int used() {
+        return holders.stream().mapToInt(holder -> holder.used).sum();
+    }
+
+    private int demand() {
+        return holders.stream().mapToInt(holder -> holder.demand).sum();
+    }
+
+    private boolean isScarce(long nowNanos) {
+        return nowNanos - scarceUntilNanos < 0;
+    }
+
+    /** @param changed receives the holders that must get a grant */
+    void allocate(@Nullable Holder claimant, Consumer<Holder> changed, long nowNanos) {
+        int free = max - holders.stream().mapToInt(holder -> holder.held).sum();
+        int lacking = holders.stream()
+                .mapToInt(holder -> Math.max(0, holder.demand - holder.held))
+                .sum();
+        boolean lacks = lacking > free;
+        if (lacks) {
+            if (!isScarce(nowNanos)) {
+                holders.forEach(holder -> holder.current = holder.equals(claimant));
+            }
+            scarceUntilNanos = nowNanos + SCARCE_NANOS;
+            divide(nowNanos);
+        } else {
+            addSpare(free - lacking);
+        }
+        int idle = Math.max(0, max - used());
+        boolean usedUp = lacks && demand() > max && holders.stream().allMatch(holder -> holder.current);
+        for (Holder holder : holders) {
+            int allowed = Math.min(holder.target, Math.max(holder.allowed, holder.held + free));
+            int share = usedUp ? Math.min(holder.target, holder.used + idle) : -1;
+            boolean unwatched = lacks && nowNanos - holder.watchedNanos >= SCARCE_NANOS;
+            if (allowed != holder.allowed || share != holder.share || unwatched || holder.sentMax != max) {
+                changed.accept(holder);
+            }
+            free -= Math.max(0, allowed - holder.held);
+            holder.held = Math.max(holder.held, allowed);
+            holder.allowed = allowed;
+            holder.share = share;
+        }
+    }
+
+    private void addSpare(int spare) {
+        for (Holder holder : holders) {
+            holder.target = holder.allowed;
+            if (holder.demand > holder.allowed) {
+                int half = (spare + 1) / 2;
+                spare -= half;
+                holder.target = Math.max(holder.demand, holder.held) + half;
+            }
+        }
+    }
+
+    /** In proportion to demand. What rounding leaves goes to the requests that have waited longest. */
+    private void divide(long nowNanos) {
+        long demand = demand();
+        int left = max;
+        for (Holder holder : holders) {
+            holder.target = (int)
+                    (demand > max
+                            ? (long) max * holder.demand / demand
+                            : holder.demand + (max - demand) * (holder.demand + 1) / (demand + holders.size()));
+            left -= holder.target;
+        }
+        List<Holder> byWait = holders.stream()
+                .filter(holder -> holder.target < holder.demand)
+                .sorted(Comparator.comparingLong(holder -> holder.waiting == 0 ? 0 : holder.oldestNanos - nowNanos - 1))
+                .limit(left)
+                .toList();
+        byWait.forEach(holder -> holder.target++);
+    }
+}

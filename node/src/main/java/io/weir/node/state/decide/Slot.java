@@ -1,0 +1,17 @@
+package io.weir.node.state.decide;
+
+/** A request's part of a concurrency limit, or its position in the queue. */
+public interface Slot {
+    long NO_LATENCY = -1;
+
+    /** Of an upstream without a limit. */
+    Slot NONE = (sentNanos, latencyNanos) -> {};
+
+    /**
+     * Called once, when the request ends. Any thread, never blocks.
+     *
+     * @param sentNanos when it was sent to the endpoint
+     * @param latencyNanos of the endpoint, or {@link #NO_LATENCY} if the request is no evidence of its load
+     */
+    void release(long sentNanos, long latencyNanos);
+}

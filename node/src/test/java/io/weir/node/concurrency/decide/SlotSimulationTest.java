@@ -1,0 +1,291 @@
+package io.weir.node.concurrency.decide;
+
+import static io.weir.config.model.Importance.CRITICAL;
+import static io.weir.config.model.Importance.LOW;
+import static io.weir.config.model.Importance.NORMAL;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.weir.config.model.Concurrency;
+import io.weir.node.concurrency.decide.SlotRequest.Verdict;
+import io.weir.node.concurrency.decide.SlotWorld.Node;
+import io.weir.node.concurrency.decide.SlotWorld.Request;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class SlotSimulationTest {
+    private static final int SEEDS = Boolean.getBoolean("weir.long") ? 3000 : 20;
+
+    private static Concurrency limit(int max, int queue) {
+        return new Concurrency(max, queue, Duration.ofSeconds(5));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 100", "2, 100", "2, 20"})
+    void aNodeWithMostOfTheTrafficGetsMostOfTheSlots(int busiest, int service) {
+        SlotWorld world = new SlotWorld(1, 3, 0, limit(12, 30));
+        world.serviceMillis = () -> service;
+        world.load(
+                0,
+                10_000,
+                18_000.0 / service,
+                () -> world.random.nextInt(10) < 9 ? busiest : (busiest + 1 + world.random.nextInt(2)) % 3,
+                () -> 0);
+        world.runUntil(12_000);
+
+        assertThat(world.peak).isEqualTo(12);
+        assertThat(world.inUse(1000, 10_000)).isGreaterThan(0.95 * 12);
+        for (Node node : world.nodes) {
+            assertThat(world.arrived(1000, 10_000))
+                    .filteredOn(one -> one.node.equals(node) && !one.isRejected())
+                    .hasSizeGreaterThan(40)
+                    .allMatch(one -> one.started - one.arrived < 8 * service + 100);
+        }
+    }
+
+    @Test
+    void trafficBelowTheLimitWaitsForNoNodeAndEndsInSilence() {
+        SlotWorld world = new SlotWorld(2, 3, 5, limit(400, 0));
+        world.load(0, 10_000, 500);
+        world.runUntil(2000);
+        int before = world.messages;
+        world.runUntil(10_000);
+
+        assertThat(world.arrived(2000, 10_000).stream().filter(one -> one.started != one.arrived))
+                .hasSizeLessThan(20);
+        assertThat(world.requests).noneMatch(Request::isRejected);
+        assertThat((world.messages - before) / 8).as("messages a second").isLessThan(100);
+        world.runUntil(25_000);
+        assertThat(world.isQuiet()).isTrue();
+
+        Request first = world.send(7, 0, NORMAL, 0);
+        world.runUntil(26_000);
+        assertThat(first.started - first.arrived).isBetween(0.0, 20.0);
+    }
+
+    @Test
+    void aClientThatStaysAtItsLimitIsNeverRejected() {
+        SlotWorld world = new SlotWorld(3, 3, 2, limit(4, 0));
+        for (int round = 0; round < 200; round++) {
+            List<Request> four = IntStream.range(0, 4)
+                    .mapToObj(any -> world.send(world.random.nextInt(5), 7, NORMAL, 0))
+                    .toList();
+            while (four.stream().anyMatch(one -> one.ended < 0)) {
+                world.runUntil(world.now + 1);
+            }
+        }
+        assertThat(world.requests).noneMatch(Request::isRejected);
+
+        world.serviceMillis = () -> 3000;
+        IntStream.range(0, 4).forEach(node -> world.send(node, 7, NORMAL, 0));
+        world.runUntil(world.now + 1500);
+        Request fifth = world.send(4, 7, NORMAL, 0);
+        Request ofOtherKey = world.send(4, 8, NORMAL, 0);
+        world.runUntil(world.now + 100);
+        assertThat(fifth.verdict).isEqualTo(Verdict.QUEUE_FULL);
+        assertThat(ofOtherKey.verdict).isEqualTo(Verdict.ADMITTED);
+        assertThat(world.peak).isEqualTo(4);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 3})
+    void theSlotsOfAKilledNodeReturnWithinThreeSeconds(int victim) {
+        SlotWorld world = new SlotWorld(victim, 3, 1, limit(12, 30));
+        world.load(0, 10_000, 400);
+        world.after(4000, world.nodes.get(victim)::kill);
+        world.runUntil(11_000);
+
+        assertThat(world.peak).isEqualTo(12);
+        assertThat(world.inUse(4000, 7000)).as("the others keep theirs").isGreaterThan(8);
+        assertThat(world.inUse(7000, 7500)).isGreaterThan(11.5);
+    }
+
+    /** A cut lasts less than the time after which a node uses its fallback share. */
+    @Test
+    void theLimitHoldsThroughDelaysLossesPausesCutsAndCrashes() {
+        for (int seed = 0; seed < SEEDS; seed++) {
+            int cores = seed % 4 == 0 ? 5 : 3;
+            int max = 1 + seed % 13;
+            SlotWorld world = new SlotWorld(seed, cores, seed % 3, limit(max, seed % 2 * 10));
+            world.serviceMillis = () -> 5 + 40 * world.random.nextDouble();
+            world.maxDelayMillis = seed % 5 == 0 ? 150 : 5;
+            world.loss = seed % 3 * 0.03;
+            int size = world.nodes.size();
+            world.load(0, 24_000, 60.0 * max, () -> world.random.nextInt(size), () -> world.random.nextInt(2));
+            for (int at = 1000; at < 16_000; at += 5000) {
+                int node = world.random.nextInt(3) == 0 ? world.random.nextInt(size) : world.random.nextInt(2);
+                boolean oneWay = world.random.nextBoolean();
+                switch (world.random.nextInt(at < 11_000 ? 2 : 3)) {
+                    case 0 ->
+                        world.after(
+                                at,
+                                () -> world.nodes.get(node).frozenUntil = world.now + 4000 * world.random.nextDouble());
+                    case 1 -> {
+                        world.after(at, () -> world.isCut = (from, to) -> to == node || !oneWay && from == node);
+                        world.after(at + 2400 * world.random.nextDouble(), () -> world.isCut = (from, to) -> false);
+                    }
+                    default -> world.after(at, world.nodes.get(node)::kill);
+                }
+            }
+            world.runUntil(60_000);
+
+            assertThat(world.peak).as("seed %d", seed).isEqualTo(max);
+            assertThat(world.inUse(19_000, 24_000)).as("seed %d", seed).isGreaterThan(0.05 * max);
+            assertThat(world.requests).as("seed %d", seed).allMatch(one -> one.ended >= 0 || one.node.dead);
+            assertThat(world.isQuiet()).as("seed %d", seed).isTrue();
+        }
+    }
+
+    @Test
+    void aNodeThatIsCutOffUsesItsShareUntilItIsBack() {
+        SlotWorld world = new SlotWorld(4, 3, 0, limit(12, 30));
+        world.load(0, 20_000, 400);
+        world.after(2000, () -> world.isCut = (from, to) -> from == 0 || to == 0);
+        world.runUntil(10_000);
+        assertThat(world.nodes).map(node -> node.logic.isIsolated()).containsExactly(true, false, false);
+        assertThat(world.peak).isEqualTo(16);
+
+        world.isCut = (from, to) -> false;
+        world.runUntil(12_000);
+        world.peak = 0;
+        world.runUntil(20_000);
+        assertThat(world.peak).isEqualTo(12);
+    }
+
+    @Test
+    void thousandsOfKeysWithLongRequestsOutliveTheCoordinator() {
+        SlotWorld world = new SlotWorld(5, 3, 0, limit(1, 0));
+        world.serviceMillis = () -> 20_000;
+        IntStream.range(0, 3000).forEach(key -> world.send(1, key, NORMAL, key));
+        world.runUntil(1000);
+        world.nodes.get(0).kill();
+        IntStream.range(0, 3001).forEach(key -> world.send(2, key, NORMAL, key));
+        world.runUntil(5000);
+
+        assertThat(world.peak).isEqualTo(1);
+        assertThat(world.arrived(1000, 5000))
+                .filteredOn(one -> !one.isRejected())
+                .map(one -> one.key)
+                .containsExactly(3000L);
+    }
+
+    @Test
+    void clientsTakeTurnsAndTheLeastImportantIsRejected() {
+        SlotWorld world = new SlotWorld(6, 1, 0, limit(1, 5));
+        world.send(0, 0, NORMAL, 9);
+        world.runUntil(10);
+        Request low = world.send(0, 0, LOW, 1);
+        List<Request> greedy = IntStream.range(0, 5)
+                .mapToObj(any -> world.send(0, 0, NORMAL, 2))
+                .toList();
+        Request modest = world.send(0, 0, NORMAL, 3);
+        Request critical = world.send(0, 0, CRITICAL, 4);
+        Request gone = world.send(0, 0, CRITICAL, 5);
+        world.runUntil(20);
+        gone.release(0, -1);
+        world.runUntil(2000);
+
+        assertThat(List.of(low, greedy.get(3), greedy.get(4))).allMatch(one -> one.verdict == Verdict.QUEUE_FULL);
+        assertThat(List.of(critical, greedy.get(0), modest, greedy.get(1), greedy.get(2)))
+                .map(one -> Math.round(one.started / 100))
+                .containsExactly(1L, 2L, 3L, 4L, 5L);
+        assertThat(gone.verdict).isNull();
+    }
+
+    @Test
+    void aRequestWaitsNoLongerThanConfigured() {
+        SlotWorld world = new SlotWorld(7, 3, 0, limit(1, 5));
+        world.serviceMillis = () -> 9000;
+        world.send(0, 0, NORMAL, 0);
+        world.runUntil(100);
+        Request second = world.send(1, 0, NORMAL, 0);
+        world.runUntil(8000);
+
+        assertThat(second.verdict).isEqualTo(Verdict.TIMED_OUT);
+        assertThat(second.ended - second.arrived).isBetween(4900.0, 5100.0);
+    }
+
+    @Test
+    void heldRequestsGoOnAtTheRateAndWithinTheLimit() {
+        SlotWorld world = new SlotWorld(8, 3, 0, limit(12, 3));
+        for (Node node : world.nodes) {
+            node.logic.hold(node.table, new SlotNode.Hold(node.nanos() + 20_000_000_000L, 300, 50), node.nanos());
+            node.step();
+        }
+        world.load(0, 19_000, 25);
+        world.runUntil(40_000);
+
+        List<Request> served =
+                world.requests.stream().filter(one -> !one.isRejected()).toList();
+        assertThat(served).hasSize(300).allMatch(one -> one.started > 19_700 && one.started < 26_500);
+        assertThat(served.stream().filter(one -> one.started > 22_000 && one.started < 24_000))
+                .hasSizeBetween(95, 105);
+        assertThat(world.isQuiet()).isTrue();
+    }
+
+    private static SlotWorld adaptive(int workers, double service, boolean varies) {
+        SlotWorld world = new SlotWorld(workers, 3, 0, limit(Concurrency.ADAPTIVE, Concurrency.AUTOMATIC_QUEUE));
+        world.workers = workers;
+        world.serviceMillis = () -> varies ? service / 2 + world.exponential(service / 2) : service;
+        return world;
+    }
+
+    private static void assertServesNearCapacity(SlotWorld world, double from, double until, double service) {
+        double[] latencies = world.arrived(from, until).stream()
+                .filter(one -> !one.isRejected())
+                .mapToDouble(one -> one.ended - one.arrived)
+                .sorted()
+                .toArray();
+        assertThat(world.inUse(from, until) / world.workers).isGreaterThan(0.85);
+        assertThat(latencies[latencies.length * 99 / 100] / service)
+                .as("p99 in service times")
+                .isLessThan(8);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"4, 50, false", "10, 50, true", "20, 100, false", "100, 200, true", "8, 1000, true"})
+    void anAdaptiveLimitFindsTheCapacityUnderTwiceTheLoad(int workers, double service, boolean varies) {
+        SlotWorld world = adaptive(workers, service, varies);
+        world.load(0, 400 * service, 2000 * workers / service);
+        world.runUntil(450 * service);
+
+        assertServesNearCapacity(world, 100 * service, 400 * service, service);
+    }
+
+    @Test
+    void anAdaptiveLimitFollowsTheServersAndOutlivesTheCoordinator() {
+        SlotWorld world = adaptive(40, 50, true);
+        world.load(0, 60_000, 400, () -> 1 + world.random.nextInt(2), () -> 0);
+        world.runUntil(10_000);
+        assertThat(world.requests).noneMatch(Request::isRejected);
+
+        world.workers = 10;
+        world.runUntil(21_000);
+        assertServesNearCapacity(world, 17_000, 20_000, 50);
+        world.nodes.get(0).kill();
+        world.runUntil(31_000);
+        assertServesNearCapacity(world, 26_000, 30_000, 50);
+
+        world.workers = 1000;
+        world.runUntil(40_000);
+        assertThat(world.arrived(34_000, 40_000)).noneMatch(Request::isRejected);
+
+        world.serviceMillis = () -> 250; // slower, but not because of load
+        world.runUntil(61_000);
+        assertThat(world.arrived(45_000, 60_000)).noneMatch(Request::isRejected);
+    }
+
+    @Test
+    void aMixOfQuickAndSlowRequestsIsNotTakenForOverload() {
+        SlotWorld world = adaptive(1000, 0, false);
+        world.serviceMillis = () -> world.random.nextInt(10) == 0 ? world.exponential(1500) : world.exponential(15);
+        world.load(0, 60_000, 150);
+        world.runUntil(61_000);
+
+        assertThat(world.requests.stream().filter(Request::isRejected)).hasSizeLessThan(world.requests.size() / 200);
+    }
+}
