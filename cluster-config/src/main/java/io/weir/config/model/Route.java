@@ -1,6 +1,7 @@
 package io.weir.config.model;
 
 import com.google.re2j.Pattern;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -27,10 +28,14 @@ public record Route(
          * @param splitBy requests with the same value of this key go to the same upstream
          */
         record Forward(
-                List<Target> targets, Upstream.Overrides overrides, Optional<RequestKey> splitBy, List<Mirror> mirrors)
+                List<Target> targets,
+                Upstream.Overrides overrides,
+                Optional<RequestKey> splitBy,
+                List<Mirror> mirrors,
+                Optional<Hedge> hedge)
                 implements Action {
             public Forward(List<Target> targets) {
-                this(targets, Upstream.Overrides.NONE, Optional.empty(), List.of());
+                this(targets, Upstream.Overrides.NONE, Optional.empty(), List.of(), Optional.empty());
             }
 
             public Forward {
@@ -55,6 +60,16 @@ public record Route(
          * @param maxInFlight copies that a node has at the upstream at once
          */
         record Mirror(String upstream, double share, int maxBodyBytes, int maxInFlight) {}
+
+        /**
+         * Sends a slow request to a second endpoint too.
+         *
+         * @param after the delay; zero if {@code percentile} decides
+         * @param percentile of recent response times, 50 to 99.9; 0 if {@code after} decides
+         * @param budget the share of requests that may be sent twice, 0 to 1
+         * @param idempotent declares that requests of any method may be sent twice
+         */
+        record Hedge(Duration after, double percentile, double budget, boolean idempotent) {}
 
         /** @param weight 0 to 1,000,000, relative to the others */
         record Target(String upstream, int weight) {}

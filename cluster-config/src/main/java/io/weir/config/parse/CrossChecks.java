@@ -321,10 +321,21 @@ final class CrossChecks {
             String owner = "upstream \"" + upstream.name() + "\"";
             tcp.forwards(upstream, taker.at);
             checkCalls(upstream, owner, taker, policies);
+            if (forward.hedge().isPresent()
+                    && forward.targets().stream().anyMatch(one -> one.upstream().equals(target))) {
+                checkHedge(upstream, owner, taker);
+            }
             upstream.balance().key().ifPresent(key -> checkKey(key, owner, taker, policies));
             if (upstream.sticky().orElse(null) instanceof Sticky.Learned learned) {
                 checkKey(learned.key(), owner, taker, policies);
             }
+        }
+    }
+
+    private void checkHedge(Upstream upstream, String owner, Routable taker) {
+        if (upstream.sticky().isPresent() || upstream.balance().kind() == Balance.Kind.FIRST) {
+            String message = "hedge needs a second endpoint, but " + owner + " allows only one for a request";
+            mistakes.add(taker.at, message, "an upstream without sticky and balance: first");
         }
     }
 

@@ -2,13 +2,17 @@ package io.weir.config.parse;
 
 import io.weir.config.model.Route.Action;
 import io.weir.config.parse.ReadContext.NameRegistry;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /** Reads the fields beside {@code to} of a route or of a version of an API. */
 final class ForwardingReader {
     private static final String MIRROR = "a mapping such as { to: orders-next, share: 10% }";
+    private static final Pattern PERCENTILE = Pattern.compile("p[5-9]\\d(\\.\\d)?");
     private static final int MAX_MIRRORS = 8;
 
     private ForwardingReader() {}
@@ -23,13 +27,34 @@ final class ForwardingReader {
                 to.targets(),
                 UpstreamReader.overrides(fields),
                 UpstreamReader.upstreamKey(fields, "split-by"),
-                mirrors(fields));
-        for (String field : List.of("timeouts", "retry", "importance", "split-by", "mirror")) {
+                mirrors(fields),
+                fields.child("hedge", "a mapping such as { after: p95, budget: 5% }")
+                        .map(ForwardingReader::hedge));
+        for (String field : List.of("timeouts", "retry", "importance", "split-by", "mirror", "hedge")) {
             if (fields.has(field) && !fields.has("to")) {
                 fields.mistake(field, "has no effect without an upstream", field + " only beside to");
             }
         }
         return forward;
+    }
+
+    private static Action.Hedge hedge(MappingReader fields) {
+        String after = fields.value(
+                        "after", ForwardingReader::after, "a percentile from p50 to p99.9, or a duration from 1ms")
+                .orElse("p95");
+        Action.Hedge hedge = new Action.Hedge(
+                Units.duration(after).orElse(Duration.ZERO),
+                after.startsWith("p") ? Double.parseDouble(after.substring(1)) : 0,
+                fields.share("budget", 0.05),
+                fields.flag("idempotent", false));
+        fields.end();
+        return hedge;
+    }
+
+    private static Optional<String> after(String text) {
+        boolean valid = PERCENTILE.matcher(text).matches()
+                || Units.duration(text).filter(delay -> delay.toMillis() >= 1).isPresent();
+        return valid ? Optional.of(text) : Optional.empty();
     }
 
     private static List<Action.Mirror> mirrors(MappingReader fields) {

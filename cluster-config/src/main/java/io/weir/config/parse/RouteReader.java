@@ -60,7 +60,7 @@ final class RouteReader {
                 rewrite,
                 HeaderEditsReader.read(fields, "request-headers", HeaderEditTarget.REQUEST),
                 HeaderEditsReader.read(fields, "response-headers", HeaderEditTarget.RESPONSE));
-        fields.reserved("hedge", "metadata")
+        fields.reserved("metadata")
                 .elsewhere("cache", "a policy with cache, named in policies")
                 .elsewhere("cors", "a policy with cors, named in policies")
                 .end();

@@ -85,8 +85,9 @@ final class UpstreamReader {
                 ProxyProtocolReader.sends(fields, health),
                 PathHandlingReader.read(fields, true),
                 fields.value("host", UpstreamReader::host, "client, endpoint or a host name, optionally with a port"));
-        fields.reserved("zone", "metadata", "slow-start", "priorities", "discovery", "hedge")
+        fields.reserved("zone", "metadata", "slow-start", "priorities", "discovery")
                 .elsewhere("mirror", "mirror of a route")
+                .elsewhere("hedge", "hedge of a route")
                 .reserved("outlier", "circuit-breaker", "adaptive-concurrency", "subset")
                 .end();
         checkProtocol(fields, upstream);
@@ -312,7 +313,7 @@ final class UpstreamReader {
                 perTry,
                 backoff,
                 fields.duration("max-backoff", backoff.multipliedBy(10), backoff));
-        fields.reserved("hedge").end();
+        fields.elsewhere("hedge", "hedge of a route").end();
         return retry;
     }
 

@@ -1,5 +1,6 @@
 package io.weir.node.state;
 
+import io.weir.config.model.EnumNames;
 import io.weir.policy.api.ClientTls;
 import io.weir.policy.api.ConsumerPlan;
 import io.weir.policy.api.DenialReason;
@@ -88,6 +89,9 @@ public class ExchangeRecord implements FilterContext.Log {
 
     public boolean faultAborted;
 
+    /** Null unless the request was slow enough to be hedged. */
+    public @Nullable HedgeResult hedge;
+
     /** {@code sent}, or why a mirror was skipped; null if the request was drawn for none. */
     public @Nullable String mirror;
 
@@ -96,6 +100,17 @@ public class ExchangeRecord implements FilterContext.Log {
 
     /** Null if the response was complete. */
     public @Nullable Reset reset;
+
+    /** What became of the second attempt of a slow request. */
+    public enum HedgeResult {
+        /** It took the place of the first attempt. */
+        WON,
+        LOST,
+        NO_BUDGET,
+        NO_ENDPOINT;
+
+        public final String word = EnumNames.of(this);
+    }
 
     /** Why an exchange ended without a complete response. */
     public enum Reset {
@@ -150,6 +165,7 @@ public class ExchangeRecord implements FilterContext.Log {
         problem = null;
         reset = null;
         retries = 0;
+        hedge = null;
         mirror = null;
         faultDelayed = false;
         faultAborted = false;

@@ -89,6 +89,7 @@ final class AccessLogFormatter {
                 number("bytesIn", exchange -> exchange.bytesIn),
                 number("bytesOut", exchange -> exchange.bytesOut),
                 number("retries", exchange -> exchange.retries),
+                text("hedge", exchange -> exchange.hedge == null ? null : exchange.hedge.word),
                 text("mirror", exchange -> exchange.mirror),
                 text("fault", ExchangeRecord::fault),
                 text("cache", exchange -> exchange.cache));

@@ -154,6 +154,9 @@ final class LoopRecorder implements TrafficRecorder {
     private void count(ExchangeRecord exchange) {
         RoutePlan plan = exchange.route;
         route(plan).add(exchange);
+        if (exchange.hedge != null) {
+            route(plan).add(Metric.HEDGES, exchange.hedge);
+        }
         if (exchange.faultDelayed) {
             route(plan).add(Metric.FAULT_DELAYS, 1);
         }

@@ -10,6 +10,7 @@ import static io.weir.node.telemetry.Measure.sum;
 import static io.weir.node.telemetry.Measure.upstreamDurations;
 import static io.weir.node.telemetry.Measure.upstreamStatuses;
 
+import io.weir.node.state.ExchangeRecord.HedgeResult;
 import io.weir.node.state.TcpRecord.TcpCloseReason;
 import io.weir.node.state.TrafficRecorder.ConnectionRefusal;
 import io.weir.node.state.TrafficRecorder.MirrorSkip;
@@ -38,6 +39,11 @@ enum Metric {
     RESPONSE_BODY(
             "weir.response.body", bytes(), "Body bytes to clients", Series.ROUTE, sum(exchange -> exchange.bytesOut)),
     RETRIES("weir.retries", "Further attempts after the first", Series.ROUTE, sum(exchange -> exchange.retries)),
+    HEDGES(
+            "weir.hedges",
+            "Requests that were slow enough for a second attempt, by result",
+            Series.ROUTE,
+            events("result", HedgeResult.values())),
     FAULT_DELAYS("weir.fault.delays", "Requests that a fault policy delayed", Series.ROUTE, events()),
     FAULT_ABORTS("weir.fault.aborts", "Requests that a fault policy failed", Series.ROUTE, events()),
     MIRROR_REQUESTS("weir.mirror.requests", "Completed copies of requests, by status class", Series.MIRROR, statuses()),

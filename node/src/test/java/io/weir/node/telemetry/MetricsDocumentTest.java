@@ -19,6 +19,7 @@ import io.weir.node.outbound.OutboundCalls;
 import io.weir.node.secrets.Sealer;
 import io.weir.node.sessions.ClusterSessions;
 import io.weir.node.state.EndpointStatus.EndpointStatuses;
+import io.weir.node.state.ExchangeRecord;
 import io.weir.node.state.Snapshots;
 import io.weir.node.state.TcpRecord.TcpCloseReason;
 import io.weir.node.state.TrafficRecorder;
@@ -126,6 +127,7 @@ class MetricsDocumentTest {
         var endpoint = SampleExchange.endpoint(new EndpointStatuses(), "orders", "10.0.0.1:80");
         SampleExchange retried = new SampleExchange().at(endpoint).of(ConsumerPlan.declared("acme", Set.of(), ""));
         retried.retries = 1;
+        retried.hedge = ExchangeRecord.HedgeResult.WON;
         retried.faultDelayed = true;
         retried.faultAborted = true;
         loop.mirrorEnded(SampleExchange.route(0, "chat"), "shadow", new SampleExchange().ended(GrpcCode.OK));

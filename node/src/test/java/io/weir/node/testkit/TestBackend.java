@@ -144,19 +144,19 @@ public final class TestBackend implements AutoCloseable {
                 if (socket instanceof SSLSocket secure) {
                     settle(secure);
                 }
-                accepted.incrementAndGet();
+                int number = accepted.getAndIncrement();
                 open.add(socket);
-                start("test-backend-connection", () -> serve(socket));
+                start("test-backend-connection", () -> serve(socket, number));
             }
         } catch (IOException closed) {
             // The end of the test.
         }
     }
 
-    private void serve(Socket socket) {
+    private void serve(Socket socket, int number) {
         try (socket) {
             socket.setTcpNoDelay(true);
-            script.play(new Connection(socket));
+            script.play(new Connection(socket, number));
         } catch (IOException gone) {
             // The gateway has closed the connection: for a backend an end like any other.
         } catch (InterruptedException e) {
@@ -226,9 +226,17 @@ public final class TestBackend implements AutoCloseable {
         private final Socket socket;
         private final WireReader in;
 
-        Connection(Socket socket) throws IOException {
+        private final int number;
+
+        Connection(Socket socket, int number) throws IOException {
             this.socket = socket;
+            this.number = number;
             this.in = new WireReader(socket.getInputStream());
+        }
+
+        /** In the order of accepting, from 0. */
+        public int number() {
+            return number;
         }
 
         /** The next request with its body. */

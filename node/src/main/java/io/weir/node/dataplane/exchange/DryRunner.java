@@ -154,6 +154,12 @@ public final class DryRunner {
         forward.overrides().importance().ifPresent(importance -> options.add("importance " + EnumNames.of(importance)));
         forward.mirrors()
                 .forEach(mirror -> options.add(Units.share(mirror.share()) + " mirrored to " + mirror.upstream()));
+        forward.hedge()
+                .ifPresent(hedge -> options.add("up to " + Units.share(hedge.budget()) + " of "
+                        + (hedge.idempotent() ? "all" : "idempotent") + " requests hedged after "
+                        + (hedge.percentile() == 0
+                                ? Units.duration(hedge.after())
+                                : "p" + String.valueOf(hedge.percentile()).replace(".0", ""))));
         return options;
     }
 

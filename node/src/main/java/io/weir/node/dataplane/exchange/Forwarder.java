@@ -1,6 +1,7 @@
 package io.weir.node.dataplane.exchange;
 
 import io.netty.buffer.ByteBuf;
+import io.weir.config.model.Route;
 import io.weir.node.balancing.RequestSource;
 import io.weir.node.dataplane.body.BodyReader;
 import io.weir.node.dataplane.exchange.LoopExchanges.ForwardingRules;
@@ -57,6 +58,7 @@ final class Forwarder implements ConnectionRequester, RequestSource, ResponseSin
     /** The current attempt, while tracing is on. */
     private RequestTrace.@Nullable Attempt span;
 
+    private @Nullable HedgedRequest hedge;
     private @Nullable TranslatedResponse translated;
     /** True until this attempt's response has started. */
     private boolean relocates;
@@ -107,7 +109,9 @@ final class Forwarder implements ConnectionRequester, RequestSource, ResponseSin
         }
         endBefore = total == 0 ? Long.MAX_VALUE : exchange.record.startNanos + total;
         endBefore = Math.min(endBefore, exchange.call.deadline());
-        upload.prepare(target.model().protocol());
+        Route.Action.Hedge hedging = exchange.preparedRoute().hedge;
+        hedge = hedging == null ? null : HedgedRequest.of(exchange, this, traffic, hedging);
+        upload.prepare(target.model().protocol(), hedge != null);
         if (exchange.preparedRoute().mirrors.length > 0) {
             upload.copyTo(RequestCopies.draw(exchange, traffic));
         }
@@ -187,7 +191,7 @@ final class Forwarder implements ConnectionRequester, RequestSource, ResponseSin
         if (span != null) {
             span.connectedNanos = exchange.record.upstreamStartNanos;
         }
-        taken.begin(sink(taken), exchange.changes.retriedMethod() == Method.HEAD && !exchange.call.needsTrailers());
+        taken.begin(hedge == null ? sink(taken) : hedge.watch(taken, sink(taken)), isHead());
         if (exchange.webSocket && !taken.requestTunnel(exchange.request)) {
             connection = null;
             giveUp(DataPlaneProblems.NO_WEBSOCKET);
@@ -204,6 +208,53 @@ final class Forwarder implements ConnectionRequester, RequestSource, ResponseSin
         attempts.sent(taken.isReused());
         taken.sendHead(loop.headBytes(), upload.isEmpty());
         upload.start();
+    }
+
+    private boolean isHead() {
+        return exchange.changes.retriedMethod() == Method.HEAD && !exchange.call.needsTrailers();
+    }
+
+    /** For a hedge; null if there is none. */
+    @Nullable
+    EndpointPlan otherEndpoint() {
+        return attempts.beside(endpoint());
+    }
+
+    /** Sends the request of a hedge. */
+    void sendAgain(UpstreamStream to, EndpointPlan other, ResponseSink sink, long nowNanos) {
+        to.useFor(exchange.client().channel(), exchange.request);
+        to.begin(sink, isHead());
+        upload.sendAgain(to, other, nowNanos);
+    }
+
+    /**
+     * Replaces the current attempt with a hedge that has been sent, and returns the sink for its response. The deadline stays.
+     *
+     * @param replaced of the current attempt; null if it is no evidence about its endpoint
+     */
+    ResponseSink continueWith(
+            UpstreamStream taken,
+            EndpointPlan other,
+            RequestTrace.@Nullable Attempt otherSpan,
+            long startNanos,
+            @Nullable Outcome replaced) {
+        abandonConnection();
+        if (replaced != null) {
+            record(replaced, System.nanoTime());
+        }
+        attempts.failed(endpoint());
+        releaseEndpoint();
+        if (span != null) {
+            span.endNanos = System.nanoTime();
+        }
+        span = otherSpan;
+        busy = true;
+        connection = taken;
+        exchange.record.endpoint = other;
+        exchange.record.upstreamStartNanos = startNanos;
+        sentNanos = startNanos;
+        attempts.sent(taken.isReused());
+        return sink(taken);
     }
 
     private ResponseSink sink(UpstreamStream taken) {
@@ -278,6 +329,9 @@ final class Forwarder implements ConnectionRequester, RequestSource, ResponseSin
                     exchange.call.deadline() == Long.MAX_VALUE
                             ? Math.min(now + rules().responseNanos, perTry)
                             : perTry);
+            if (hedge != null && !bound && upload.isReplayable()) {
+                hedge.onSent(now);
+            }
         }
     }
 
@@ -600,6 +654,7 @@ final class Forwarder implements ConnectionRequester, RequestSource, ResponseSin
     }
 
     private void retry() {
+        cancelHedge();
         if (span != null) {
             GrpcCode code = exchange.call.reportedCode();
             if (code != null && span.error.isEmpty()) {
@@ -738,7 +793,15 @@ final class Forwarder implements ConnectionRequester, RequestSource, ResponseSin
         leave();
     }
 
+    private void cancelHedge() {
+        if (hedge != null) {
+            hedge.cancel();
+        }
+    }
+
     private void leave() {
+        cancelHedge();
+        hedge = null;
         endTranslation();
         upload.clear();
         attempts.end();

@@ -160,6 +160,17 @@ final class GrpcCall {
         codeInHead = code != null;
     }
 
+    /** The code of a response without messages; null if it has none, or the request is not a call. */
+    @Nullable
+    GrpcCode codeIn(ParsedResponse head) {
+        if (!needsTrailers()) {
+            return null;
+        }
+        GrpcCall other = copy();
+        other.onResponseHead(head);
+        return other.code;
+    }
+
     /** The retry pushback in milliseconds; -1 forbids a retry, 0 if absent. */
     static long pushbackMillis(ParsedResponse head) {
         HeaderTable fields = head.headers();

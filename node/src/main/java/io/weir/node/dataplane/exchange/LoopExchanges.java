@@ -1,7 +1,9 @@
 package io.weir.node.dataplane.exchange;
 
+import io.weir.config.model.Route.Action.Hedge;
 import io.weir.config.model.Upstream;
 import io.weir.config.model.Upstream.UpstreamTimeouts;
+import io.weir.node.dataplane.decide.HedgeRules;
 import io.weir.node.dataplane.decide.RetryBudget;
 import io.weir.node.dataplane.decide.RetryRules;
 import io.weir.node.dataplane.fields.HeaderListReader;
@@ -119,6 +121,11 @@ public final class LoopExchanges {
         upstreamStatesByName
                 .keySet()
                 .retainAll(loop.snapshots().current().upstreams().keySet());
+        if (upstreamStatesByName.values().stream().anyMatch(state -> !state.hedges.isEmpty())) {
+            Set<String> routes =
+                    loop.snapshots().current().document().policiesByRoute().keySet();
+            upstreamStatesByName.values().forEach(state -> state.hedges.keySet().retainAll(routes));
+        }
     }
 
     /** The upstream's retry policy. */
@@ -371,6 +378,9 @@ public final class LoopExchanges {
     /** One loop's retry budget and active requests for an upstream. Outlives revisions. */
     static final class UpstreamState {
         final RetryBudget budget = new RetryBudget();
+        /** By the name of the route. */
+        private final Map<String, HedgeRules> hedges = new HashMap<>(0);
+
         int active;
         UpstreamPlan plan;
         private ForwardingRules rules;
@@ -380,6 +390,15 @@ public final class LoopExchanges {
         UpstreamState(UpstreamPlan plan) {
             this.plan = plan;
             this.rules = new ForwardingRules(plan, Upstream.Overrides.NONE);
+        }
+
+        HedgeRules hedgeRules(String route, Hedge hedge) {
+            HedgeRules known = hedges.get(route);
+            if (known == null || !known.settings().equals(hedge)) {
+                known = new HedgeRules(hedge);
+                hedges.put(route, known);
+            }
+            return known;
         }
 
         void update(UpstreamPlan newPlan) {

@@ -56,6 +56,7 @@ final class PreparedRoute {
 
     final byte[] fixedBody;
     final Action.Mirror[] mirrors;
+    final Action.@Nullable Hedge hedge;
     private final HeaderName[] requestRemoved;
     private final HeaderName[] responseRemoved;
     private final HeaderName[] missingNames;
@@ -64,6 +65,9 @@ final class PreparedRoute {
 
     PreparedRoute(RoutePlan plan) {
         this.plan = plan;
+        hedge = plan.action() instanceof Action.Forward forward
+                ? forward.hedge().orElse(null)
+                : null;
         mirrors = plan.action() instanceof Action.Forward forward
                 ? forward.mirrors().toArray(Action.Mirror[]::new)
                 : NO_MIRRORS;

@@ -6,9 +6,11 @@ import io.weir.config.model.Upstream.UpstreamProtocol;
 import io.weir.node.dataplane.body.BodyReader;
 import io.weir.node.dataplane.body.BodyReader.Framing;
 import io.weir.node.dataplane.loop.Chunks;
+import io.weir.node.dataplane.loop.HeadBuffer;
 import io.weir.node.dataplane.loop.NetworkMemory;
 import io.weir.node.dataplane.loop.Pace;
 import io.weir.node.dataplane.upstream.UpstreamStream;
+import io.weir.node.state.EndpointPlan;
 import io.weir.protocol.http.Problem;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,7 +35,7 @@ final class RequestBodySender implements TranslatedRequestBody.Sink {
     }
 
     /** Call before the first attempt, with the upstream's protocol. */
-    void prepare(UpstreamProtocol protocol) {
+    void prepare(UpstreamProtocol protocol, boolean hedged) {
         byte[] own = exchange.held.replacement;
         ByteBuf collected = own == null ? exchange.held.wire() : Unpooled.wrappedBuffer(own);
         if (collected != null) {
@@ -41,7 +43,10 @@ final class RequestBodySender implements TranslatedRequestBody.Sink {
         }
         // A stream refused by HTTP/2 was not processed, so any request can be resent.
         boolean mayBeRefused = protocol != UpstreamProtocol.HTTP_1_1;
-        if (!exchange.bodyReader().ended() && !exchange.changes.retriedMethod().isIdempotent() && !mayBeRefused) {
+        if (!exchange.bodyReader().ended()
+                && !exchange.changes.retriedMethod().isIdempotent()
+                && !mayBeRefused
+                && !hedged) {
             replay.giveUp();
         }
         if (!exchange.held.translations.isEmpty()) {
@@ -73,9 +78,13 @@ final class RequestBodySender implements TranslatedRequestBody.Sink {
 
     /** Call before the head is sent to {@code to}. */
     void begin(UpstreamStream to) {
+        begin(stream, to);
+    }
+
+    private void begin(RequestBodyEncoder encoder, UpstreamStream to) {
         byte[] own = exchange.held.replacement;
         long declared = translated == null ? exchange.request.headers().contentLength() : -1;
-        stream.begin(to, framing(), own == null ? declared : own.length);
+        encoder.begin(to, framing(), own == null ? declared : own.length);
     }
 
     boolean isChunked() {
@@ -111,12 +120,27 @@ final class RequestBodySender implements TranslatedRequestBody.Sink {
     }
 
     private void end() {
+        end(stream);
+        complete();
+    }
+
+    private void end(RequestBodyEncoder encoder) {
         if (!isEmpty()) {
             boolean clients = exchange.held.replacement == null && translated == null;
-            stream.part(
+            encoder.part(
                     Unpooled.EMPTY_BUFFER, true, clients ? exchange.bodyReader().trailers() : Chunks.NO_TRAILERS);
         }
-        complete();
+    }
+
+    /** Sends the whole request beside the current attempt. Requires {@link #isSent} and {@link #isReplayable}. */
+    void sendAgain(UpstreamStream to, EndpointPlan endpoint, long nowNanos) {
+        RequestBodyEncoder encoder = new RequestBodyEncoder();
+        begin(encoder, to);
+        HeadBuffer head = exchange.loop.headBytes();
+        RequestHeadWriter.write(head, exchange, endpoint.origin(), encoder.isChunked(), to.framesBodies(), nowNanos);
+        to.sendHead(head, isEmpty());
+        replay.sendAgain(encoder);
+        end(encoder);
     }
 
     private void complete() {

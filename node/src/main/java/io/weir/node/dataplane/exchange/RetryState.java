@@ -101,6 +101,15 @@ final class RetryState {
         return endpoint;
     }
 
+    /** An endpoint for an attempt beside the one at {@code slow}: another of the same priority, or the upstream's only one. */
+    @Nullable
+    EndpointPlan beside(EndpointPlan slow) {
+        UpstreamPlan plan = rules().plan;
+        long mask = plan.endpoints().length == 1 ? 0 : excluded | plan.bit(slow);
+        EndpointPlan other = loop.picker().pick(plan, exchange, loop.counters(), mask, (int) loop.random());
+        return other != null && other.origin().priority() <= slow.origin().priority() ? other : null;
+    }
+
     /** Records that this attempt has written data; {@code used} if the connection was reused. */
     void sent(boolean used) {
         sent = true;
