@@ -93,6 +93,11 @@ final class HealthCommands {
             terminal.print("");
             Kind.NODES.table().print(call, status.path("members"), Kind.NODES::isBad);
             terminal.print("");
+            if (!status.path("rollouts").isEmpty()) {
+                new Table("ROLLOUT=route from to share REQUESTS=canary/requests ERRORS=canary/errors detail")
+                        .print(call, status.path("rollouts"));
+                terminal.print("");
+            }
             if (problems.isEmpty()) {
                 terminal.print("No problems.");
             } else {

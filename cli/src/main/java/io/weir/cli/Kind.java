@@ -87,6 +87,12 @@ enum Kind {
             "upstream address weight zone expires",
             "upstream",
             "address"),
+    ROLLOUTS(
+            "rollout",
+            "rollouts",
+            "rollouts",
+            "route from to state share REQUESTS=canary/requests ERRORS=canary/errors detail | steps each since by",
+            "route"),
     REVOCATIONS("revocation", "revocations?limit=1000", "revocations", "id kind matches at expires by | value", "id"),
     TOKENS("token", "tokens", "tokens", "id name role part expires LAST-USED=lastUsed | created by", "id"),
     MAINTENANCE("maintenance", "maintenance", "policies", "policy enabled source", "policy"),
@@ -179,6 +185,7 @@ enum Kind {
                         || Json.text(item, "order/state").equals("failed")
                         || item.path("daysLeft").asDouble() < (item.hasNonNull("order") ? 0 : 14);
             case ERRORS, ALERTS -> Json.text(item, "state").matches("open|regressed|firing");
+            case ROLLOUTS -> Json.text(item, "state").equals("rolled-back");
             case MAINTENANCE -> item.path("enabled").asBoolean();
             case AUDIT -> item.path("outcome").asInt() >= 400;
             default -> false;
@@ -186,7 +193,7 @@ enum Kind {
     }
 
     boolean hasHealth() {
-        return EnumSet.of(NODES, UPSTREAMS, ENDPOINTS, CERTIFICATES, ERRORS, ALERTS, MAINTENANCE, AUDIT)
+        return EnumSet.of(NODES, UPSTREAMS, ENDPOINTS, CERTIFICATES, ERRORS, ALERTS, ROLLOUTS, MAINTENANCE, AUDIT)
                 .contains(this);
     }
 

@@ -271,7 +271,7 @@ class CliTest {
     void completesCommandsOptionsAndKinds() {
         assertThat(run("completion words -- weir dr").out).isEqualTo("drain\n");
         assertThat(run("completion words -- weir limit ''").out).isEqualTo("reset\nshow\n");
-        assertThat(run("completion words -- weir get ro").out).isEqualTo("routes\n");
+        assertThat(run("completion words -- weir get rou").out).isEqualTo("routes\n");
         assertThat(run("completion words -- weir get routes -o w").out).isEqualTo("wide\n");
         assertThat(run("completion words -- weir apply x --dr").out).isEqualTo("--dry-run\n");
     }

@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The content of a revision: named texts, and the change that waits for confirmation, if any.
+ * The content of a revision: named texts, the change that waits for confirmation, if any, and rollouts.
  *
  * <p>A revision with nothing but {@code main} is stored as that text. Any other is a series of segments, each {@code NUL KIND SP VALUE LF TEXT}.
  * Neither YAML nor JSON allows NUL. Segments have no lengths, so that a small edit changes the stored form in one place only.
@@ -25,7 +25,8 @@ import java.util.stream.Stream;
  * @param texts {@code main}, then the others by name
  * @param fallback the texts that a rollback of the pending change restores; empty for a part that it deletes
  */
-public record Parts(Map<String, String> texts, Optional<Pending> pending, Map<String, String> fallback) {
+public record Parts(
+        Map<String, String> texts, Optional<Pending> pending, Map<String, String> fallback, List<Rollout> rollouts) {
     public static final String MAIN = "main";
 
     static final Comparator<String> ORDER =
@@ -33,6 +34,7 @@ public record Parts(Map<String, String> texts, Optional<Pending> pending, Map<St
 
     private static final String VERSION = "\0weir-parts 1\n";
     private static final String PENDING = "\0pending ";
+    private static final String ROLLOUTS = "\0rollouts ";
     private static final String PART = "\0part ";
     private static final String FALLBACK = "\0fallback ";
     private static final ObjectMapper JSON =
@@ -72,8 +74,8 @@ public record Parts(Map<String, String> texts, Optional<Pending> pending, Map<St
 
     public static Parts of(String stored) {
         return isPlain(stored)
-                ? new Parts(Map.of(MAIN, stored), Optional.empty(), Map.of())
-                : new Parts(byName(stored, PART), pendingOf(stored), byName(stored, FALLBACK));
+                ? new Parts(Map.of(MAIN, stored), Optional.empty(), Map.of(), List.of())
+                : new Parts(byName(stored, PART), pendingOf(stored), byName(stored, FALLBACK), rolloutsOf(stored));
     }
 
     /** Whether it is just the text of {@code main}. */
@@ -83,15 +85,33 @@ public record Parts(Map<String, String> texts, Optional<Pending> pending, Map<St
 
     /** Does not read the texts. */
     public static Optional<Pending> pendingOf(String stored) {
-        if (!stored.startsWith(VERSION + PENDING)) {
-            return Optional.empty();
+        return leading(stored, PENDING, Pending.class);
+    }
+
+    /** Does not read the texts. */
+    public static List<Rollout> rolloutsOf(String stored) {
+        return leading(stored, ROLLOUTS, Rollout[].class).map(List::of).orElse(List.of());
+    }
+
+    /** The value of a segment that has no text. Those come before the parts. */
+    private static <T> Optional<T> leading(String stored, String kind, Class<T> type) {
+        int at = VERSION.length();
+        while (!isPlain(stored) && !stored.startsWith(PART, at)) {
+            int end = stored.indexOf('\n', at);
+            if (stored.startsWith(kind, at)) {
+                try {
+                    return Optional.of(JSON.readValue(stored.substring(at + kind.length(), end), type));
+                } catch (JsonProcessingException e) {
+                    throw new IllegalArgumentException(
+                            "the segment \"" + kind.trim() + "\" of a revision cannot be read", e);
+                }
+            }
+            if (end < 0) {
+                break;
+            }
+            at = end + 1;
         }
-        int start = VERSION.length() + PENDING.length();
-        try {
-            return Optional.of(JSON.readValue(stored.substring(start, stored.indexOf('\n', start)), Pending.class));
-        } catch (JsonProcessingException e) {
-            throw new IllegalArgumentException("the pending change of a revision cannot be read", e);
-        }
+        return Optional.empty();
     }
 
     private static Map<String, String> byName(String stored, String kind) {
@@ -121,12 +141,15 @@ public record Parts(Map<String, String> texts, Optional<Pending> pending, Map<St
     }
 
     public String stored() {
-        if (texts.size() == 1 && pending.isEmpty()) {
+        if (texts.size() == 1 && pending.isEmpty() && rollouts.isEmpty()) {
             return text(MAIN);
         }
         List<String> pieces = new ArrayList<>(List.of(VERSION));
         pending.ifPresent(
                 change -> pieces.add(PENDING + JSON.valueToTree(change).toString() + "\n"));
+        if (!rollouts.isEmpty()) {
+            pieces.add(ROLLOUTS + JSON.valueToTree(rollouts).toString() + "\n");
+        }
         texts.forEach((name, text) -> pieces.addAll(List.of(PART, name, "\n", text)));
         fallback.forEach((name, text) -> pieces.addAll(List.of(FALLBACK, name, "\n", text)));
         return String.join("", pieces);
@@ -152,19 +175,23 @@ public record Parts(Map<String, String> texts, Optional<Pending> pending, Map<St
         }
         Map<String, String> next = new HashMap<>(texts);
         next.put(name, text);
-        return new Parts(next, pending, fallback);
+        return new Parts(next, pending, fallback, rollouts);
     }
 
     public Parts without(String name) {
         Map<String, String> next = new HashMap<>(texts);
         next.remove(name);
-        return new Parts(next, pending, fallback);
+        return new Parts(next, pending, fallback, rollouts);
     }
 
     public Parts withFallback(String name, String text) {
         Map<String, String> next = new HashMap<>(fallback);
         next.put(name, text);
-        return new Parts(texts, pending, next);
+        return new Parts(texts, pending, next, rollouts);
+    }
+
+    public Parts withRollouts(List<Rollout> others) {
+        return new Parts(texts, pending, fallback, others);
     }
 
     /** The names of the parts that differ, in order. */
@@ -181,17 +208,18 @@ public record Parts(Map<String, String> texts, Optional<Pending> pending, Map<St
         return new Parts(
                 texts,
                 Optional.of(change),
-                change.parts.stream().collect(Collectors.toMap(name -> name, before::text)));
+                change.parts.stream().collect(Collectors.toMap(name -> name, before::text)),
+                rollouts);
     }
 
     public Parts confirmed() {
-        return new Parts(texts, Optional.empty(), Map.of());
+        return new Parts(texts, Optional.empty(), Map.of(), rollouts);
     }
 
     public Parts rolledBack() {
         Map<String, String> next = new HashMap<>(texts);
         next.putAll(fallback);
         next.values().removeIf(String::isEmpty);
-        return new Parts(next, Optional.empty(), Map.of());
+        return new Parts(next, Optional.empty(), Map.of(), rollouts);
     }
 }

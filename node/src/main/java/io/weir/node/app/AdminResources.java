@@ -30,6 +30,8 @@ import io.weir.node.limits.ConsumerLimitsResource;
 import io.weir.node.limits.LimitQuery;
 import io.weir.node.limits.LimitResource;
 import io.weir.node.maintenance.MaintenanceResource;
+import io.weir.node.rollouts.ClusterRollouts;
+import io.weir.node.rollouts.RolloutResource;
 import io.weir.node.sessions.SessionResource;
 import io.weir.node.sessions.SessionService.SessionQuery;
 import io.weir.node.state.ExplainService;
@@ -71,6 +73,7 @@ public record AdminResources(
         MaintenanceService maintenance,
         HoldService holds,
         RegistrationService registrations,
+        ClusterRollouts rollouts,
         RecentRequests recent,
         ExplainService explainer,
         Supplier<CompletionStage<Map<String, NodeFigures>>> resources,
@@ -106,11 +109,12 @@ public record AdminResources(
                 new CertificateResource(system, certificates, config),
                 new ErrorResource(errors, names, clock),
                 new AlertResource(alerts),
-                new StatusResource(usage, errors, alerts, health, certificates, resources, clock),
+                new StatusResource(usage, errors, alerts, health, certificates, resources, rollouts::report, clock),
                 diagnostics,
                 new UsageResource(usage, names, clock),
                 new LogResource(calls, recent, names, blocking),
                 new RegistrationResource(registrations, clock),
+                new RolloutResource(rollouts, config, configuration),
                 new ExplainResource(explainer, configuration));
         all.forEach(resource -> resource.register(routes, ports, system));
     }

@@ -32,6 +32,8 @@ import io.weir.node.maintenance.ClusterMaintenance;
 import io.weir.node.membership.Membership;
 import io.weir.node.membership.PauseDetector;
 import io.weir.node.outbound.OutboundCalls;
+import io.weir.node.rollouts.ClusterRollouts;
+import io.weir.node.rollouts.RolloutCounters;
 import io.weir.node.sessions.ClusterSessions;
 import io.weir.node.state.Snapshots;
 import io.weir.node.status.DiagnosticsResource;
@@ -66,6 +68,7 @@ final class ControlWiring {
     private final ClusterTraffic traffic;
     private final ClusterDns dns;
     private final AlertWiring alerts;
+    private final RolloutCounters rolloutCounters = new RolloutCounters();
     final ClusterLimits limits;
     final ClusterConcurrency concurrency;
     final ClusterSessions sessions;
@@ -100,6 +103,7 @@ final class ControlWiring {
                 settings.dataDir().resolve("usage"), settings.usageMaxBytes(), calls, InstantSource.system());
         usage.start();
         telemetry.observe(usage::forLoop);
+        telemetry.observe(() -> rolloutCounters);
         telemetry.onClose(usage::close);
         alerts = new AlertWiring(settings, membership, snapshots, calls, new OutboundCalls(), telemetry);
 
@@ -175,6 +179,8 @@ final class ControlWiring {
                 maintenance,
                 concurrency,
                 registrations,
+                ClusterRollouts.start(
+                        system, calls, config, rolloutCounters, InstantSource.system(), ClusterRollouts.INTERVAL),
                 telemetry.recentRequests(),
                 dataPlane.explainer(limits, telemetry.recentRequests(), calls, stager::candidate),
                 StatusResource.share(

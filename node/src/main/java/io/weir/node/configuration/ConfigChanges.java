@@ -331,6 +331,10 @@ public final class ConfigChanges {
         if (accepted.revision() == base.revision() && pending.isPresent()) {
             warnings.add("a change is pending, and is rolled back unless it is confirmed");
         }
+        Parts.rolloutsOf(next.text()).stream()
+                .filter(rollout -> rollout.runs() && !rollout.controls(next.document()))
+                .forEach(rollout -> warnings.add("this cancels the rollout of " + rollout.route()
+                        + ", because it changes the upstreams of the route"));
         for (Edited one : edited) {
             ConfigChange change = one.waiting.change;
             one.waiting.result.complete(new Applied(

@@ -137,6 +137,11 @@ public final class ConfigControl implements ConfigService {
         liveState.onActivate(() -> copying.wakeAfter(Duration.ZERO));
     }
 
+    /** Runs the listener now and after each activation. It must not block. */
+    public void onActivate(Runnable listener) {
+        liveState.onActivate(listener);
+    }
+
     /** Follows {@code weir.node.document}, if it is set. */
     public void watchStartFile(NodeSettings settings) {
         settings.document()

@@ -29,6 +29,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
@@ -185,6 +186,11 @@ public final class ConfigResource implements AdminExtension {
                             return text;
                         },
                         blocking);
+    }
+
+    /** Makes a revision for another resource. The edit may throw {@link AdminException}, and runs again if another node is first. */
+    public CompletionStage<HttpResponse> submit(AdminRequest call, ChangeOptions options, UnaryOperator<Parts> edit) {
+        return changes.submit(call, new ConfigChange(options, Optional.empty(), edit));
     }
 
     /** The configuration that a PUT of this request would result in. */

@@ -174,7 +174,7 @@ final class HistoryResource {
                 .thenCompose(
                         earlier -> changes.submit(call, new ConfigChange(options, Optional.empty(), live -> part.map(
                                         name -> live.with(name, ConfigResource.existing(earlier, name)))
-                                .orElseGet(earlier::confirmed))));
+                                .orElseGet(() -> earlier.confirmed().withRollouts(live.rollouts())))));
     }
 
     private CompletionStage<HttpResponse> pending(AdminRequest call) {

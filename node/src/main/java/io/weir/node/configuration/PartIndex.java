@@ -6,6 +6,7 @@ import io.weir.config.parse.Configuration;
 import io.weir.config.parse.PartText;
 import io.weir.config.parse.Parts;
 import io.weir.config.parse.SyntaxNode;
+import io.weir.config.parse.SyntaxNodes;
 import io.weir.node.admin.AdminException;
 import io.weir.node.configuration.ConfigChange.Target;
 import java.util.Optional;
@@ -31,6 +32,31 @@ public final class PartIndex {
         return parts.texts().keySet().stream()
                 .filter(part -> of(parts, part).find(section, name).isPresent())
                 .findFirst();
+    }
+
+    /** Applies a JSON merge patch to an existing object, also in the texts that the rollback of a pending change would restore. */
+    public Parts patch(Parts parts, String section, String name, SyntaxNode patch) {
+        Target target = new Target(section, name);
+        String part = holder(parts, section, name).orElseThrow();
+        Parts next = parts.with(part, patched(parts, part, target, patch));
+        if (parts.pending().isEmpty()) {
+            return next;
+        }
+        Parts earlier = parts.rolledBack();
+        return holder(earlier, section, name)
+                .filter(parts.fallback()::containsKey)
+                .map(other -> next.withFallback(other, patched(earlier, other, target, patch)))
+                .orElse(next);
+    }
+
+    private String patched(Parts parts, String part, Target target, SyntaxNode patch) {
+        return edit(
+                parts,
+                part,
+                target,
+                of(parts, part)
+                        .find(target.section(), target.name())
+                        .map(old -> SyntaxNodes.merge(old.value(), patch)));
     }
 
     /** The text of the part with the object added, changed or, without a value, deleted. */

@@ -26,6 +26,9 @@ public class ExchangeRecord implements FilterContext.Log {
     /** See {@link Routing#headers}. */
     public List<HeaderName> routingHeaders = List.of();
 
+    /** The name of the upstream that was chosen among those of the route, even if no endpoint was. */
+    public @Nullable String upstream;
+
     /** Of the last attempt. */
     public @Nullable EndpointPlan endpoint;
 
@@ -129,6 +132,11 @@ public class ExchangeRecord implements FilterContext.Log {
                 && (reset == Reset.UPSTREAM_CLOSED || reset == Reset.UPSTREAM_TIMEOUT || reset == Reset.GATEWAY);
     }
 
+    /** The status, or the equivalent of a gRPC code; 502 for a response that was cut off. */
+    public int effectiveStatus() {
+        return isCutOff() ? 502 : grpcCode == null || status != 200 ? status : grpcCode.httpStatus();
+    }
+
     /** The latency of a WebSocket or a stream ends with its head. Undefined if {@link #startNanos} is 0. */
     public long latencyNanos() {
         return (status == 101 || streamed ? upstreamHeadNanos : endNanos) - startNanos;
@@ -144,6 +152,7 @@ public class ExchangeRecord implements FilterContext.Log {
     /** Resets the values that are not set at the end of every exchange. */
     public void clear() {
         route = null;
+        upstream = null;
         endpoint = null;
         status = 0;
         problemType = null;

@@ -8,6 +8,7 @@ import io.weir.node.state.NodeResources;
 import io.weir.protocol.admin.AlertsReport;
 import io.weir.protocol.admin.ClusterReport;
 import io.weir.protocol.admin.ErrorsReport;
+import io.weir.protocol.admin.RolloutsReport;
 import io.weir.protocol.admin.StatusReport.Finding;
 import java.time.Duration;
 import java.time.Instant;
@@ -67,6 +68,21 @@ final class Findings {
                         + (overdue ? "the rollback is overdue; see the log" : "it will be rolled back at " + deadline),
                 Instant.ofEpochMilli(pending.sinceMillis()).toString(),
                 "");
+    }
+
+    /** Those that were rolled back in the last hour. */
+    static List<Finding> ofRollouts(List<RolloutsReport.Rollout> rollouts, Instant now) {
+        return rollouts.stream()
+                .filter(rollout -> rollout.state().equals("rolled-back"))
+                .filter(rollout -> Instant.parse(rollout.since()).isAfter(now.minus(Duration.ofHours(1))))
+                .map(rollout -> new Finding(
+                        WARNING,
+                        "rollout",
+                        rollout.route(),
+                        "back on " + rollout.from() + ": " + rollout.detail(),
+                        rollout.since(),
+                        ""))
+                .toList();
     }
 
     static List<Finding> ofCluster(ClusterReport cluster, Map<String, Instant> lost) {

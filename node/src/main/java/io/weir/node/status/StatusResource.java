@@ -15,6 +15,7 @@ import io.weir.node.health.HealthService;
 import io.weir.node.state.NodeResources;
 import io.weir.node.usage.ClusterUsage;
 import io.weir.protocol.admin.ClusterReport;
+import io.weir.protocol.admin.RolloutsReport;
 import io.weir.protocol.admin.StatusReport;
 import io.weir.protocol.admin.StatusReport.Finding;
 import io.weir.protocol.admin.StatusReport.LastMinute;
@@ -63,6 +64,7 @@ public final class StatusResource implements AdminExtension {
     private final HealthService health;
     private final CertificateService certificates;
     private final Part<LastMinute> lastMinute;
+    private final Part<RolloutsReport> rollouts;
     private final Map<String, Part<List<Finding>>> checks = new TreeMap<>();
 
     /** @param resources those of the nodes that reply, by name */
@@ -73,7 +75,9 @@ public final class StatusResource implements AdminExtension {
             HealthService health,
             CertificateService certificates,
             Supplier<CompletionStage<Map<String, NodeFigures>>> resources,
+            Supplier<CompletionStage<RolloutsReport>> rollouts,
             InstantSource clock) {
+        this.rollouts = new Part<>(rollouts);
         checks.put("resources", new Part<>(() -> resources.get().thenApply(Findings::ofResources)));
         this.clock = clock;
         this.health = health;
@@ -129,9 +133,10 @@ public final class StatusResource implements AdminExtension {
     }
 
     private CompletionStage<Void> refresh(Part<ClusterReport> cluster, Duration maxAge) {
-        return CompletableFuture.allOf(Stream.<Part<?>>concat(Stream.of(cluster, lastMinute), checks.values().stream())
-                .map(part -> part.refresh(maxAge))
-                .toArray(CompletableFuture<?>[]::new));
+        return CompletableFuture.allOf(
+                Stream.<Part<?>>concat(Stream.of(cluster, lastMinute, rollouts), checks.values().stream())
+                        .map(part -> part.refresh(maxAge))
+                        .toArray(CompletableFuture<?>[]::new));
     }
 
     private StatusReport report(AdminServices ports, Part<ClusterReport> cluster) {
@@ -151,6 +156,9 @@ public final class StatusResource implements AdminExtension {
         }
         Parts.pendingOf(ports.config().live().configuration().text())
                 .ifPresent(pending -> problems.add(Findings.ofPending(pending, clock.instant())));
+        List<RolloutsReport.Rollout> known =
+                rollouts.latest.map(RolloutsReport::rollouts).orElse(List.of());
+        problems.addAll(Findings.ofRollouts(known, clock.instant()));
         health.outages().forEach(outage -> problems.add(Findings.ofOutage(outage)));
         problems.addAll(Findings.ofDrained(health.endpoints()));
         checks.forEach((name, part) -> problems.addAll(part.latest.orElseGet(
@@ -160,7 +168,15 @@ public final class StatusResource implements AdminExtension {
                 .thenComparing(Finding::name)
                 .thenComparing(Finding::id));
         return new StatusReport(
-                self, ports.node().version(), revision, members.members(), problems, lastMinute.latest.orElse(null));
+                self,
+                ports.node().version(),
+                revision,
+                members.members(),
+                problems,
+                lastMinute.latest.orElse(null),
+                known.stream()
+                        .filter(rollout -> rollout.state().equals("running"))
+                        .toList());
     }
 
     private static CompletionStage<LastMinute> readLastMinute(ClusterUsage usage, Instant now) {

@@ -74,16 +74,14 @@ final class UsageQueue implements Consumer<ExchangeRecord> {
     private static void writeKey(ExchangeRecord exchange, String[] texts, int at) {
         RoutePlan route = exchange.route;
         EndpointPlan endpoint = exchange.endpoint;
-        int status =
-                exchange.grpcCode == null || exchange.status != 200 ? exchange.status : exchange.grpcCode.httpStatus();
-        status = exchange.isCutOff() ? 502 : status;
+        int status = exchange.effectiveStatus();
         texts[at] = route == null ? "" : Objects.requireNonNullElse(route.api(), "");
         texts[at + 1] = route == null ? "" : route.name();
         texts[at + 2] = endpoint != null
                 ? endpoint.upstream()
                 : route != null && status >= 500 && route.targets().upstreams().length == 1
                         ? route.targets().upstreams()[0].name()
-                        : "";
+                        : status >= 500 && exchange.upstream != null ? exchange.upstream : "";
         texts[at + 3] = endpoint == null ? "" : endpoint.id();
         texts[at + 4] = exchange.consumer == null ? "" : exchange.consumer.name();
         texts[at + 5] = exchange.head == null ? "" : exchange.head.method().name();

@@ -16,6 +16,8 @@ import io.weir.node.errors.ClusterErrors;
 import io.weir.node.health.HealthService;
 import io.weir.node.health.decide.DrainMode;
 import io.weir.node.limits.LimitQuery;
+import io.weir.node.rollouts.ClusterRollouts;
+import io.weir.node.rollouts.RolloutCounters;
 import io.weir.node.state.ExplainService;
 import io.weir.node.state.MaintenanceService;
 import io.weir.node.status.DiagnosticsTest;
@@ -33,6 +35,7 @@ import io.weir.protocol.admin.SessionsView;
 import io.weir.protocol.admin.WhatIfReport;
 import io.weir.protocol.cluster.ConfigMark;
 import io.weir.protocol.hash.Sha256;
+import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -86,6 +89,7 @@ public final class FakeNode implements LimitQuery, ClusterView, ConfigService, H
     public Telemetry telemetry = Telemetry.start(new NodeSettings.AccessLog(new NodeSettings.Target.Off(), 1024, 0));
     volatile Live live;
     public volatile ConfigService config = this;
+    public volatile Optional<ClusterRollouts> rollouts = Optional.empty();
     public volatile List<Outage> outages = List.of();
     volatile boolean up = true;
     volatile boolean ready = true;
@@ -129,6 +133,8 @@ public final class FakeNode implements LimitQuery, ClusterView, ConfigService, H
                 maintenance,
                 new NoHolds(),
                 new NoRegistrations(),
+                rollouts.orElseGet(
+                        () -> new ClusterRollouts(logCalls, config, new RolloutCounters(), InstantSource.system())),
                 telemetry.recentRequests(),
                 new NoExplanations(),
                 () -> CompletableFuture.completedFuture(Map.of()),

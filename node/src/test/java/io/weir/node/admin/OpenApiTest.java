@@ -22,6 +22,7 @@ import io.weir.protocol.admin.ReadyReport;
 import io.weir.protocol.admin.RegistrationsReport;
 import io.weir.protocol.admin.RevisionsReport;
 import io.weir.protocol.admin.RevocationsReport;
+import io.weir.protocol.admin.RolloutsReport;
 import io.weir.protocol.admin.RoutesReport;
 import io.weir.protocol.admin.SessionsView;
 import io.weir.protocol.admin.StatusReport;
@@ -83,6 +84,9 @@ class OpenApiTest {
             Map.entry("Registrations", RegistrationsReport.class),
             Map.entry("Registration", RegistrationsReport.Registration.class),
             Map.entry("RegistrationChanged", RegistrationsReport.Changed.class),
+            Map.entry("Rollouts", RolloutsReport.class),
+            Map.entry("Rollout", RolloutsReport.Rollout.class),
+            Map.entry("RolloutSide", RolloutsReport.Side.class),
             Map.entry("Routes", RoutesReport.class),
             Map.entry("Route", RoutesReport.Route.class),
             Map.entry("Upstreams", UpstreamsReport.class),
@@ -224,7 +228,8 @@ class OpenApiTest {
         Set<String> requests = new TreeSet<>();
         schemas.fieldNames().forEachRemaining(requests::add);
         requests.removeAll(RESPONSES.keySet());
-        assertThat(requests).containsExactly("CertificateUpload", "NewComment", "NewRevocation", "NewToken");
+        assertThat(requests)
+                .containsExactly("CertificateUpload", "NewComment", "NewRevocation", "NewRollout", "NewToken");
     }
 
     @Test

@@ -63,6 +63,9 @@ class RolesTest {
         "GET /v1/upstreams: viewer",
         "POST /v1/upstreams/{upstream}/endpoints/{endpoint}/drain: operator",
         "POST /v1/upstreams/{upstream}/endpoints/{endpoint}/undrain: operator",
+        "GET /v1/rollouts: viewer",
+        "POST /v1/rollouts/{route}: admin",
+        "DELETE /v1/rollouts/{route}: operator",
         "GET /v1/registrations: viewer",
         "PUT /v1/upstreams/{upstream}/registrations/{address}: admin",
         "DELETE /v1/upstreams/{upstream}/registrations/{address}: admin",
@@ -161,7 +164,9 @@ class RolesTest {
                 .secret();
         for (String row : TABLE) {
             String[] parts = row.split(": | ");
-            if (!parts[1].startsWith("/v1/config/") && !parts[1].equals("/v1/what-if")) {
+            if (!parts[1].startsWith("/v1/config/")
+                    && !parts[1].equals("/v1/what-if")
+                    && !parts[1].startsWith("/v1/rollouts/")) {
                 assertThat(ask(parts[0], parts[1], secret).statusCode() == 403)
                         .as(row)
                         .isEqualTo(parts[2].equals("admin") || parts[2].equals("operator"));

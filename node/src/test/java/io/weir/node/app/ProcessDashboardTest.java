@@ -111,6 +111,7 @@ final class ProcessDashboardTest {
                 this::createsAConsumer,
                 this::editsAppliesAndRestores,
                 this::uploadsACertificateAndFindsItAudited,
+                this::watchesAndAbortsARollout,
                 this::listsManyRoutesAndEndpoints,
                 this::viewerOnlyReadsUntilRevoked,
                 this::noticesThatTheNodeIsGone,
@@ -218,6 +219,22 @@ final class ProcessDashboardTest {
         browser.click("//input[@name='down']");
         Await.until(browser::text, () -> !browser.text().contains("billing"));
         assertThat(cluster.get(0, "/v1/upstreams")).contains("\"weight\":77,\"usable\":false,\"draining\":true");
+    }
+
+    private void watchesAndAbortsARollout() throws IOException {
+        press("Overview");
+        assertThat(cluster.post(
+                                0,
+                                "/v1/rollouts/invoices",
+                                "{\"to\": \"orders\", \"steps\": \"10%,50%\"}",
+                                cluster.token())
+                        .statusCode())
+                .isEqualTo(200);
+        browser.awaitText("Rollout of invoices to orders", "10% now");
+        inspect("rollout");
+        press("Abort");
+        Await.until(browser::text, () -> !browser.text().contains("Rollout of"));
+        assertThat(cluster.get(0, "/v1/rollouts")).contains("\"state\":\"aborted\"");
     }
 
     private void createsAConsumer() throws IOException {

@@ -9,6 +9,8 @@ import io.weir.node.admin.AdminClient;
 import io.weir.node.admin.ConfigService;
 import io.weir.node.admin.FakeNode;
 import io.weir.node.cluster.ClusterCalls;
+import io.weir.node.rollouts.ClusterRollouts;
+import io.weir.node.rollouts.RolloutCounters;
 import io.weir.node.state.ExchangeRecord;
 import io.weir.node.testkit.InProcessCluster;
 import io.weir.node.testkit.TestUsage;
@@ -18,11 +20,14 @@ import java.io.IOException;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -55,11 +60,18 @@ class ConfigChangesTest {
     private static final String UPSTREAM = "{endpoints: ['127.0.0.1:9002']}";
 
     private final List<Member> members = new ArrayList<>();
+    private final AtomicLong rolloutMillis = new AtomicLong(System.currentTimeMillis());
     private InProcessCluster cluster;
     private Path directory;
     private int started;
 
-    private record Member(FakeNode node, AdminClient admin, ClusterUsage usage) {
+    private record Member(
+            FakeNode node,
+            AdminClient admin,
+            ClusterUsage usage,
+            RolloutCounters counters,
+            ClusterCalls calls,
+            AtomicLong counted) {
         void close() {
             admin.close();
             usage.close();
@@ -87,7 +99,16 @@ class ConfigChangesTest {
         FakeNode node = new FakeNode();
         node.config = config;
         node.usage = usage;
-        Member member = new Member(node, AdminClient.of(node), usage);
+        RolloutCounters counters = new RolloutCounters();
+        node.rollouts = Optional.of(ClusterRollouts.start(
+                system,
+                calls,
+                config,
+                counters,
+                () -> Instant.ofEpochMilli(rolloutMillis.get()),
+                Duration.ofMillis(50)));
+        Member member = new Member(node, AdminClient.of(node), usage, counters, calls, new AtomicLong());
+        config.onActivate(() -> member.counted.set(config.live().revision()));
         members.add(member);
         return member;
     }
@@ -351,6 +372,125 @@ class ConfigChangesTest {
                     .pending()
                     .isEmpty());
         });
+    }
+
+    private JsonNode startRollout(int status, String fields, String... headers) {
+        List<String> all = new ArrayList<>(List.of("Content-Type", "application/json"));
+        all.addAll(List.of(headers));
+        return expect(status, "POST /v1/rollouts/all", "{\"to\": \"next\"" + fields + "}", all.toArray(String[]::new));
+    }
+
+    /** Each member gets these requests, once it counts the current step. */
+    private void serve(String upstream, int status, int requests) {
+        long revision = latest().path("revision").asLong();
+        ExchangeRecord exchange = TestUsage.request("all", "", status, 1);
+        exchange.upstream = upstream;
+        exchange.upstreamStartNanos = exchange.startNanos;
+        for (Member member : members) {
+            Await.until(() -> "the step", () -> member.counted.get() == revision);
+        }
+        for (Member member : members) {
+            IntStream.range(0, requests).forEach(i -> member.counters.accept(exchange));
+        }
+    }
+
+    private JsonNode rollout() {
+        return expect(200, "GET /v1/rollouts", "").at("/rollouts/0");
+    }
+
+    private void awaitRollout(String state, String share) {
+        Await.until(() -> rollout().toString(), () -> {
+            JsonNode now = rollout();
+            return now.path("state").asText().equals(state)
+                    && now.path("share").asText().equals(share);
+        });
+    }
+
+    @Test
+    @Order(Integer.MAX_VALUE - 3)
+    void aRolloutIsCheckedAndEndsByAbortChangeOrErrors() {
+        startRollout(404, "");
+        expect(201, "PUT /upstreams/next", UPSTREAM);
+        for (String wrong : List.of(
+                "steps\": \"10%,5%",
+                "steps\": \"0%",
+                "steps\": \"100%",
+                "steps\": \"1%,",
+                "steps\": \"10",
+                "each\": \"0",
+                "errorMargin\": \"51%")) {
+            assertThat(wrong)
+                    .startsWith(startRollout(400, ", \"" + wrong + "\"")
+                            .path("field")
+                            .asText("none"));
+        }
+        String[] token = tokenOfShop("releaser");
+        startRollout(403, "", token);
+        String before = text("/v1/config");
+
+        startRollout(200, ", \"steps\": \"0.5%,100%\"");
+        assertThat(text("/routes/all"))
+                .contains("{\"upstream\":\"orders\",\"weight\":9950},{\"upstream\":\"next\",\"weight\":50}");
+        assertThat(expect(200, "GET /v1/status", "").at("/rollouts/0/share").asText())
+                .isEqualTo("0.5%");
+        startRollout(409, "");
+        expect(403, "DELETE /v1/rollouts/all", "", token);
+        expect(200, "DELETE /v1/rollouts/all", "");
+        expect(404, "DELETE /v1/rollouts/all", "");
+        assertThat(text("/v1/config")).isEqualTo(before);
+
+        String during = startRollout(200, "").path("revision").asText();
+        assertThat(expect(200, "PUT /v1/config", before).path("warnings").toString())
+                .contains("cancels the rollout of all");
+        awaitRollout("cancelled", "1%");
+        expect(200, "POST /revisions/" + during + "/restore", "");
+        assertThat(rollout().path("state").asText()).isEqualTo("cancelled");
+        startRollout(409, "");
+        expect(200, "PUT /v1/config", before);
+
+        // The rollback of a pending change of the same route must not bring the split back.
+        startRollout(200, "");
+        expect(200, "PATCH /routes/all?confirm=1h", "priority: 1");
+        serve("orders", 200, 300);
+        serve("next", 500, 2);
+        awaitRollout("rolled-back", "1%");
+        assertThat(text("/v1/status")).contains("back on orders", "requests failed at next");
+        assertThat(latest().path("message").asText()).startsWith("rollout of all to next rolled back at 1%");
+        expect(200, "DELETE /confirm", "");
+        assertThat(text("/v1/config")).isEqualTo(before);
+    }
+
+    @Test
+    @Order(Integer.MAX_VALUE - 2)
+    void aRolloutGoesOnAfterTheDecidingNodeHasDied() throws IOException {
+        expect(201, "PUT /upstreams/next", UPSTREAM);
+        startRollout(200, ", \"steps\": \"10%,50%\", \"each\": \"1h\"");
+        // No node alone has enough requests.
+        serve("orders", 200, 200);
+        serve("next", 200, 200);
+        rolloutMillis.addAndGet(3_600_000);
+        awaitRollout("running", "50%");
+        assertThat(rollout().at("/canary/requests").asInt()).isZero();
+        serve("orders", 200, 200);
+        serve("next", 200, 200);
+
+        int deciding = IntStream.range(0, 3)
+                .filter(i -> members.get(i)
+                        .calls
+                        .cores()
+                        .get(0)
+                        .equals(members.get(i).calls.self()))
+                .findFirst()
+                .orElseThrow();
+        members.remove(deciding).close();
+        cluster.kill(deciding);
+        rolloutMillis.addAndGet(3_600_000);
+
+        awaitRollout("completed", "100%");
+        assertThat(latest().path("message").asText())
+                .endsWith("completed: 0 of 400 requests failed at next, and 0 of 400 at orders");
+        assertThat(expect(200, "GET /routes/all", "").path("to").asText()).isEqualTo("next");
+        Await.until(() -> "a third member", join(cluster.grow()).node.config::ready);
     }
 
     @Test

@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param problems what is wrong now, critical ones first
  * @param lastMinute null if usage cannot be read now
+ * @param rollouts those that are running
  */
 public record StatusReport(
         String node,
@@ -16,10 +17,11 @@ public record StatusReport(
         long revision,
         List<ClusterReport.Member> members,
         List<Finding> problems,
-        @Nullable LastMinute lastMinute) {
+        @Nullable LastMinute lastMinute,
+        List<RolloutsReport.Rollout> rollouts) {
     /**
      * @param severity {@code critical} or {@code warning}
-     * @param kind {@code upstream}, {@code node}, {@code certificate}, {@code alert}, {@code confirmation} or {@code error}
+     * @param kind {@code upstream}, {@code node}, {@code certificate}, {@code alert}, {@code confirmation}, {@code rollout} or {@code error}
      * @param name of the object; for an error, of its route
      * @param text {@code STATE} or {@code STATE: REASON}, worded to follow the name
      * @param since RFC 3339; empty if unknown

@@ -1083,6 +1083,7 @@ public final class Exchange implements CoreContext, FilterContext.Background {
     public UpstreamPlan upstream() {
         if (target == null) {
             target = route().targets().pick(this, (int) loop.random());
+            record.upstream = target.name();
         }
         return target;
     }

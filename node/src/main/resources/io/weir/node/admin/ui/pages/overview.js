@@ -3,6 +3,7 @@ import { link, setQuery } from '../lib/address.js';
 import { get, useData } from '../lib/api.js';
 import { Badge, Card, Heading, Loaded, Stat, Table } from '../lib/components.js';
 import * as format from '../lib/format.js';
+import { Rollout } from '../lib/rollout.js';
 import { errorsColumn, latency, P99, REQUESTS, TrafficCharts } from '../lib/traffic.js';
 
 const FIRST_PROBLEMS = 8;
@@ -14,6 +15,7 @@ const TARGETS = {
   node: () => html`<a href=${link('nodes')}>Show nodes</a>`,
   certificate: ({ name }) => html`<a href=${link('certificates', { q: name })}>Show certificate</a>`,
   confirmation: () => html`<a href=${link('configuration', { view: 'history' })}>Review</a>`,
+  rollout: () => html`<a href=${link('configuration', { view: 'history' })}>History</a>`,
   alert: () => html`<a href=${link('errors')}>Show errors</a>`,
 };
 
@@ -75,12 +77,13 @@ function Top({ by, next }) {
   <//>`;
 }
 
-function View({ status, query }) {
+function View({ status, query, user }) {
   const hour = useData(() => get('usage', { step: 'minute' }), []);
   return html`
     <${Heading} title="Overview" note=${status && `The whole cluster, as seen by ${status.node} (Weir ${status.version})`} />
     <${Loaded} result=${{ data: status }}>${() => html`
       <${Problems} problems=${status.problems} all=${query.problems === 'all'} />
+      ${status.rollouts?.map((rollout) => html`<${Rollout} key=${rollout.route} rollout=${rollout} user=${user} />`)}
       <${Rates} status=${status} hour=${hour.data?.total} />`}
     <//>
     <${Loaded} result=${hour}>${(report) => html`<${TrafficCharts} report=${report} step="minute" />`}<//>
