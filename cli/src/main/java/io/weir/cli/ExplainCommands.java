@@ -73,6 +73,7 @@ final class ExplainCommands {
                     call,
                     "POLICY=name kind outcome TOKENS=limit/tokens detail | QUOTA=limit/quota",
                     result.path("policies"));
+            table(call, "GETS-LESS=endpoint reasons", result.path("avoided"));
             if (!Json.text(result, "backendRequest").isEmpty()) {
                 terminal.printLines("\nThe backend would get:\n"
                         + Json.text(result, "backendRequest").strip().indent(2));

@@ -29,7 +29,7 @@ final class HealthReader {
     private HealthReader() {}
 
     static Health read(MappingReader upstream) {
-        return upstream.child("health", "a mapping with active and passive")
+        return upstream.child("health", "a mapping with active, passive and outliers")
                 .map(HealthReader::health)
                 .orElse(new Health(Optional.empty(), Health.Passive.DEFAULT, PANIC_PERCENT));
     }
@@ -42,7 +42,8 @@ final class HealthReader {
                         .orElse(Health.Passive.DEFAULT),
                 fields.renamed("panic", "panic-threshold").percent("panic-threshold", PANIC_PERCENT),
                 fields.flag("close-connections", false),
-                Optional.empty());
+                fields.child("outliers", "a mapping such as { ejection: 30s }, or {}")
+                        .map(HealthReader::outliers));
         if (health.closesConnections() && !fields.has("active")) {
             fields.mistake("close-connections", "has no effect without probes", "active as well");
         }
@@ -137,8 +138,35 @@ final class HealthReader {
         Health.Passive passive = new Health.Passive(
                 fields.integer("consecutive-failures", normal.consecutiveFailures(), 0, 10_000),
                 fields.duration("ejection", normal.ejection(), Duration.ofMillis(100)));
-        fields.reserved("success-rate", "latency", "most-ejected").end();
+        fields.elsewhere("success-rate", "health.outliers")
+                .elsewhere("latency", "health.outliers")
+                .elsewhere("most-ejected", "health.outliers.max-share")
+                .end();
         return passive;
+    }
+
+    private static Health.Outliers outliers(MappingReader fields) {
+        Health.Outliers normal = Health.Outliers.DEFAULT;
+        Duration ejection = fields.duration("ejection", normal.ejection(), Duration.ofMillis(100));
+        Health.Outliers outliers = new Health.Outliers(
+                fields.percent("error-margin", normal.errorMarginPercent()),
+                fields.integer("latency-factor", normal.latencyFactor(), 0, 1000),
+                fields.integer("min-requests", normal.minRequests(), 1, 100_000),
+                ejection,
+                fields.duration(
+                        "max-ejection",
+                        ejection.compareTo(normal.maxEjection()) > 0 ? ejection : normal.maxEjection(),
+                        Duration.ofMillis(100)),
+                fields.percent("max-share", normal.maxPercent()));
+        if (outliers.maxEjection().compareTo(ejection) < 0) {
+            fields.mistake(
+                    "max-ejection", "is shorter than the first ejection", "at least " + Units.duration(ejection));
+        }
+        if (outliers.latencyFactor() == 1) {
+            fields.mistake("latency-factor", "would make half of the endpoints outliers", "at least 2, or 0 for none");
+        }
+        fields.end();
+        return outliers;
     }
 
     /** Reads {@code health.active.grpc}. The service to check; empty if there is no gRPC probe. */

@@ -68,7 +68,7 @@ final class UpstreamReader {
                 name,
                 readProtocol(fields),
                 endpoints,
-                balance(fields),
+                balance(fields, health),
                 fields.child("sticky", "a mapping such as { cookie: NAME }").flatMap(UpstreamReader::sticky),
                 health,
                 fields.child("timeouts", "a mapping such as { connect: 1s }")
@@ -85,10 +85,11 @@ final class UpstreamReader {
                 ProxyProtocolReader.sends(fields, health),
                 PathHandlingReader.read(fields, true),
                 fields.value("host", UpstreamReader::host, "client, endpoint or a host name, optionally with a port"));
-        fields.reserved("zone", "metadata", "slow-start", "priorities", "discovery")
+fields.reserved("zone", "metadata", "priorities", "discovery")
                 .elsewhere("mirror", "mirror of a route")
                 .elsewhere("hedge", "hedge of a route")
-                .reserved("outlier", "circuit-breaker", "adaptive-concurrency", "subset")
+                .elsewhere("outlier", "health.outliers")
+                .reserved("circuit-breaker", "adaptive-concurrency", "subset")
                 .end();
         checkProtocol(fields, upstream);
         return upstream;
@@ -155,8 +156,8 @@ final class UpstreamReader {
                 .map(valid -> text.toLowerCase(Locale.ROOT));
     }
 
-    private static Balance balance(MappingReader fields) {
-        Duration slowStart = Duration.ZERO;
+    private static Balance balance(MappingReader fields, Health health) {
+        Duration slowStart = fields.duration("slow-start", Duration.ZERO, Duration.ZERO);
         if (fields.tree("balance") instanceof SyntaxNode.Mapping) {
             MappingReader hash = fields.child("balance", BALANCE).orElseThrow();
             Optional<RequestKey> key = upstreamKey(hash, "hash");
@@ -171,6 +172,16 @@ final class UpstreamReader {
         Balance.Kind kind = fields.value(
                         "balance", text -> ValueParsers.oneOf(WORDS, Balance.Kind::word, text), BALANCE)
                 .orElse(Balance.Kind.ROUND_ROBIN);
+        if (kind == Balance.Kind.FIRST && !slowStart.isZero()) {
+            fields.mistake(
+                    "slow-start", "has no effect with balance: first, which ignores weights", "another strategy");
+        }
+        if (kind == Balance.Kind.FIRST && health.outliers().isPresent()) {
+            fields.mistake(
+                    "balance",
+                    "uses one endpoint at a time, so health.outliers has none to compare it with",
+                    "another strategy");
+        }
         return new Balance(kind, Optional.empty(), 0, slowStart);
     }
 

@@ -4,6 +4,7 @@ import io.weir.node.support.RepeatedTask;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -196,6 +197,13 @@ public final class Members {
     public List<Member> active() {
         return where(member ->
                 isReachable(member) && (is(member, MemberStatus.up()) || is(member, MemberStatus.weaklyUp())));
+    }
+
+    /** It changes only when that node leaves or is lost, so the next one has seen its work. */
+    public Optional<Member> oldestActiveCore() {
+        return active().stream()
+                .filter(Members::isCore)
+                .min(Comparator.comparingInt(Member::upNumber).thenComparing(Members::id));
     }
 
     /** Core nodes that are reachable and not down. A vote waits for them. */

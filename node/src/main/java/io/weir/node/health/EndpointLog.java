@@ -3,21 +3,30 @@ package io.weir.node.health;
 import io.weir.node.health.decide.HealthStatus;
 import io.weir.node.health.decide.HealthStatus.Reason;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
-/** Logs when an endpoint goes down, with cause and observers, and when it recovers. Used by one thread. */
+/** Logs when an endpoint goes down, with cause and observers, when it recovers, and when it gets less traffic. Used by one thread. */
 final class EndpointLog {
     private static final long SECOND = 1_000_000_000L;
+
+    private static final long REPEAT_NANOS = 60 * SECOND;
 
     private final UnaryOperator<String> names;
     private final Consumer<String> info;
     private final Consumer<String> warn;
     private final Map<String, Long> downSince = new HashMap<>();
+
+    private final Set<String> onTrial = new HashSet<>();
+    /** When each kind of reason was last logged, by endpoint. */
+    private final Map<String, Map<String, Long>> reducedAt = new HashMap<>();
 
     /** @param names of members */
     EndpointLog(UnaryOperator<String> names, Consumer<String> info, Consumer<String> warn) {
@@ -29,6 +38,8 @@ final class EndpointLog {
     /** @param verdicts all of them, by {@code upstream/endpoint} */
     void update(Map<String, HealthStatus> verdicts, long nowNanos) {
         downSince.keySet().retainAll(verdicts.keySet());
+        reducedAt.keySet().retainAll(verdicts.keySet());
+        onTrial.retainAll(verdicts.keySet());
         verdicts.forEach((key, verdict) -> {
             Long since = downSince.get(key);
             if (!verdict.usable() && since == null) {
@@ -38,7 +49,31 @@ final class EndpointLog {
                 downSince.remove(key);
                 info.accept(subject(key) + " is up again after " + Math.max(1, (nowNanos - since) / SECOND) + " s");
             }
+            if (verdict.has(Reason.Kind.TRIAL)) {
+                if (onTrial.add(key)) {
+                    info.accept(subject(key) + " is " + verdict.reasons().get(0).text(names));
+                }
+            } else if (onTrial.remove(key) && verdict.usable()) {
+                info.accept(subject(key) + " is no longer on trial");
+            }
+            verdict.reasons().stream()
+                    .filter(reason -> reason.kind() == Reason.Kind.NOT_EJECTED)
+                    .forEach(reason -> atMostEachMinute(key, " is ", reason.text(names), nowNanos));
         });
+    }
+
+    /** @param reasons each starts with its kind and a colon */
+    void reduced(String key, List<String> reasons, long nowNanos) {
+        reasons.forEach(reason -> atMostEachMinute(key, " gets less traffic: ", reason, nowNanos));
+    }
+
+    private void atMostEachMinute(String key, String verb, String reason, long nowNanos) {
+        Map<String, Long> logged = reducedAt.computeIfAbsent(key, none -> new HashMap<>());
+        String kind = reason.substring(0, reason.indexOf(':'));
+        if (nowNanos - logged.getOrDefault(kind, nowNanos - REPEAT_NANOS) >= REPEAT_NANOS) {
+            logged.put(kind, nowNanos);
+            info.accept(subject(key) + verb + reason);
+        }
     }
 
     private static String subject(String key) {
@@ -47,6 +82,9 @@ final class EndpointLog {
     }
 
     private String down(HealthStatus verdict) {
+        if (verdict.has(Reason.Kind.OUTLIER)) {
+            return " is an " + verdict.reasons().get(0).text(names);
+        }
         boolean probed = verdict.reasons().stream().anyMatch(reason -> reason.kind() == Reason.Kind.DOWN);
         Reason.Kind kind = probed ? Reason.Kind.DOWN : Reason.Kind.EJECTED;
         Map<String, TreeSet<String>> observers = new TreeMap<>();

@@ -39,6 +39,8 @@ sealed interface HealthCommand {
         PROBES,
         /** The requests in flight or the statuses have changed. */
         LOAD,
+        /** There are samples for outlier detection, or an outlier's phase ends. */
+        OUTLIERS,
         DIGEST,
         OLD_NODES
     }

@@ -1,6 +1,7 @@
 package io.weir.node.health;
 
 import io.weir.config.model.Upstream.Health;
+import io.weir.node.balancing.Shares;
 import io.weir.node.cluster.Members;
 import io.weir.node.cluster.Periodic;
 import io.weir.node.cluster.SystemActors;
@@ -19,6 +20,7 @@ import io.weir.node.support.OnDemandTask;
 import io.weir.protocol.cluster.HealthMessage;
 import io.weir.protocol.cluster.HealthMessage.NodeLoad;
 import io.weir.protocol.cluster.HealthMessage.Report;
+import io.weir.protocol.cluster.HealthMessage.Samples;
 import java.net.SocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -55,6 +57,7 @@ final class HealthMonitor extends AbstractBehavior<HealthCommand> {
     /** Lengthens the interval in large clusters, so that a node sends at most 50 loads a second. */
     private static final Duration LOAD_INTERVAL_PER_PEER = Duration.ofMillis(20);
 
+    private static final Duration OUTLIER_INTERVAL = Duration.ofSeconds(1);
     private static final Duration DIGEST_INTERVAL = Duration.ofSeconds(10);
     private static final Duration OLD_NODES_INTERVAL = Duration.ofSeconds(1);
 
@@ -63,6 +66,8 @@ final class HealthMonitor extends AbstractBehavior<HealthCommand> {
     private final String self;
     private final Map<String, WatchedEndpoint> watched = new TreeMap<>();
     private final HealthGossip gossip;
+    private final OutlierDetection outliers;
+    private final OnDemandTask outlierTimer;
     private final OnDemandTask probeTimer;
     private final OnDemandTask loadTimer;
     private final OnDemandTask digestTimer;
@@ -88,6 +93,8 @@ final class HealthMonitor extends AbstractBehavior<HealthCommand> {
         this.self = Members.id(Members.of(context.getSystem()).self());
         this.gossip = new HealthGossip(
                 self, ports.nodeName(), Members.of(context.getSystem()).isCore(), this::send);
+        outliers = new OutlierDetection(self, this::send);
+        outlierTimer = Periodic.onDemand(context, "health-outliers", OUTLIER_INTERVAL, Tick.OUTLIERS);
         probeTimer = Periodic.onDemand(context, "health-probes", PROBE_INTERVAL, Tick.PROBES);
         loadTimer = Periodic.onDemand(context, "health-load", LOAD_INTERVAL, Tick.LOAD);
         digestTimer = Periodic.onDemand(context, "health-digest", DIGEST_INTERVAL, Tick.DIGEST);
@@ -116,6 +123,7 @@ final class HealthMonitor extends AbstractBehavior<HealthCommand> {
                 .onMessage(HealthCommand.Changed.class, changed -> then(this::conclude))
                 .onMessageEquals(Tick.PROBES, () -> then(this::startDueProbes))
                 .onMessageEquals(Tick.LOAD, () -> then(this::collectLoad))
+                .onMessageEquals(Tick.OUTLIERS, () -> then(this::findOutliers))
                 .onMessageEquals(Tick.DIGEST, () -> then(this::repair))
                 .onMessageEquals(Tick.OLD_NODES, () -> then(this::repeatForOldNodes))
                 .build();
@@ -155,6 +163,15 @@ final class HealthMonitor extends AbstractBehavior<HealthCommand> {
         nextLoadNanos = now + LOAD_INTERVAL_PER_PEER.toNanos() * peers.size();
         ActorRef<HealthCommand> me = getContext().getSelf();
         ports.observations().collect(seen -> me.tell(new HealthCommand.Observed(seen)));
+    }
+
+    private void findOutliers() {
+        long now = System.nanoTime();
+        if (outliers.tick(now)) {
+            observationsChanged = true;
+            changed();
+        }
+        outliers.nanosUntilDue(now).ifPresent(nanos -> outlierTimer.wakeAfter(Duration.ofNanos(nanos)));
     }
 
     private void startDueProbes() {
@@ -208,9 +225,9 @@ final class HealthMonitor extends AbstractBehavior<HealthCommand> {
 
     /** Runs the step and schedules a broadcast if it changed this node's report. */
     private void changing(WatchedEndpoint endpoint, Runnable step) {
-        Report before = endpoint.report();
+        Report before = endpoint.report(null);
         step.run();
-        if (!before.equals(endpoint.report())) {
+        if (!before.equals(endpoint.report(null))) {
             observationsChanged = true;
             changed();
         }
@@ -247,12 +264,24 @@ final class HealthMonitor extends AbstractBehavior<HealthCommand> {
             if (endpoint != null) {
                 endpoint.setInFlight(observation.inFlight());
             }
+            if (observation.sample().requests() > 0) {
+                outliers.observed(status, observation.sample());
+                outlierTimer.wake();
+            }
         });
         broadcastLoad();
+        long now = System.nanoTime();
+        for (UpstreamPlan upstream : snapshot.upstreams().values()) {
+            Shares.reasons(upstream, now)
+                    .forEach((id, reasons) -> log.reduced(HealthView.key(upstream.name(), id), reasons, now));
+        }
     }
 
     private void onMessage(HealthMessage message) {
-        if (gossip.onMessage(message)) {
+        if (message instanceof Samples samples) {
+            outliers.received(samples.samples(), System.nanoTime());
+            outlierTimer.wake();
+        } else if (gossip.onMessage(message)) {
             changed();
         } else if (message instanceof NodeLoad) {
             applyLoads();
@@ -279,6 +308,10 @@ final class HealthMonitor extends AbstractBehavior<HealthCommand> {
             }
         }
         peers = wires;
+        if (outliers.setJudge(view.oldestActiveCore().map(Members::id).orElse(self))) {
+            observationsChanged = true;
+            outlierTimer.wake();
+        }
         gossip.onMembers(Members.ids(view.all()), reachable);
         probeTimer.wake();
         digestTimer.wake();
@@ -305,11 +338,38 @@ final class HealthMonitor extends AbstractBehavior<HealthCommand> {
                         .replace(plan, settings, now);
             }
         }
+        markCold(added);
         removeAllBut(current, added);
+        outliers.watch(next.upstreams().values(), now);
         startDueProbes();
         applyLoads();
         observationsChanged = true;
         changed();
+    }
+
+    /**
+     * An endpoint starts slowly if it is added beside others. The first endpoints of an upstream, and so all when the node starts,
+     * do not; nor do the first addresses of a name.
+     */
+    private void markCold(List<WatchedEndpoint> added) {
+        Set<String> known = new HashSet<>();
+        Set<WatchedEndpoint> isAdded = new HashSet<>(added);
+        for (WatchedEndpoint endpoint : added.isEmpty() ? List.<WatchedEndpoint>of() : watched.values()) {
+            if (!isAdded.contains(endpoint)) {
+                known.add(endpoint.plan().upstream());
+                known.add(addressKey(endpoint.plan()));
+            }
+        }
+        for (WatchedEndpoint endpoint : added) {
+            EndpointPlan plan = endpoint.plan();
+            WatchedEndpoint name =
+                    watched.get(HealthView.key(plan.upstream(), plan.origin().name()));
+            boolean firstAddresses =
+                    name != null && !isAdded.contains(name) && name.plan().isUnresolved() && !name.isCold();
+            if (known.contains(plan.upstream()) && !known.contains(addressKey(plan)) && !firstAddresses) {
+                endpoint.setCold();
+            }
+        }
     }
 
     /** An endpoint whose id changes, because its name gains or loses a second address, keeps its status. */
@@ -339,7 +399,7 @@ final class HealthMonitor extends AbstractBehavior<HealthCommand> {
     private void broadcastIfChanged() {
         Map<String, Report> now = new TreeMap<>();
         watched.forEach((key, endpoint) -> {
-            Report report = endpoint.report();
+            Report report = endpoint.report(outliers.published(endpoint.plan()));
             if (!report.equals(Report.NONE)) {
                 now.put(key, report);
             }
@@ -376,6 +436,7 @@ final class HealthMonitor extends AbstractBehavior<HealthCommand> {
     private void updateStatus() {
         HealthView view = new HealthView(gossip.reports(), live, zones, drainedIds());
         Map<String, HealthStatus> verdicts = new TreeMap<>();
+        long now = System.nanoTime();
         for (UpstreamPlan upstream : snapshot.upstreams().values()) {
             List<String> endpoints =
                     Arrays.stream(upstream.endpoints()).map(EndpointPlan::id).toList();
@@ -389,12 +450,20 @@ final class HealthMonitor extends AbstractBehavior<HealthCommand> {
                             .distinct()
                             .count()
                     > 1;
-            view.verdicts(upstream.name(), endpoints, probers, tiered, id -> lastStatus(upstream.name(), id))
+            Map<String, HealthStatus> checked =
+                    view.verdicts(upstream.name(), endpoints, probers, tiered, id -> lastStatus(upstream.name(), id));
+            outliers.apply(upstream, checked, gossip.reports(), now)
                     .forEach((endpoint, verdict) -> verdicts.put(HealthView.key(upstream.name(), endpoint), verdict));
         }
         watched.forEach((key, endpoint) -> {
             HealthStatus verdict = verdicts.get(key);
             if (verdict != null) {
+                UpstreamPlan upstream = snapshot.upstreams().get(endpoint.plan().upstream());
+                if (endpoint.beginsToServe(verdict) && upstream != null) {
+                    endpoint.plan()
+                            .status()
+                            .startSlowly(now, upstream.model().balance().slowStart());
+                }
                 updateStatus(endpoint.plan().status(), verdict);
             }
         });
@@ -402,7 +471,7 @@ final class HealthMonitor extends AbstractBehavior<HealthCommand> {
         watched.forEach((key, endpoint) -> endpoint.setStatus(verdicts.getOrDefault(key, endpoint.status())));
         healthResults.verdicts(snapshot, verdicts, view);
         loadTimer.wake();
-        log.update(verdicts, System.nanoTime());
+        log.update(verdicts, now);
     }
 
     /**
@@ -460,6 +529,10 @@ final class HealthMonitor extends AbstractBehavior<HealthCommand> {
         if (verdict.usable() && !moves && (!status.usable() || status.movesSessions())) {
             ports.returning().accept(status);
         }
+        status.setOnTrial(verdict.has(HealthStatus.Reason.Kind.TRIAL));
+        status.setReasons(verdict.reasons().stream()
+                .map(reason -> reason.text(healthResults::nameOf))
+                .toList());
         status.setUsable(verdict.usable());
         status.setHasPassed(verdict.hasPassed());
         status.setDraining(verdict.draining());

@@ -4,6 +4,7 @@ import io.weir.node.cluster.MessageParts;
 import io.weir.protocol.cluster.HealthMessage.NodeHealth;
 import io.weir.protocol.cluster.HealthMessage.NodeHealthPart;
 import io.weir.protocol.cluster.HealthMessage.NodeLoad;
+import io.weir.protocol.cluster.HealthMessage.Outlier;
 import io.weir.protocol.cluster.HealthMessage.Report;
 import java.util.Collection;
 import java.util.HashMap;
@@ -17,6 +18,8 @@ import java.util.TreeMap;
  * digest causes all parts to be sent again. Owned by one monitor.
  */
 final class HealthReportChunks {
+    private static final int OUTLIER_BYTES = 64;
+
     private final Map<String, Pending> pending = new HashMap<>();
 
     /** The parts received so far of a node's newest version. */
@@ -45,8 +48,10 @@ final class HealthReportChunks {
     }
 
     private static int textBytes(Map.Entry<String, Report> entry) {
+        Outlier outlier = entry.getValue().outlier();
         return MessageParts.bytes(entry.getKey())
-                + MessageParts.bytes(entry.getValue().reason());
+                + MessageParts.bytes(entry.getValue().reason())
+                + (outlier == null ? 0 : OUTLIER_BYTES + MessageParts.bytes(outlier.reason()));
     }
 
     private static <V> Map<String, V> endpoints(Collection<Map.Entry<String, V>> entries) {

@@ -1,6 +1,7 @@
 package io.weir.node.health;
 
 import io.weir.config.model.Upstream.Health;
+import io.weir.node.balancing.Shares;
 import io.weir.node.health.HealthService.EndpointHealth;
 import io.weir.node.health.HealthService.Outage;
 import io.weir.node.health.decide.HealthStatus;
@@ -109,14 +110,15 @@ final class HealthResults {
         Judged now = judged;
         List<EndpointHealth> all = new ArrayList<>();
         for (UpstreamPlan upstream : new TreeMap<>(now.snapshot().upstreams()).values()) {
+            Map<String, List<String>> reduced = Shares.reasons(upstream, System.nanoTime());
             for (EndpointPlan plan : upstream.endpoints()) {
-                all.add(health(now, upstream, plan));
+                all.add(health(now, upstream, plan, reduced.getOrDefault(plan.id(), List.of())));
             }
         }
         return all;
     }
 
-    private EndpointHealth health(Judged now, UpstreamPlan upstream, EndpointPlan plan) {
+    private EndpointHealth health(Judged now, UpstreamPlan upstream, EndpointPlan plan, List<String> reduced) {
         String key = HealthView.key(upstream.name(), plan.id());
         HealthStatus verdict = now.verdicts().getOrDefault(key, plan.isNew() ? HealthStatus.NEW : HealthStatus.HEALTHY);
         int probers =
@@ -137,10 +139,10 @@ final class HealthResults {
                 verdict.usable(),
                 verdict.draining(),
                 inFlight,
-                verdict.reasons().stream()
-                        .map(reason -> reason.text(this::nameOf))
+                Stream.concat(verdict.reasons().stream().map(reason -> reason.text(this::nameOf)), reduced.stream())
                         .toList(),
-                names);
+                names,
+                !reduced.isEmpty() || verdict.has(HealthStatus.Reason.Kind.TRIAL));
     }
 
     /** The member's name, or its address if it has not sent one yet. */

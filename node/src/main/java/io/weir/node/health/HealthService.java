@@ -43,7 +43,8 @@ public interface HealthService {
     /**
      * @param inFlight cluster-wide in-flight exchanges, as last gossiped
      * @param probers names of the members that probe it
-     * @param reasons why it is unusable or draining; otherwise empty
+     * @param reasons why it is unusable, draining or reduced; otherwise empty
+     * @param reduced it is usable, but this node gives it less than its weight
      */
     record EndpointHealth(
             String upstream,
@@ -53,5 +54,18 @@ public interface HealthService {
             boolean draining,
             int inFlight,
             List<String> reasons,
-            List<String> probers) {}
+            List<String> probers,
+            boolean reduced) {
+        public EndpointHealth(
+                String upstream,
+                String endpoint,
+                int weight,
+                boolean usable,
+                boolean draining,
+                int inFlight,
+                List<String> reasons,
+                List<String> probers) {
+            this(upstream, endpoint, weight, usable, draining, inFlight, reasons, probers, false);
+        }
+    }
 }

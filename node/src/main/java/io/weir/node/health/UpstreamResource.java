@@ -76,6 +76,7 @@ public final class UpstreamResource implements AdminExtension {
                                 endpoint.weight(),
                                 endpoint.usable(),
                                 endpoint.draining(),
+                                endpoint.reduced(),
                                 endpoint.inFlight(),
                                 endpoint.reasons(),
                                 endpoint.probers()))

@@ -5,6 +5,7 @@ import io.weir.node.health.decide.HealthStatus;
 import io.weir.node.health.decide.HealthView;
 import io.weir.node.health.decide.ProbeHistory;
 import io.weir.node.state.EndpointPlan;
+import io.weir.protocol.cluster.HealthMessage.Outlier;
 import io.weir.protocol.cluster.HealthMessage.Probed;
 import io.weir.protocol.cluster.HealthMessage.Report;
 import java.time.Duration;
@@ -12,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** An endpoint's state from this node's own probes and traffic. Confined to the health monitor. */
 final class WatchedEndpoint {
@@ -27,6 +29,9 @@ final class WatchedEndpoint {
     private boolean probeFailed;
 
     private long ejectedUntilNanos;
+    /** It is new or was out of use, so it starts slowly when it next gets requests. */
+    private boolean cold;
+
     private int inFlight;
     private Set<String> chosenOf = Set.of();
     private int chosenProbers;
@@ -63,6 +68,7 @@ final class WatchedEndpoint {
     /** Applies a new configuration revision, or a new address, which starts without a history. */
     void replace(EndpointPlan newPlan, Health newSettings, long nowNanos) {
         if (!plan.address().equals(newPlan.address())) {
+            cold |= !plan.isUnresolved();
             status = HealthStatus.NEW;
             probing = false;
             nextProbeNanos = nowNanos;
@@ -150,6 +156,23 @@ final class WatchedEndpoint {
         ejected = false;
     }
 
+    boolean isCold() {
+        return cold;
+    }
+
+    void setCold() {
+        cold = true;
+    }
+
+    /** Returns whether the endpoint begins to get its requests with this status, after a time without them. */
+    boolean beginsToServe(HealthStatus next) {
+        boolean out =
+                !next.usable() || next.draining() || next.has(HealthStatus.Reason.Kind.TRIAL) || plan.weight() == 0;
+        boolean begins = cold && !out && next.hasPassed() && !plan.isUnresolved();
+        cold = out || cold && !begins;
+        return begins;
+    }
+
     int inFlight() {
         return inFlight;
     }
@@ -158,13 +181,14 @@ final class WatchedEndpoint {
         inFlight = value;
     }
 
-    Report report() {
+    /** @param outlier null unless this node judges outliers */
+    Report report(@Nullable Outlier outlier) {
         Probed probed =
                 switch (history.state()) {
                     case UNKNOWN -> Probed.UNKNOWN;
                     case UP -> Probed.UP;
                     case DOWN -> Probed.DOWN;
                 };
-        return new Report(probed, probed == Probed.DOWN ? history.reason() : "", ejected);
+        return new Report(probed, probed == Probed.DOWN ? history.reason() : "", ejected, outlier);
     }
 }

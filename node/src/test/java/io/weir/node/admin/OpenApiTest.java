@@ -76,6 +76,7 @@ class OpenApiTest {
             Map.entry("Revisions", RevisionsReport.class),
             Map.entry("Revision", RevisionsReport.Revision.class),
             Map.entry("Explanation", ExplainReport.class),
+            Map.entry("AvoidedEndpoint", ExplainReport.Avoided.class),
             Map.entry("RouteCandidate", ExplainReport.Candidate.class),
             Map.entry("PolicyStep", ExplainReport.Step.class),
             Map.entry("WhatIf", WhatIfReport.class),

@@ -10,7 +10,9 @@ import io.weir.node.state.EndpointPlan;
 import io.weir.node.state.UpstreamPlan;
 import io.weir.node.testkit.TestExchange;
 import io.weir.node.testkit.TestUpstream;
+import java.time.Duration;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
@@ -18,11 +20,15 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 final class BalancingPickerTest {
     private static final String PLAIN = "GET /";
 
-    private final BalancingPicker picker = new BalancingPicker(new PlainSigner(), "", 1, () -> 0);
+    private long now;
+
+    private final BalancingPicker picker = new BalancingPicker(new PlainSigner(), "", 1, () -> this.now);
     private final Random random = new Random(1);
 
     @Test
@@ -179,6 +185,58 @@ final class BalancingPickerTest {
         EndpointPlan picked =
                 picker.pick(upstream, exchange(upstream, PLAIN), status -> here[status.slot()], 0, random.nextInt());
         assertThat(picked).isEqualTo(upstream.endpoints()[1]);
+    }
+
+    @ParameterizedTest
+    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "FIRST")
+    void aSlowStartRaisesTheShareOfAnEndpoint(Balance.Kind kind) {
+        Duration time = Duration.ofSeconds(100);
+        Optional<RequestKey> key =
+                Optional.of(new RequestKey(RequestKey.Kind.HEADER, "X-Key")).filter(one -> kind == Balance.Kind.HASH);
+        UpstreamPlan upstream = TestUpstream.weights(1, 1, 1)
+                .balance(new Balance(kind, key, 0, time))
+                .plan();
+        upstream.endpoints()[0].status().startSlowly(0, time);
+        for (int percent : new int[] {10, 50, 100}) {
+            now = time.toNanos() * percent / 100;
+            int expected = 3000 * percent / (200 + percent);
+            assertThat(counts(upstream, PLAIN, 3000).get(TestUpstream.id(1)))
+                    .isBetween(expected * 8 / 10, expected * 12 / 10);
+        }
+    }
+
+    @Test
+    void aFailingEndpointIsAvoidedUnlessItIsTheOnlyOne() {
+        UpstreamPlan upstream = TestUpstream.weights(1, 1)
+                .balance(new Balance(Balance.Kind.PEAK_EWMA, Optional.empty()))
+                .plan();
+        for (int i = 0; i < 5; i++) {
+            upstream.endpoints()[0].status().penalty().failed(0, now);
+        }
+        assertThat(counts(upstream, PLAIN, 20)).containsOnlyKeys(TestUpstream.id(2));
+        assertThat(Shares.reasons(upstream, now))
+                .containsExactly(Map.entry(
+                        TestUpstream.id(1), List.of("failing: 28% of its last requests, so it counts as the slowest")));
+        assertThat(pick(upstream, exchange(upstream, PLAIN), 0b10)).isEqualTo(TestUpstream.id(1));
+        now += 500_000_000;
+        assertThat(counts(upstream, PLAIN, 20)).hasSize(2);
+    }
+
+    @Test
+    void namesASlowEndpointAndTriesItAgainLater() {
+        UpstreamPlan upstream = TestUpstream.weights(1, 1)
+                .balance(new Balance(Balance.Kind.PEAK_EWMA, Optional.empty()))
+                .plan();
+        upstream.endpoints()[0].status().latency().add(200_000_000, now);
+        upstream.endpoints()[1].status().latency().add(10_000_000, now);
+        assertThat(counts(upstream, PLAIN, 20)).containsOnlyKeys(TestUpstream.id(2));
+        assertThat(Shares.reasons(upstream, now))
+                .containsExactly(Map.entry(TestUpstream.id(1), List.of("slow: 200 ms, the median is 10 ms")));
+        now += 30_000_000_000L;
+        upstream.endpoints()[1].status().latency().add(10_000_000, now);
+        assertThat(counts(upstream, PLAIN, 20)).hasSize(2);
+        upstream.endpoints()[0].status().setRemoteInFlight(1);
+        assertThat(counts(upstream, PLAIN, 20)).as("it has not responded").containsOnlyKeys(TestUpstream.id(2));
     }
 
     /** Turns are of one upstream; another one between, or a new revision, must not disturb them. */

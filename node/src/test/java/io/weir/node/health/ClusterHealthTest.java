@@ -15,6 +15,7 @@ import io.weir.config.model.Upstream.UpstreamTimeouts;
 import io.weir.node.discovery.HostResolver;
 import io.weir.node.health.decide.DrainMode;
 import io.weir.node.state.EndpointObservations;
+import io.weir.node.state.EndpointObservations.EndpointObservation;
 import io.weir.node.state.EndpointPlan;
 import io.weir.node.state.EndpointStatus;
 import io.weir.node.state.EndpointStatus.EndpointStatuses;
@@ -27,6 +28,7 @@ import io.weir.node.support.ReplicationResult;
 import io.weir.node.testkit.InProcessCluster;
 import io.weir.node.testkit.TestUpstream;
 import io.weir.policy.api.testkit.Await;
+import io.weir.protocol.cluster.HealthMessage.Sample;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -38,6 +40,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -45,6 +48,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class ClusterHealthTest {
     private final Set<String> down = ConcurrentHashMap.newKeySet();
+    private Optional<Health.Outliers> outliers = Optional.empty();
 
     @Test
     void allNodesComeToTheSameVerdict(@TempDir Path directory) {
@@ -86,6 +90,36 @@ class ClusterHealthTest {
             assertThat(nodes)
                     .allSatisfy(node -> assertThat(node.returned).containsExactly("127.0.0.1:3", "127.0.0.1:2"));
         }
+    }
+
+    @Test
+    void poolsOutliersOverAllNodesAndContinuesWhenTheJudgeIsKilled(@TempDir Path directory) {
+        outliers = Optional.of(new Health.Outliers(5, 3, 20, Duration.ofSeconds(2), Duration.ofMinutes(1), 50));
+        try (InProcessCluster cluster = InProcessCluster.of(3, directory)) {
+            List<Node> nodes = List.of(new Node(cluster, 0), new Node(cluster, 1), new Node(cluster, 2));
+            Await.until(() -> "endpoints", () -> nodes.stream()
+                    .allMatch(node -> node.status("127.0.0.1:3").hasPassed()));
+            nodes.forEach(node -> node.serve(12, 12)); // too few for one node
+            awaitReason(nodes, "outlier: 100% errors, the others have 0%; ejected for 2 s");
+
+            cluster.kill(0);
+            List<Node> rest = nodes.subList(1, 3);
+            awaitReason(rest, "on trial: a tenth of its weight, after 100% errors, the others have 0%");
+            assertThat(rest).allMatch(node -> node.status("127.0.0.1:3").sharePercent(System.nanoTime()) == 10);
+            rest.get(1).serve(12, 12);
+            awaitReason(rest, "outlier: 100% errors, the others have 0%; ejected for 4 s");
+            awaitUsable(rest, Set.of("127.0.0.1:1", "127.0.0.1:2"));
+        }
+    }
+
+    private static void awaitReason(List<Node> nodes, String reason) {
+        Await.until(
+                () -> reason + ", not "
+                        + nodes.stream()
+                                .map(node -> node.status("127.0.0.1:3").reasons())
+                                .toList(),
+                () -> nodes.stream()
+                        .allMatch(node -> node.status("127.0.0.1:3").reasons().contains(reason)));
     }
 
     @Test
@@ -196,6 +230,7 @@ class ClusterHealthTest {
         private final EndpointStatuses statuses = new EndpointStatuses();
         private final ClusterHealth health;
         private final int many;
+        private final AtomicReference<List<EndpointObservation>> served = new AtomicReference<>(List.of());
         private volatile int inFlight;
         private volatile Runnable inFlightChanged = () -> {};
         private final List<String> returned = new CopyOnWriteArrayList<>();
@@ -223,7 +258,9 @@ class ClusterHealthTest {
             EndpointObservations observations = new EndpointObservations() {
                 @Override
                 public void collect(Consumer<List<EndpointObservation>> sink) {
-                    sink.accept(List.of(new EndpointObservation(status("127.0.0.1:1"), inFlight, 0, 0, 0)));
+                    List<EndpointObservation> seen = new ArrayList<>(served.getAndSet(List.of()));
+                    seen.add(new EndpointObservation(status("127.0.0.1:1"), inFlight, 0, 0, 0));
+                    sink.accept(seen);
                 }
 
                 @Override
@@ -245,6 +282,20 @@ class ClusterHealthTest {
                     back -> returned.add(back.endpoint()),
                     HostResolver.NONE);
             snapshots.activate(snapshot());
+        }
+
+        /** That many requests to each endpoint, with errors at the third. */
+        void serve(int requests, int errors) {
+            served.set(IntStream.rangeClosed(1, 3)
+                    .mapToObj(port -> new EndpointObservation(
+                            status("127.0.0.1:" + port),
+                            0,
+                            0,
+                            0,
+                            0,
+                            new Sample(requests, port == 3 ? errors : 0, 0, 0, 0)))
+                    .toList());
+            inFlightChanged.run();
         }
 
         void fail(String endpoint) {
@@ -305,7 +356,9 @@ class ClusterHealthTest {
                             probers,
                             Upstream.Health.Target.TRAFFIC)),
                     new Health.Passive(5, Duration.ofMillis(300)),
-                    50);
+                    50,
+                    false,
+                    outliers);
             List<Endpoint> endpoints = new ArrayList<>();
             List<EndpointPlan> plans = new ArrayList<>();
             for (HostPort address : addresses) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.node.discovery.HostResolver;
 import io.weir.node.discovery.HostResolver.Address;
+import io.weir.node.health.decide.DrainMode;
 import io.weir.node.state.EndpointPlan;
 import io.weir.node.state.Snapshots;
 import io.weir.node.testkit.Documents;
@@ -21,6 +22,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -60,6 +62,39 @@ final class FailoverTest {
                 () -> "healthy: " + first + ", " + second,
                 () -> gateway.endpoint("db", 0).status().usable() == first
                         && gateway.endpoint("db", 1).status().usable() == second);
+    }
+
+    @Test
+    void startsAddedAndReturningEndpointsSlowlyButNotTheFirstOnes(@TempDir Path directory) {
+        String slowly = "slow-start: 1h";
+        try (InProcessCluster cluster = InProcessCluster.of(1, directory);
+                TestGateway gateway = TestGateway.start(Documents.toAddresses("127.0.0.1:1", "127.0.0.1:2")
+                        .upstream(slowly)
+                        .toString())) {
+            ClusterHealth health = monitor(cluster, gateway);
+            Supplier<List<List<String>>> reasons = () -> health.endpoints().stream()
+                    .map(HealthService.EndpointHealth::reasons)
+                    .toList();
+            List<String> starting = List.of("slow start: 10% of its weight");
+            Await.until(() -> "endpoints", () -> reasons.get().size() == 2);
+            gateway.change(Documents.toAddresses("127.0.0.1:1", "127.0.0.1:2", "127.0.0.1:3")
+                    .upstream(slowly)
+                    .toString());
+            Await.until(() -> "only the third: " + reasons.get(), () -> reasons.get()
+                    .equals(List.of(List.of(), List.of(), starting)));
+
+            health.drain("backend", "127.0.0.1:1", DrainMode.SESSIONS_STAY)
+                    .toCompletableFuture()
+                    .join();
+            Await.until(
+                    () -> "drained",
+                    () -> gateway.endpoint("backend", 0).status().draining());
+            health.drain("backend", "127.0.0.1:1", DrainMode.NO)
+                    .toCompletableFuture()
+                    .join();
+            Await.until(() -> "the first too: " + reasons.get(), () -> reasons.get()
+                    .equals(List.of(starting, List.of(), starting)));
+        }
     }
 
     @Test

@@ -54,7 +54,7 @@ class HealthGossipTest {
 
     private void change(int round) {
         for (HealthGossip node : nodes.values()) {
-            node.publish(Map.of("u/e:1", new Report(Probed.DOWN, "round " + round, false)));
+            node.publish(Map.of("u/e:1", new Report(Probed.DOWN, "round " + round, false, null)));
             node.publishLoad("hash", Map.of("u/e:1", round + 1), true);
         }
     }

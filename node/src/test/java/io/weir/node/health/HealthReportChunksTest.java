@@ -15,8 +15,8 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 class HealthReportChunksTest {
-    private static final Report UP = new Report(Probed.UP, "", false);
-    private static final Report DOWN = new Report(Probed.DOWN, "connection refused", false);
+    private static final Report UP = new Report(Probed.UP, "", false, null);
+    private static final Report DOWN = new Report(Probed.DOWN, "connection refused", false, null);
     private final HealthReportChunks parts = new HealthReportChunks();
 
     @Test

@@ -27,6 +27,7 @@ public final class TestUpstream {
     private Optional<Sticky> sticky = Optional.empty();
     private int panicPercent = 50;
     private boolean probed;
+    private Optional<Health.Outliers> outliers = Optional.empty();
 
     private TestUpstream(int[] weights) {
         this.weights = weights;
@@ -49,6 +50,11 @@ public final class TestUpstream {
     /** The endpoints are new until their status says otherwise. */
     public TestUpstream probed() {
         probed = true;
+        return this;
+    }
+
+    public TestUpstream outliers(Health.Outliers settings) {
+        outliers = Optional.of(settings);
         return this;
     }
 
@@ -96,7 +102,8 @@ public final class TestUpstream {
                 endpoints,
                 balance,
                 sticky,
-                new Health(Optional.empty(), new Health.Passive(5, Duration.ofSeconds(1)), panicPercent),
+                new Health(
+                        Optional.empty(), new Health.Passive(5, Duration.ofSeconds(1)), panicPercent, false, outliers),
                 UpstreamTimeouts.DEFAULT,
                 Retry.DEFAULT,
                 UpstreamLimits.DEFAULT,

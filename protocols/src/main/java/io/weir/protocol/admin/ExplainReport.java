@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param status of the gateway's own response; 0 if the request would be forwarded or served from the cache
  * @param routes the chosen route, then those that come closest
+ * @param avoided the endpoints of the upstream that get less than their weight, or nothing
  * @param backendRequest as HTTP/1.1
  */
 public record ExplainReport(
@@ -24,6 +25,7 @@ public record ExplainReport(
         List<Step> policies,
         String upstream,
         String endpoint,
+        List<Avoided> avoided,
         String backendRequest) {
     public ExplainReport withBackendRequest(String request) {
         return new ExplainReport(
@@ -39,8 +41,11 @@ public record ExplainReport(
                 policies,
                 upstream,
                 endpoint,
+                avoided,
                 request);
     }
+
+    public record Avoided(String endpoint, List<String> reasons) {}
 
     public record Candidate(String name, boolean chosen, String reason) {}
 

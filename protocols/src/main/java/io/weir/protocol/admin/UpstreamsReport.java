@@ -20,8 +20,9 @@ public record UpstreamsReport(String healthView, List<Upstream> upstreams) {
 
     /**
      * @param endpoint {@code host:port}
+     * @param reduced it is usable, but the queried node gives it less than its weight
      * @param inFlight active exchanges across the cluster
-     * @param reasons why it is unusable or draining
+     * @param reasons why it is unusable, draining or reduced
      * @param probers the members that probe it
      */
     public record Endpoint(
@@ -29,6 +30,7 @@ public record UpstreamsReport(String healthView, List<Upstream> upstreams) {
             int weight,
             boolean usable,
             boolean draining,
+            boolean reduced,
             int inFlight,
             List<String> reasons,
             List<String> probers) {

@@ -1,8 +1,11 @@
 package io.weir.protocol.cluster;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** Endpoint reports between nodes. Keys are {@code upstream/host:port}. */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "is")
@@ -10,7 +13,8 @@ import java.util.Map;
     @JsonSubTypes.Type(value = HealthMessage.NodeHealth.class, name = "health"),
     @JsonSubTypes.Type(value = HealthMessage.NodeHealthPart.class, name = "health-part"),
     @JsonSubTypes.Type(value = HealthMessage.NodeLoad.class, name = "load"),
-    @JsonSubTypes.Type(value = HealthMessage.Digest.class, name = "digest")
+    @JsonSubTypes.Type(value = HealthMessage.Digest.class, name = "digest"),
+    @JsonSubTypes.Type(value = HealthMessage.Samples.class, name = "samples")
 })
 public sealed interface HealthMessage extends ClusterMessage {
     /**
@@ -34,10 +38,38 @@ public sealed interface HealthMessage extends ClusterMessage {
      *
      * @param reason a readable cause if it is down, otherwise empty
      * @param ejected temporarily ejected after consecutive request failures on this node
+     * @param outlier only from the node that judges outliers
      */
-    record Report(Probed probed, String reason, boolean ejected) {
-        public static final Report NONE = new Report(Probed.UNKNOWN, "", false);
+    record Report(
+            Probed probed,
+            String reason,
+            boolean ejected,
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Outlier outlier) {
+        public static final Report NONE = new Report(Probed.UNKNOWN, "", false, null);
     }
+
+    /**
+     * An endpoint's state in outlier detection.
+     *
+     * @param ejections how many there were without a long time in use between them
+     * @param reason how it did worse than the others; empty while it is {@link Phase#IN}
+     */
+    record Outlier(Phase phase, int ejections, String reason) {
+        public static final Outlier NONE = new Outlier(Phase.IN, 0, "");
+
+        public enum Phase {
+            IN,
+            /** An outlier that stays in use, because too many endpoints are out. */
+            SPARED,
+            EJECTED,
+            TRIAL
+        }
+    }
+
+    /** A node's requests since its last such message. Only upstreams with {@code health.outliers} cause it, which 0.2.0 rejects. */
+    record Samples(List<EndpointSample> samples) implements HealthMessage {}
+
+    record EndpointSample(String upstream, String endpoint, Sample sample) {}
 
     /** The probe status after applying the rise and fall thresholds. */
     enum Probed {

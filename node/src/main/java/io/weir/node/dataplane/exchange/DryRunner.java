@@ -13,6 +13,7 @@ import io.weir.config.model.Route.Action;
 import io.weir.config.model.Upstream.UpstreamProtocol;
 import io.weir.config.parse.Units;
 import io.weir.node.balancing.BalancingPicker;
+import io.weir.node.balancing.Shares;
 import io.weir.node.dataplane.loop.HeadBuffer;
 import io.weir.node.dataplane.loop.LoopContext;
 import io.weir.node.dataplane.upstream.UpstreamPools;
@@ -37,6 +38,7 @@ import io.weir.protocol.http.value.IpAddress;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -144,6 +146,7 @@ public final class DryRunner {
                 List.of(),
                 "",
                 "",
+                List.of(),
                 "");
     }
 
@@ -161,6 +164,19 @@ public final class DryRunner {
                                 ? Units.duration(hedge.after())
                                 : "p" + String.valueOf(hedge.percentile()).replace(".0", ""))));
         return options;
+    }
+
+    private static List<ExplainReport.Avoided> avoided(UpstreamPlan upstream) {
+        Map<String, List<String>> reduced = Shares.reasons(upstream, System.nanoTime());
+        return Arrays.stream(upstream.endpoints())
+                .map(plan -> new ExplainReport.Avoided(
+                        plan.id(),
+                        Stream.concat(
+                                        plan.status().reasons().stream(),
+                                        reduced.getOrDefault(plan.id(), List.of()).stream())
+                                .toList()))
+                .filter(one -> !one.reasons().isEmpty())
+                .toList();
     }
 
     private static ClientPeer peerOf(String client, Listener listener, ListenerState.Settings settings) {
@@ -181,6 +197,7 @@ public final class DryRunner {
         private final ByteBuf bytes;
         private @Nullable Exchange running;
         private List<ExplainReport.Candidate> candidates = List.of();
+        private List<ExplainReport.Avoided> avoided = List.of();
         private String upstream = "";
         private String endpoint = "";
         private String backendRequest = "";
@@ -259,6 +276,7 @@ public final class DryRunner {
         private Filter.Outcome describe(Exchange exchange) {
             UpstreamPlan target = exchange.upstream();
             upstream = target.name();
+            avoided = avoided(target);
             exchange.changes.applyRouteEdits();
             EndpointPlan chosen = exchange.propose(target);
             if (chosen == null) {
@@ -327,6 +345,7 @@ public final class DryRunner {
                     filters.steps(policiesOf(route)),
                     upstream,
                     endpoint,
+                    avoided,
                     backendRequest));
         }
     }

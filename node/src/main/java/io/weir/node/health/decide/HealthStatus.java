@@ -35,7 +35,18 @@ public record HealthStatus(boolean usable, DrainMode drain, List<Reason> reasons
 
     /** Whether probes found it unhealthy, as opposed to an ejection. */
     public boolean isDown() {
-        return !usable && reasons.stream().noneMatch(reason -> reason.kind() == Reason.Kind.EJECTED);
+        return !usable && !has(Reason.Kind.EJECTED) && !has(Reason.Kind.OUTLIER);
+    }
+
+    public boolean has(Reason.Kind kind) {
+        return reasons.stream().anyMatch(reason -> reason.kind() == kind);
+    }
+
+    /** With a finding of outlier detection. */
+    HealthStatus with(Reason reason) {
+        List<Reason> all = new ArrayList<>(reasons);
+        all.add(0, reason);
+        return new HealthStatus(usable && reason.kind() != Reason.Kind.OUTLIER, drain, all, hasPassed);
     }
 
     public boolean draining() {
@@ -135,6 +146,8 @@ public record HealthStatus(boolean usable, DrainMode drain, List<Reason> reasons
             DOWN,
             EJECTED,
             NOT_EJECTED,
+            OUTLIER,
+            TRIAL,
             DRAINED
         }
 
@@ -151,6 +164,8 @@ public record HealthStatus(boolean usable, DrainMode drain, List<Reason> reasons
                 case DOWN -> "down for " + names.apply(member) + ": " + detail;
                 case EJECTED -> "ejected by " + names.apply(member) + ": " + detail;
                 case NOT_EJECTED -> "not ejected: " + detail;
+                case OUTLIER -> "outlier: " + detail;
+                case TRIAL -> "on trial: a tenth of its weight, after " + detail;
                 case DRAINED -> "drained " + detail;
             };
         }

@@ -3,13 +3,16 @@ package io.weir.node.dataplane.loop;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.config.model.Upstream.Balance;
+import io.weir.config.model.Upstream.Health.Outliers;
 import io.weir.config.model.Upstream.Sticky;
 import io.weir.node.balancing.RequestSource;
 import io.weir.node.dataplane.loop.LoopCounters.Outcome;
+import io.weir.node.state.EndpointObservations.EndpointObservation;
 import io.weir.node.state.EndpointPlan;
 import io.weir.node.state.UpstreamPlan;
 import io.weir.node.testkit.TestExchange;
 import io.weir.node.testkit.TestUpstream;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
@@ -39,12 +42,13 @@ final class LoopCountersTest {
         }
     }
 
-    /** A step is an endpoint, a client, a path, and + (success), - (503), ! (500) or x (no connection). */
+    /** A step is an endpoint, a client, a path, and + (success), - (503), ~ (slow), ! (500) or x (no connection). */
     private void play(String steps, int times) {
         for (int i = 0; i < times; i++) {
             for (String step : steps.split(" +", -1)) {
-                Outcome outcome = List.of(Outcome.SUCCESS, Outcome.ERROR, Outcome.FAILURE, Outcome.UNREACHABLE)
-                        .get("+!-x".indexOf(step.charAt(3)));
+                Outcome outcome = List.of(
+                                Outcome.SUCCESS, Outcome.ERROR, Outcome.FAILURE, Outcome.UNREACHABLE, Outcome.SUCCESS)
+                        .get("+!-x~".indexOf(step.charAt(3)));
                 EndpointPlan endpoint = upstream.endpoints()[step.charAt(0) - 'A'];
                 String head = "GET /" + step.charAt(2) + " HTTP/1.1\r\nCookie: user=" + step.charAt(1);
                 now += 1_000_000;
@@ -54,7 +58,7 @@ final class LoopCountersTest {
                         endpoint,
                         new Source(upstream, TestExchange.to(upstream, head)),
                         outcome,
-                        1_000_000,
+                        step.endsWith("~") ? 900_000_000 : 1_000_000,
                         now);
                 counters.ended(endpoint.status());
             }
@@ -82,6 +86,38 @@ final class LoopCountersTest {
         play("A8y+ B9y+ C9y+", 1);
         play(steps, 50);
         assertThat(ejected).hasToString(expected);
+    }
+
+    @ParameterizedTest(name = "{3}")
+    @CsvSource({
+        "A1p! B1p+,           20, 0,  errors that another endpoint does not have",
+        "A1p! A2q+ B3p+ B3q+, 0,  0,  errors of one client",
+        "A1p! A2p! B1q+ B2q+, 0,  0,  errors of one path",
+        "A1p! A2p! A3p! A4p! B5p+, 58, 0, errors of many sticky clients",
+        "A1p~ B1p+,           0,  20, slow responses",
+        "A1p~ A2q+ B3q+,      0,  0,  one slow path",
+    })
+    void samplesForOutliersWhatTheEndpointCauses(String steps, int errors, int slow, String situation) {
+        upstream = TestUpstream.weights(1, 1)
+                .sticky(new Sticky.Cookie("weir"))
+                .outliers(Outliers.DEFAULT)
+                .plan();
+        upstream.endpoints()[0].status().setSlowNanos(30_000_000);
+        play(steps, 1);
+        counters.collect(new ArrayList<>());
+        play(steps, 20);
+        List<EndpointObservation> seen = new ArrayList<>();
+        counters.collect(seen);
+        assertThat(seen.get(0).sample().errors()).isBetween((double) errors, errors * 1.4);
+        assertThat(seen.get(0).sample().slow()).isEqualTo(slow);
+    }
+
+    @Test
+    void takesNoSamplesWithoutOutliers() {
+        play("A1p! A2q+ A3r- B1p+", 5);
+        List<EndpointObservation> seen = new ArrayList<>();
+        counters.collect(seen);
+        assertThat(seen).hasSize(2).allMatch(one -> one.sample().requests() == 0);
     }
 
     @Test

@@ -14,9 +14,9 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 final class HealthViewTest {
-    private static final Report DOWN = new Report(Probed.DOWN, "refused", false);
-    private static final Report UP = new Report(Probed.UP, "", false);
-    private static final Report EJECTED = new Report(Probed.UNKNOWN, "", true);
+    private static final Report DOWN = new Report(Probed.DOWN, "refused", false, null);
+    private static final Report UP = new Report(Probed.UP, "", false, null);
+    private static final Report EJECTED = new Report(Probed.UNKNOWN, "", true, null);
     private static final List<String> ENDPOINTS = List.of("e:1", "e:2");
 
     private final Map<String, NodeHealth> observed = new HashMap<>();

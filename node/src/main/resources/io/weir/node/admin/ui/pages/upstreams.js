@@ -7,9 +7,9 @@ import { List, Search, Toggle } from '../lib/list.js';
 import { figuresBy, latency } from '../lib/traffic.js';
 
 const SECONDS = 3;
-const TONES = { Down: 'critical', Draining: 'warning', Healthy: 'good' };
+const TONES = { Down: 'critical', Draining: 'warning', Reduced: 'warning', Healthy: 'good' };
 
-const health = (row) => (!row.usable ? 'Down' : row.draining ? 'Draining' : 'Healthy');
+const health = (row) => (!row.usable ? 'Down' : row.draining ? 'Draining' : row.reduced ? 'Reduced' : 'Healthy');
 
 function Weight({ row, onClose }) {
   const save = async ({ weight }) => {

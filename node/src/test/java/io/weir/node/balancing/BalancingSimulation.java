@@ -1,0 +1,133 @@
+package io.weir.node.balancing;
+
+import io.weir.config.model.Upstream.Balance;
+import io.weir.node.dataplane.loop.LoopCounters;
+import io.weir.node.dataplane.loop.LoopCounters.Outcome;
+import io.weir.node.state.CookieSigner;
+import io.weir.node.state.EndpointPlan;
+import io.weir.node.state.UpstreamPlan;
+import io.weir.node.testkit.TestUpstream;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.PriorityQueue;
+import java.util.SplittableRandom;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/** Three nodes with the real picker and counters, in simulated time. Requests arrive at random, whatever the responses do. */
+final class BalancingSimulation {
+    private static final int NODES = 3;
+    private static final int WORKERS = 8;
+    private static final long GOSSIP_NANOS = 200_000_000;
+    private static final long WARM_UP_NANOS = 5_000_000_000L;
+
+    /**
+     * Has {@link #WORKERS} workers and an unbounded queue.
+     *
+     * @param serviceMillis the mean of a log-normal distribution; 0: it returns 500 at once
+     * @param delayMillis on the network
+     */
+    record Server(double serviceMillis, double delayMillis) {}
+
+    /** After the first 5 s. */
+    record Result(double p95Millis, double errorShare) {}
+
+    private record Node(UpstreamPlan upstream, BalancingPicker picker, LoopCounters counters) {}
+
+    private record Response(long start, long end, Node node, EndpointPlan endpoint, Outcome outcome) {}
+
+    private final SplittableRandom random = new SplittableRandom(1);
+    private final List<Server> servers;
+    private final List<Node> nodes;
+    private final long[][] workerFreeAt;
+    private final PriorityQueue<Response> responses = new PriorityQueue<>(Comparator.comparingLong(Response::end));
+    private long now;
+
+    BalancingSimulation(Balance balance, List<Server> servers) {
+        this.servers = servers;
+        workerFreeAt = new long[servers.size()][WORKERS];
+        int[] weights = servers.stream().mapToInt(server -> 1).toArray();
+        nodes = IntStream.range(0, NODES)
+                .mapToObj(i -> new Node(
+                        TestUpstream.weights(weights).balance(balance).plan(),
+                        new BalancingPicker(new NoCookies(), "", i, () -> now),
+                        new LoopCounters(ejected -> {})))
+                .toList();
+    }
+
+    /** In requests a second. */
+    static double capacity(List<Server> servers) {
+        return servers.stream()
+                .mapToDouble(server -> WORKERS * 1000 / server.serviceMillis)
+                .sum();
+    }
+
+    Result run(double requestsPerSecond, int measuredRequests) {
+        long[] latencies = new long[measuredRequests];
+        int errors = 0;
+        long nextGossip = 0;
+        for (int measured = 0; measured < measuredRequests; ) {
+            now += (long) (random.nextExponential() * 1e9 / requestsPerSecond);
+            while (!responses.isEmpty() && responses.peek().end <= now) {
+                Response done = responses.remove();
+                done.node.counters.record(
+                        done.node.upstream, done.endpoint, null, done.outcome, done.end - done.start, done.end);
+                done.node.counters.ended(done.endpoint.status());
+            }
+            if (now >= nextGossip) {
+                nextGossip += GOSSIP_NANOS;
+                gossip();
+            }
+            Response response = send(nodes.get(random.nextInt(NODES)));
+            responses.add(response);
+            if (now > WARM_UP_NANOS) {
+                latencies[measured++] = response.end - now;
+                errors += response.outcome == Outcome.SUCCESS ? 0 : 1;
+            }
+        }
+        Arrays.sort(latencies);
+        return new Result(latencies[measuredRequests * 95 / 100] / 1e6, (double) errors / measuredRequests);
+    }
+
+    private Response send(Node node) {
+        // Keys follow Zipf's law: the first of 10,000 has 7.5% of the requests.
+        int key = (int) Math.pow(10_000, random.nextDouble());
+        EndpointPlan endpoint = Objects.requireNonNull(node.picker.pickFor(
+                node.upstream, new byte[] {10, 0, (byte) (key >> 8), (byte) key}, node.counters, 0, random.nextInt()));
+        node.counters.begun(endpoint.status());
+        Server server = servers.get(endpoint.status().slot());
+        long[] workers = workerFreeAt[endpoint.status().slot()];
+        Arrays.sort(workers);
+        workers[0] = Math.max(now, workers[0])
+                + (long) (1e6 * server.serviceMillis * Math.exp(random.nextGaussian() / 2 - 0.125));
+        Outcome outcome = server.serviceMillis == 0 ? Outcome.ERROR : Outcome.SUCCESS;
+        return new Response(now, workers[0] + (long) (1e6 * server.delayMillis), node, endpoint, outcome);
+    }
+
+    private void gossip() {
+        for (int i = 0; i < servers.size(); i++) {
+            int all = 0;
+            for (Node node : nodes) {
+                all += node.counters.inFlight(node.upstream.endpoints()[i].status());
+            }
+            for (Node node : nodes) {
+                EndpointPlan endpoint = node.upstream.endpoints()[i];
+                endpoint.status().setRemoteInFlight(all - node.counters.inFlight(endpoint.status()));
+            }
+        }
+    }
+
+    private static final class NoCookies implements CookieSigner {
+        @Override
+        public String sign(String upstream, String endpoint) {
+            return "";
+        }
+
+        @Override
+        public @Nullable String verify(String upstream, String value) {
+            return null;
+        }
+    }
+}
