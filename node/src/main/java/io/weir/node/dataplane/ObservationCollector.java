@@ -42,6 +42,7 @@ final class ObservationCollector {
         return new EndpointObservation(
                 one.endpoint(),
                 one.inFlight() + other.inFlight(),
+                one.lasting() + other.lasting(),
                 one.successes() + other.successes(),
                 one.failures() + other.failures(),
                 Math.max(one.consecutiveFailures(), other.consecutiveFailures()),

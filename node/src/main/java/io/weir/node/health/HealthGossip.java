@@ -11,6 +11,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
@@ -45,7 +46,7 @@ final class HealthGossip {
         this.send = send;
         turn = self.hashCode();
         ownReport = new NodeHealth(self, 1, Map.of());
-        ownLoad = new NodeLoad(self, name, "", Map.of(), 1);
+        ownLoad = new NodeLoad(self, name, "", Map.of(), 1, Map.of());
         reports.put(self, ownReport);
         loads.put(self, ownLoad);
     }
@@ -92,10 +93,12 @@ final class HealthGossip {
     }
 
     /** @param balances whether endpoints are chosen by load. If not, edge nodes need it only for reports, and get it by digests */
-    void publishLoad(String viewHash, Map<String, Integer> inFlight, boolean balances) {
-        NodeLoad next =
-                HealthReportChunks.truncate(new NodeLoad(self, name, viewHash, inFlight, ownLoad.version() + 1));
-        if (!viewHash.equals(ownLoad.viewHash()) || !next.inFlight().equals(ownLoad.inFlight())) {
+    void publishLoad(String viewHash, Map<String, Integer> inFlight, Map<String, Integer> lasting, boolean balances) {
+        NodeLoad next = HealthReportChunks.truncate(
+                new NodeLoad(self, name, viewHash, inFlight, ownLoad.version() + 1, lasting));
+        if (!viewHash.equals(ownLoad.viewHash())
+                || !next.inFlight().equals(ownLoad.inFlight())
+                || !Objects.equals(next.lasting(), ownLoad.lasting())) {
             ownLoad = next;
             loads.put(self, next);
             peers.forEach((node, peer) -> {

@@ -261,8 +261,13 @@ final class HealthMonitor extends AbstractBehavior<HealthCommand> {
         seen.forEach(observation -> {
             EndpointStatus status = observation.endpoint();
             WatchedEndpoint endpoint = watched.get(HealthView.key(status.upstream(), status.endpoint()));
-            if (endpoint != null) {
-                endpoint.setInFlight(observation.inFlight());
+            UpstreamPlan upstream = snapshot.upstreams().get(status.upstream());
+            if (endpoint != null && upstream != null) {
+                boolean balances = upstream.model().balance().looksAtLoad();
+                endpoint.setInFlight(observation.inFlight(), balances ? observation.lasting() : 0);
+                if (balances && observation.lasting() < observation.inFlight()) {
+                    loadTimer.wake(); // they may last without a further change
+                }
             }
             if (observation.sample().requests() > 0) {
                 outliers.observed(status, observation.sample());
@@ -409,14 +414,18 @@ final class HealthMonitor extends AbstractBehavior<HealthCommand> {
 
     private void broadcastLoad() {
         Map<String, Integer> inFlight = new TreeMap<>();
+        Map<String, Integer> lasting = new TreeMap<>();
         watched.forEach((key, endpoint) -> {
             if (endpoint.inFlight() > 0) {
                 inFlight.put(key, endpoint.inFlight());
             }
+            if (endpoint.lasting() > 0) {
+                lasting.put(key, endpoint.lasting());
+            }
         });
         boolean balances = snapshot.upstreams().values().stream()
                 .anyMatch(upstream -> upstream.model().balance().looksAtLoad());
-        gossip.publishLoad(healthResults.viewHash(), inFlight, balances);
+        gossip.publishLoad(healthResults.viewHash(), inFlight, lasting, balances);
         applyLoads();
     }
 
@@ -424,12 +433,14 @@ final class HealthMonitor extends AbstractBehavior<HealthCommand> {
         List<NodeLoad> loads = gossip.loads();
         healthResults.loads(loads);
         watched.forEach((key, endpoint) -> {
+            int all = 0;
             int elsewhere = 0;
             for (NodeLoad load : loads) {
-                elsewhere += load.node().equals(self) ? 0 : load.inFlight().getOrDefault(key, 0);
+                all += load.inFlight().getOrDefault(key, 0);
+                elsewhere += load.node().equals(self) ? 0 : load.lastingAt(key);
             }
             endpoint.plan().status().setRemoteInFlight(elsewhere);
-            endpoint.plan().status().setInFlight(elsewhere + endpoint.inFlight());
+            endpoint.plan().status().setInFlight(all);
         });
     }
 

@@ -40,11 +40,17 @@ final class HealthReportChunks {
         List<Map.Entry<String, Integer>> sorted = load.inFlight().entrySet().stream()
                 .sorted(Map.Entry.<String, Integer>comparingByValue().reversed())
                 .toList();
-        List<Map.Entry<String, Integer>> first =
-                MessageParts.first(sorted, entry -> MessageParts.bytes(entry.getKey()));
-        return first.size() == sorted.size()
-                ? load
-                : new NodeLoad(load.node(), load.name(), load.viewHash(), endpoints(first), load.version());
+        List<Map.Entry<String, Integer>> first = MessageParts.first(
+                sorted, entry -> MessageParts.bytes(entry.getKey()) * (load.lastingAt(entry.getKey()) > 0 ? 2 : 1));
+        if (first.size() == sorted.size()) {
+            return load;
+        }
+        Map<String, Integer> lasting = new TreeMap<>();
+        first.stream()
+                .map(Map.Entry::getKey)
+                .filter(key -> load.lastingAt(key) > 0)
+                .forEach(key -> lasting.put(key, load.lastingAt(key)));
+        return new NodeLoad(load.node(), load.name(), load.viewHash(), endpoints(first), load.version(), lasting);
     }
 
     private static int textBytes(Map.Entry<String, Report> entry) {

@@ -33,6 +33,7 @@ final class WatchedEndpoint {
     private boolean cold;
 
     private int inFlight;
+    private int lasting;
     private Set<String> chosenOf = Set.of();
     private int chosenProbers;
     private boolean chosen;
@@ -177,8 +178,14 @@ final class WatchedEndpoint {
         return inFlight;
     }
 
-    void setInFlight(int value) {
-        inFlight = value;
+    /** What other nodes count of {@link #inFlight}; 0 unless the strategy looks at load. */
+    int lasting() {
+        return lasting;
+    }
+
+    void setInFlight(int all, int lastingPart) {
+        inFlight = all;
+        lasting = lastingPart;
     }
 
     /** @param outlier null unless this node judges outliers */

@@ -17,6 +17,7 @@ public interface EndpointObservations {
 
     /**
      * @param inFlight currently on this node
+     * @param lasting the least in flight since the last collection
      * @param successes since the last collection, like {@code failures}
      * @param consecutiveFailures the longest current run on any loop
      * @param sample since the last collection; only for upstreams with {@code health.outliers}
@@ -24,13 +25,14 @@ public interface EndpointObservations {
     record EndpointObservation(
             EndpointStatus endpoint,
             int inFlight,
+            int lasting,
             long successes,
             long failures,
             int consecutiveFailures,
             Sample sample) {
         public EndpointObservation(
                 EndpointStatus endpoint, int inFlight, long successes, long failures, int consecutiveFailures) {
-            this(endpoint, inFlight, successes, failures, consecutiveFailures, Sample.NONE);
+            this(endpoint, inFlight, inFlight, successes, failures, consecutiveFailures, Sample.NONE);
         }
     }
 

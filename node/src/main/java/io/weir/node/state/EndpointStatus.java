@@ -78,7 +78,7 @@ public final class EndpointStatus {
         return movesSessions;
     }
 
-    /** In-flight exchanges from all other nodes, as last gossiped. */
+    /** In-flight exchanges from all other nodes that have lasted for a gossip interval. */
     public int remoteInFlight() {
         return remoteInFlight;
     }

@@ -4,9 +4,11 @@ import io.weir.config.model.Upstream.Balance;
 import io.weir.node.dataplane.loop.LoopCounters;
 import io.weir.node.dataplane.loop.LoopCounters.Outcome;
 import io.weir.node.state.CookieSigner;
+import io.weir.node.state.EndpointObservations.EndpointObservation;
 import io.weir.node.state.EndpointPlan;
 import io.weir.node.state.UpstreamPlan;
 import io.weir.node.testkit.TestUpstream;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
@@ -107,14 +109,19 @@ final class BalancingSimulation {
     }
 
     private void gossip() {
-        for (int i = 0; i < servers.size(); i++) {
-            int all = 0;
-            for (Node node : nodes) {
-                all += node.counters.inFlight(node.upstream.endpoints()[i].status());
+        int[][] lasting = new int[NODES][servers.size()];
+        int[] all = new int[servers.size()];
+        for (int node = 0; node < NODES; node++) {
+            List<EndpointObservation> seen = new ArrayList<>();
+            nodes.get(node).counters.collect(seen);
+            for (EndpointObservation one : seen) {
+                lasting[node][one.endpoint().slot()] = one.lasting();
+                all[one.endpoint().slot()] += one.lasting();
             }
-            for (Node node : nodes) {
-                EndpointPlan endpoint = node.upstream.endpoints()[i];
-                endpoint.status().setRemoteInFlight(all - node.counters.inFlight(endpoint.status()));
+        }
+        for (int node = 0; node < NODES; node++) {
+            for (int i = 0; i < all.length; i++) {
+                nodes.get(node).upstream.endpoints()[i].status().setRemoteInFlight(all[i] - lasting[node][i]);
             }
         }
     }

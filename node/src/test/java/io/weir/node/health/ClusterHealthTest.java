@@ -293,6 +293,7 @@ class ClusterHealthTest {
                             0,
                             0,
                             0,
+                            0,
                             new Sample(requests, port == 3 ? errors : 0, 0, 0, 0)))
                     .toList());
             inFlightChanged.run();
@@ -377,7 +378,7 @@ class ClusterHealthTest {
                     name,
                     UpstreamProtocol.HTTP_1_1,
                     endpoints,
-                    Balance.ROUND_ROBIN,
+                    new Balance(Balance.Kind.LEAST_REQUEST, Optional.empty()),
                     Optional.empty(),
                     checks,
                     UpstreamTimeouts.DEFAULT,

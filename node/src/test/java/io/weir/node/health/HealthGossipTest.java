@@ -55,7 +55,7 @@ class HealthGossipTest {
     private void change(int round) {
         for (HealthGossip node : nodes.values()) {
             node.publish(Map.of("u/e:1", new Report(Probed.DOWN, "round " + round, false, null)));
-            node.publishLoad("hash", Map.of("u/e:1", round + 1), true);
+            node.publishLoad("hash", Map.of("u/e:1", round + 1), Map.of(), true);
         }
     }
 
@@ -106,7 +106,7 @@ class HealthGossipTest {
     @Test
     void edgeNodesSendNothingToEachOtherUnlessTheyBalanceByLoad() {
         start(3, 5);
-        nodes.values().forEach(node -> node.publishLoad("hash", Map.of("u/e:1", 1), false));
+        nodes.values().forEach(node -> node.publishLoad("hash", Map.of("u/e:1", 1), Map.of(), false));
         assertThat(underWay)
                 .filteredOn(sent -> sent.to().startsWith("edge"))
                 .isNotEmpty()
@@ -128,7 +128,7 @@ class HealthGossipTest {
         assertThat(underWay).hasSize(4).noneMatch(sent -> sent.message() instanceof HealthMessage.Digest);
 
         for (int count : new int[] {5, 2}) {
-            node.onMessage(new HealthMessage.NodeLoad("old", "old", "", Map.of("u/e:1", count), 0));
+            node.onMessage(new HealthMessage.NodeLoad("old", "old", "", Map.of("u/e:1", count), 0, null));
             assertThat(node.loads()).anyMatch(load -> load.inFlight().equals(Map.of("u/e:1", count)));
         }
     }

@@ -50,7 +50,7 @@ class HealthReportChunksTest {
         for (int i = 0; i < 20_000; i++) {
             inFlight.put("shop/backend-%05d.example:80".formatted(i), i);
         }
-        NodeLoad load = HealthReportChunks.truncate(new NodeLoad("node", "gateway-1", "", inFlight, 1));
+        NodeLoad load = HealthReportChunks.truncate(new NodeLoad("node", "gateway-1", "", inFlight, 1, inFlight));
         assertThat(load.inFlight())
                 .hasSizeLessThan(5_000)
                 .containsEntry("shop/backend-19999.example:80", 19_999)

@@ -85,9 +85,24 @@ public sealed interface HealthMessage extends ClusterMessage {
      * @param viewHash a hash of this node's health statuses; equal hashes mean agreement
      * @param inFlight active exchanges by endpoint, omitting zeros
      * @param version the highest wins; always 0 from release 0.2.0
+     * @param lasting the least {@code inFlight} since the last collection; null from release 0.2.0
      */
-    record NodeLoad(String node, String name, String viewHash, Map<String, Integer> inFlight, long version)
-            implements HealthMessage {}
+    record NodeLoad(
+            String node,
+            String name,
+            String viewHash,
+            Map<String, Integer> inFlight,
+            long version,
+            @Nullable Map<String, Integer> lasting)
+            implements HealthMessage {
+        /**
+         * What other nodes balance by. Short requests have ended before the message is read; if they counted, all nodes would
+         * rush to the same endpoint until the next one (Mitzenmacher, "How Useful Is Old Information?", 2000).
+         */
+        public int lastingAt(String endpoint) {
+            return (lasting == null ? inFlight : lasting).getOrDefault(endpoint, 0);
+        }
+    }
 
     /**
      * The versions that {@code node} has of some nodes. The receiver sends what it has newer.

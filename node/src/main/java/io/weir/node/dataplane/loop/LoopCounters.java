@@ -53,6 +53,7 @@ public final class LoopCounters implements LoopLoad {
     private static final class Tally {
         final EndpointStatus endpoint;
         int inFlight;
+        int minInFlight;
         long successes;
         long failures;
         int consecutiveFailures;
@@ -117,7 +118,8 @@ public final class LoopCounters implements LoopLoad {
 
     /** The attempt is no longer in flight. */
     public void ended(EndpointStatus endpoint) {
-        changing(endpoint).inFlight--;
+        Tally tally = changing(endpoint);
+        tally.minInFlight = Math.min(tally.minInFlight, --tally.inFlight);
     }
 
     /**
@@ -243,12 +245,14 @@ public final class LoopCounters implements LoopLoad {
             sink.add(new EndpointObservation(
                     tally.endpoint,
                     tally.inFlight,
+                    tally.minInFlight,
                     tally.successes,
                     tally.failures,
                     tally.consecutiveFailures,
                     tally.requests == 0
                             ? Sample.NONE
                             : new Sample(tally.requests, tally.errors, tally.timed, tally.slow, tally.logLatency)));
+            tally.minInFlight = tally.inFlight;
             tally.successes = 0;
             tally.failures = 0;
             tally.requests = 0;
