@@ -17,7 +17,7 @@ public record Concurrency(int max, int queue, Duration maxWait) {
     /** The limit is found from the latency. */
     public static final int ADAPTIVE = 0;
 
-    /** {@link #DEFAULT_QUEUE}, but only as long as an adaptive limit while the servers are overloaded. */
+    /** {@link #DEFAULT_QUEUE}, but about half of an adaptive limit while the servers are overloaded. */
     public static final int AUTOMATIC_QUEUE = -1;
 
     public static final int MAX = 1_000_000;

@@ -170,7 +170,7 @@ final class Gate implements Slot {
         Grant last = grant;
         int length = limit.queue();
         if (length == Concurrency.AUTOMATIC_QUEUE) {
-            length = last != null && last.overloaded() ? max() : Concurrency.DEFAULT_QUEUE;
+            length = last != null && last.overloaded() ? max() / 2 + last.nodes() : Concurrency.DEFAULT_QUEUE;
         }
         if (last == null || last.share() == NO_SHARE) {
             return length + Math.max(0, max() - used());
