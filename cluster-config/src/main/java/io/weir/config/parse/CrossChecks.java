@@ -333,6 +333,9 @@ final class CrossChecks {
     }
 
     private void checkHedge(Upstream upstream, String owner, Routable taker) {
+        if (upstream.limits().concurrency().isPresent()) {
+            mistakes.add(taker.at, "hedge would exceed limits.concurrency of " + owner, "only one of the two");
+        }
         if (upstream.sticky().isPresent() || upstream.balance().kind() == Balance.Kind.FIRST) {
             String message = "hedge needs a second endpoint, but " + owner + " allows only one for a request";
             mistakes.add(taker.at, message, "an upstream without sticky and balance: first");

@@ -36,6 +36,7 @@ class ConcurrencyReaderTest {
             max: 2                | max: adaptive            | policies[0].concurrency.max     | a whole number from 1
             key: address          | key: consumer            | routes[0].policies              | consumer
             key: address          | key: "path:id"           | routes[0]                       | the path has no {id}
+            importance: low       | hedge: { after: p95 }    | routes[0]                       | hedge would exceed limits.concurrency
             importance: low       | importance: high         | routes[0].importance            | critical, normal or low
             to: u,                | respond: {},             | routes[0].importance            | no effect without an upstream
             """)

@@ -109,7 +109,8 @@ public record AdminResources(
                 new CertificateResource(system, certificates, config),
                 new ErrorResource(errors, names, clock),
                 new AlertResource(alerts),
-                new StatusResource(usage, errors, alerts, health, certificates, resources, rollouts::report, clock),
+                new StatusResource(
+                        usage, errors, alerts, health, certificates, resources, rollouts::report, holds, clock),
                 diagnostics,
                 new UsageResource(usage, names, clock),
                 new LogResource(calls, recent, names, blocking),

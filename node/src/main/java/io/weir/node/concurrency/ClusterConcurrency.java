@@ -15,7 +15,6 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -144,8 +143,8 @@ public final class ClusterConcurrency implements HoldService {
     }
 
     @Override
-    public Optional<Hold> hold(String upstream) {
-        return Optional.ofNullable(holds.get(upstream));
+    public Map<String, Hold> holds() {
+        return Map.copyOf(holds);
     }
 
     @Override

@@ -125,8 +125,12 @@ public final class ConcurrencyResource implements AdminExtension {
                 hold.map(one -> one.until().toString()).orElse(null));
     }
 
+    private Optional<Hold> last(String upstream) {
+        return Optional.ofNullable(service.holds().get(upstream));
+    }
+
     private Optional<Hold> current(String upstream) {
-        return service.hold(upstream).filter(hold -> hold.until().isAfter(clock.instant()));
+        return last(upstream).filter(hold -> hold.until().isAfter(clock.instant()));
     }
 
     private CompletionStage<HttpResponse> hold(AdminRequest call) {
@@ -147,7 +151,7 @@ public final class ConcurrencyResource implements AdminExtension {
     private CompletionStage<HttpResponse> release(AdminRequest call) {
         call.allowQuery("rate");
         String upstream = upstream(call);
-        Optional<Hold> last = service.hold(upstream);
+        Optional<Hold> last = last(upstream);
         // In the past, also for a node whose clock is behind.
         Instant ended = now().minus(MAX_HOLD);
         return set(upstream, new Hold(ended, last.map(Hold::queue).orElse(HOLD_QUEUE), rate(call, last)));

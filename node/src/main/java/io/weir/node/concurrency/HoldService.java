@@ -4,7 +4,6 @@ import io.weir.node.concurrency.decide.GateTable;
 import io.weir.node.support.ReplicationResult;
 import java.time.Instant;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /** Holds of upstreams on all nodes, and the use of this node's limits. Thread-safe. */
@@ -21,8 +20,8 @@ public interface HoldService {
         }
     }
 
-    /** The last hold of the upstream, which may have ended. */
-    Optional<Hold> hold(String upstream);
+    /** The last hold of each upstream, which may have ended. */
+    Map<String, Hold> holds();
 
     CompletionStage<ReplicationResult> set(String upstream, Hold hold);
 

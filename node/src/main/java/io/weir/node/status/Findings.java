@@ -3,6 +3,7 @@ package io.weir.node.status;
 import io.weir.config.parse.Parts;
 import io.weir.node.certificates.CertificateService;
 import io.weir.node.certificates.decide.ExpiryLevel;
+import io.weir.node.concurrency.HoldService;
 import io.weir.node.health.HealthService;
 import io.weir.node.state.NodeResources;
 import io.weir.protocol.admin.AlertsReport;
@@ -54,6 +55,19 @@ final class Findings {
         return drained.entrySet().stream()
                 .filter(Map.Entry::getValue)
                 .map(upstream -> new Finding(CRITICAL, "upstream", upstream.getKey(), "all endpoints drained", "", ""))
+                .toList();
+    }
+
+    static List<Finding> ofHolds(Map<String, HoldService.Hold> holds, Instant now) {
+        return holds.entrySet().stream()
+                .filter(hold -> hold.getValue().until().isAfter(now))
+                .map(hold -> new Finding(
+                        WARNING,
+                        "upstream",
+                        hold.getKey(),
+                        "on hold until " + hold.getValue().until(),
+                        "",
+                        ""))
                 .toList();
     }
 

@@ -10,6 +10,7 @@ import io.weir.node.admin.AdminStreams;
 import io.weir.node.alerts.ClusterAlerts;
 import io.weir.node.certificates.CertificateService;
 import io.weir.node.cluster.NodeCalls;
+import io.weir.node.concurrency.HoldService;
 import io.weir.node.errors.ClusterErrors;
 import io.weir.node.health.HealthService;
 import io.weir.node.state.NodeResources;
@@ -76,7 +77,11 @@ public final class StatusResource implements AdminExtension {
             CertificateService certificates,
             Supplier<CompletionStage<Map<String, NodeFigures>>> resources,
             Supplier<CompletionStage<RolloutsReport>> rollouts,
+            HoldService holds,
             InstantSource clock) {
+        checks.put(
+                "holds",
+                new Part<>(() -> CompletableFuture.completedFuture(Findings.ofHolds(holds.holds(), clock.instant()))));
         this.rollouts = new Part<>(rollouts);
         checks.put("resources", new Part<>(() -> resources.get().thenApply(Findings::ofResources)));
         this.clock = clock;

@@ -274,8 +274,8 @@ public final class FakeNode implements LimitQuery, ClusterView, ConfigService, H
     /** Switches reach this node, but not node-2. */
     private static final class NoHolds implements HoldService {
         @Override
-        public Optional<Hold> hold(String upstream) {
-            return Optional.empty();
+        public Map<String, Hold> holds() {
+            return Map.of();
         }
 
         @Override

@@ -279,6 +279,7 @@ class ProcessCliTest {
                 CompletableFuture.supplyAsync(() -> get(1, "/hello/x", "").status());
         Await.until(
                 () -> "a held request", () -> cluster.get(0, "/v1/concurrency").matches("(?s).*\"held\" ?: ?1.*"));
+        assertThat(cluster.get(0, "/v1/status")).contains("on hold until");
         change("release app --rate 100/s");
         assertThat(status.join()).isEqualTo(200);
     }
