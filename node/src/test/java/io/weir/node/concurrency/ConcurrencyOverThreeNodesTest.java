@@ -26,6 +26,8 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The backend responds to each path when the test lets it. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
@@ -195,8 +197,24 @@ class ConcurrencyOverThreeNodesTest {
         }
     }
 
-    @Test
+    @ParameterizedTest
+    @ValueSource(strings = {"\r\n", "Content-Length: 2\r\n\r\nhi", "Content-Length: 9\r\n\r\nhi"})
     @Order(4)
+    void aWaitingRequestIsDroppedWhenItsClientCloses(String rest) {
+        NODES.get(1)
+                .set("wide", new Hold(Instant.now().plusSeconds(600), 100, 0))
+                .toCompletableFuture()
+                .join();
+        Await.until(() -> "the hold", NODES.get(1).limits().table("upstream/wide")::isOnHold);
+        try (WireClient client = GATEWAYS.get(1).client()) {
+            client.send("POST /closed HTTP/1.1\r\nHost: a\r\n" + rest);
+            await("upstream/wide", Counts::held, 1);
+        }
+        await("upstream/wide", Counts::held, 0);
+    }
+
+    @Test
+    @Order(5)
     void theSlotsOfAKilledNodeReturn() {
         try (WireClient lost = begin(0, "/narrow/lost", "");
                 WireClient kept = begin(1, "/narrow/kept", "");

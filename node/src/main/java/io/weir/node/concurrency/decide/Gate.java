@@ -222,9 +222,12 @@ final class Gate implements Slot {
     }
 
     /** Whether the coordinator should get a claim with the next message. */
-    boolean hasNews() {
+    boolean hasNews(long nowNanos) {
         Claim last = claimed;
-        return last == null || !queue.isEmpty() || last.waiting() > 0 || last.used() != used();
+        return last == null
+                || !queue.isEmpty()
+                || last.waiting() > 0
+                || nowNanos - watchUntilNanos < 0 && last.used() != used();
     }
 
     boolean hasLatencies() {

@@ -109,7 +109,7 @@ final class SlotClient {
         }
         boolean pressing = gate.isUrgent(nowNanos);
         urgent |= pressing;
-        if (pressing || gate.hasNews()) {
+        if (pressing || gate.hasNews(nowNanos)) {
             changed.add(gate);
         }
     }
