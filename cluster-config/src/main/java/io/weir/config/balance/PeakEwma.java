@@ -6,7 +6,7 @@ package io.weir.config.balance;
  */
 public final class PeakEwma implements Balancer {
     /** The first draw wins unless it costs this much more, so that weights hold among similar endpoints. */
-    private static final double TOLERANCE = 1.25;
+    public static final double TOLERANCE = 1.25;
 
     @Override
     public int pick(int[] weights, int count, Request request) {

@@ -84,6 +84,11 @@ class DocumentMistakesTest {
         upstreams: [{name: a, endpoints: ["h:1", "h:1"]}]                                         | upstreams[0].endpoints[1]  | appears twice
         upstreams: [{name: a, endpoints: [{address: "h:1", weight: 1001}]}]                       | upstreams[0].endpoints[0].weight | "1001"
         upstreams: [{name: a, endpoints: ["h:1"], sticky: {cookie: a, learned: address}}]         | upstreams[0].sticky        | needs one of
+        upstreams: [{name: a, endpoints: ["h:1"], balance: {hash: address, max-load: 80%}}]       | upstreams[0].balance.max-load | "80%"
+        upstreams: [{name: a, endpoints: ["h:1"], balance: first, slow-start: 5s}]                | upstreams[0].slow-start | has no effect
+        upstreams: [{name: a, endpoints: ["h:1"], balance: first, health: {outliers: {}}}]        | upstreams[0].balance | none to compare
+        upstreams: [{name: a, endpoints: ["h:1"], health: {outliers: {latency-factor: 1}}}]       | upstreams[0].health.outliers.latency-factor | half of the endpoints
+        upstreams: [{name: a, endpoints: ["h:1"], health: {outliers: {max-ejection: 5s}}}]        | upstreams[0].health.outliers.max-ejection | shorter than the first
         upstreams: [{name: a, endpoints: ["h:1"], balance: {hash: route}}]                        | upstreams[0].balance.hash  | "route"
         upstreams: [{name: a, endpoints: ["h:1"], health: {active: {interval: 1s}}}]              | upstreams[0].health.active | needs one of path, grpc and tcp
         upstreams: [{name: a, endpoints: ["h:1"], health: {active: {tcp: true, rise: 0}}}]        | upstreams[0].health.active.rise | "0"

@@ -1,6 +1,7 @@
 package io.weir.node.balancing;
 
 import io.weir.config.balance.BoundedHash;
+import io.weir.config.balance.PeakEwma;
 import io.weir.config.balance.WeightedRandom;
 import io.weir.config.model.Upstream.Balance;
 import io.weir.node.state.EndpointPlan;
@@ -92,8 +93,10 @@ public final class Shares {
                 reasons.add("failing: " + Math.round(100 * status.penalty().failureRate())
                         + "% of its last requests, so it counts as the slowest");
             }
+            // The estimate decays while the endpoint is avoided.
             if (median > 0
-                    && status.latency().nanos(now, status.inFlight() > 0) > SLOW_FACTOR * median + MIN_SLOW_NANOS) {
+                    && status.latency().nanos(now, true) > SLOW_FACTOR * median + MIN_SLOW_NANOS
+                    && status.latency().nanos(now, status.inFlight() > 0) > PeakEwma.TOLERANCE * median) {
                 reasons.add("slow: " + millis(status.latency().nanos(now, true)) + ", the median is " + millis(median));
             }
             if (balance.maxLoadPercent() > 0

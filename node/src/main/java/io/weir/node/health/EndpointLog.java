@@ -47,7 +47,9 @@ final class EndpointLog {
                 warn.accept(subject(key) + down(verdict));
             } else if (verdict.usable() && since != null) {
                 downSince.remove(key);
-                info.accept(subject(key) + " is up again after " + Math.max(1, (nowNanos - since) / SECOND) + " s");
+                if (!verdict.has(Reason.Kind.TRIAL)) {
+                    info.accept(subject(key) + " is up again after " + Math.max(1, (nowNanos - since) / SECOND) + " s");
+                }
             }
             if (verdict.has(Reason.Kind.TRIAL)) {
                 if (onTrial.add(key)) {

@@ -40,6 +40,28 @@ class ConfigReaderTest {
     }
 
     @Test
+    void readsBoundedLoadSlowStartAndOutliers() {
+        Upstream upstream =
+                read("""
+                weir: 1
+                upstreams:
+                  - name: u
+                    endpoints: [a:1]
+                    balance: { hash: address, max-load: 125% }
+                    slow-start: 30s
+                    health:
+                      outliers: { error-margin: 9%, latency-factor: 4, min-requests: 7, ejection: 1m, max-ejection: 1h, max-share: 20% }
+                """)
+                        .upstreams()
+                        .get(0);
+
+        assertThat(upstream.balance().maxLoadPercent()).isEqualTo(125);
+        assertThat(upstream.balance().slowStart()).hasSeconds(30);
+        assertThat(upstream.health().outliers())
+                .contains(new Upstream.Health.Outliers(9, 4, 7, Duration.ofMinutes(1), Duration.ofHours(1), 20));
+    }
+
+    @Test
     void theExampleDocumentIsValid() throws Exception {
         ParseResult result = ConfigReader.read(Files.readString(EXAMPLE), "weir.yaml");
 

@@ -232,7 +232,11 @@ final class BalancingPickerTest {
         assertThat(counts(upstream, PLAIN, 20)).containsOnlyKeys(TestUpstream.id(2));
         assertThat(Shares.reasons(upstream, now))
                 .containsExactly(Map.entry(TestUpstream.id(1), List.of("slow: 200 ms, the median is 10 ms")));
-        now += 30_000_000_000L;
+        now += 20_000_000_000L;
+        upstream.endpoints()[1].status().latency().add(10_000_000, now);
+        assertThat(counts(upstream, PLAIN, 20)).containsOnlyKeys(TestUpstream.id(2));
+        assertThat(Shares.reasons(upstream, now)).containsOnlyKeys(TestUpstream.id(1));
+        now += 10_000_000_000L;
         upstream.endpoints()[1].status().latency().add(10_000_000, now);
         assertThat(counts(upstream, PLAIN, 20)).hasSize(2);
         upstream.endpoints()[0].status().setRemoteInFlight(1);

@@ -11,6 +11,7 @@ import io.weir.node.testkit.TestBackend;
 import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.WireClient;
 import io.weir.node.testkit.WireMessage;
+import io.weir.policy.api.testkit.Await;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
@@ -22,6 +23,25 @@ import org.junit.jupiter.api.extension.ExtendWith;
 /** Which endpoint an exchange goes to. */
 @ExtendWith(NoLeaks.class)
 final class BalancingOnTheWireTest {
+    @Test
+    void explainsWhyAServerThatFailsAtOnceGetsLess() {
+        try (TestBackend good = TestBackend.saying("ok");
+                TestBackend bad = TestBackend.answering(request -> "HTTP/1.1 500 Oops\r\nContent-Length: 0\r\n\r\n");
+                TestGateway gateway = TestGateway.single(Documents.to(good, bad)
+                        .upstream("balance: least-request")
+                        .toString());
+                WireClient client = gateway.client()) {
+            Await.until(() -> "a reason", () -> {
+                for (int i = 0; i < 20; i++) {
+                    client.get("/");
+                }
+                return SecretHeadersTest.explain(gateway).avoided().stream()
+                        .anyMatch(one -> one.endpoint().equals(bad.address())
+                                && one.reasons().get(0).startsWith("failing: "));
+            });
+        }
+    }
+
     private static String cookie(WireMessage response) {
         String field = response.field("Set-Cookie").orElseThrow();
         return "Cookie: other=1; " + field.substring(0, field.indexOf(';')) + "\r\n";

@@ -60,7 +60,7 @@ final class SecretHeadersTest {
                 }));
     }
 
-    private static ExplainReport explain(TestGateway gateway) {
+    static ExplainReport explain(TestGateway gateway) {
         return gateway.plane()
                 .explainer(
                         unused(LimitQuery.class),

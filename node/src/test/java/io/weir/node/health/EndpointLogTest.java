@@ -39,6 +39,31 @@ class EndpointLogTest {
     }
 
     @Test
+    void followsAnOutlierThroughItsTrial() {
+        HealthStatus trial = new HealthStatus(true, DrainMode.NO, List.of(new Reason(Kind.TRIAL, "", "33% errors")));
+        for (HealthStatus status :
+                List.of(down(new Reason(Kind.OUTLIER, "", "33% errors")), trial, trial, HealthStatus.HEALTHY)) {
+            log.update(Map.of(KEY, status), 0);
+        }
+        assertThat(lines)
+                .containsExactly(
+                        "WARN upstream web: 127.0.0.1:9201 is an outlier: 33% errors",
+                        "INFO upstream web: 127.0.0.1:9201 is on trial: a tenth of its weight, after 33% errors",
+                        "INFO upstream web: 127.0.0.1:9201 is no longer on trial");
+    }
+
+    @Test
+    void logsLessTrafficOnceAMinute() {
+        for (int second = 0; second < 70; second++) {
+            log.reduced(KEY, List.of("slow: " + second + " ms"), second * SECOND);
+        }
+        assertThat(lines)
+                .containsExactly(
+                        "INFO upstream web: 127.0.0.1:9201 gets less traffic: slow: 0 ms",
+                        "INFO upstream web: 127.0.0.1:9201 gets less traffic: slow: 60 ms");
+    }
+
+    @Test
     void everyReasonNamesWhoObservedIt() {
         log.update(
                 Map.of(KEY, down(new Reason(Kind.DOWN, "1", "timeout"), new Reason(Kind.DOWN, "2", "status 500"))), 0);
