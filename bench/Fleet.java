@@ -1,3 +1,5 @@
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.ServerSocket;
@@ -140,6 +142,19 @@ final class Fleet implements AutoCloseable {
 
         boolean isReady() {
             return get("/health/ready", "").startsWith("200");
+        }
+
+        /** Whether this node has the other among its reachable members that are up. */
+        boolean seesUp(Node other) throws IOException {
+            for (JsonNode member : new ObjectMapper()
+                    .readTree(get("/v1/cluster", token()).lines().skip(1).collect(Collectors.joining()))
+                    .path("members")) {
+                if (member.path("name").asText().equals(other.name)) {
+                    return member.path("reachable").asBoolean()
+                            && member.path("status").asText().equals("up");
+                }
+            }
+            return false;
         }
 
         void signal(String signal) throws IOException, InterruptedException {

@@ -50,6 +50,7 @@ final class OpenLoad {
     private final List<Result> results = new ArrayList<>();
     private int inFlight;
     private boolean stopped;
+    private boolean repeats;
 
     OpenLoad(EventLoop loop) {
         this.loop = loop;
@@ -61,8 +62,24 @@ final class OpenLoad {
         return this;
     }
 
+    /** Starts clients that send a request whenever they have a response, to find a capacity. */
+    OpenLoad closedLoop(int clients, Request request) {
+        repeats = true;
+        for (int client = 0; client < clients; client++) {
+            once(0, request);
+        }
+        return this;
+    }
+
     void once(int afterMillis, Request request) {
-        loop.schedule(() -> send(request, System.nanoTime()), afterMillis, TimeUnit.MILLISECONDS);
+        loop.schedule(
+                () -> {
+                    if (!stopped) {
+                        send(request, System.nanoTime());
+                    }
+                },
+                afterMillis,
+                TimeUnit.MILLISECONDS);
     }
 
     /** Waits for the requests in flight. */
@@ -112,7 +129,7 @@ final class OpenLoad {
             dueNanos = due;
             timeout = loop.schedule(() -> channel.close(), TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
             HttpRequest head = new DefaultFullHttpRequest(HttpVersion.HTTP_1_1, HttpMethod.GET, next.path());
-            head.headers().set("Host", "bench");
+            head.headers().set("Host", "bench").set("Accept-Encoding", "gzip");
             if (cookies.containsKey(next.user())) {
                 head.headers().set("Cookie", cookies.get(next.user()));
             }
@@ -154,7 +171,7 @@ final class OpenLoad {
                         response.headers().get("X-Server", ""),
                         response.headers().contains("Retry-After"));
                 if (HttpUtil.isKeepAlive(response)) {
-                    pool.push(this);
+                    pool.addLast(this); // in turns, or all load would gather on the fastest event loop
                 } else {
                     context.close();
                 }
@@ -166,6 +183,9 @@ final class OpenLoad {
                 double millis = (System.nanoTime() - dueNanos) / 1e6;
                 results.add(new Result(request, (dueNanos - startNanos) / 1e9, millis, status, server, retryAfter));
                 timeout.cancel(false);
+                if (repeats && !stopped) {
+                    once(0, request);
+                }
                 request = null;
                 inFlight--;
             }

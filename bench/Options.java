@@ -40,6 +40,7 @@ record Options(
                 slow                     one server is 20 times slower
                 double, places           twice the capacity; a service that takes 12 requests at a time
                 one-user                 one user calls a path that fails
+                node                     one node gets three times its own capacity
               --dist DIR         measure this distribution, and build nothing""";
 
     /** The script that starts nodes. */

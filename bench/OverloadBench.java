@@ -9,14 +9,17 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Failing, slow and overloaded servers behind three nodes, three HAProxy and three nginx instances. The three products
  * run at the same time, each with servers of its own and the same arrivals. The situations are in {@link OverloadRow}.
  */
 final class OverloadBench {
-    static final List<String> ROWS = OverloadRow.ALL.stream().map(OverloadRow::name).toList();
+    static final List<String> ROWS =
+            Stream.concat(OverloadRow.ALL.stream().map(OverloadRow::name), Stream.of("node")).toList();
 
     private final Options options;
     private final Report report;
@@ -42,6 +45,9 @@ final class OverloadBench {
                     if (options.rows().isEmpty() || options.rows().contains(row.name())) {
                         measure(lab, fleet, row);
                     }
+                }
+                if (options.rows().isEmpty() || options.rows().contains("node")) {
+                    overloadNode(lab, fleet);
                 }
             }
             report.write("-overload");
@@ -112,10 +118,61 @@ final class OverloadBench {
         return outcomes;
     }
 
+    /**
+     * One node gets three times what it can serve. Compression keeps its capacity low enough for the clients to exceed it, and it is
+     * confined to one CPU, so that they do not take its time. That is not undone, so this comes last.
+     */
+    private void overloadNode(Lab lab, Fleet fleet) throws IOException, InterruptedException {
+        Fleet.Node node = fleet.nodes.get(0);
+        try (Servers servers = new Servers(serverLoop, List.of(Servers.Kind.taking(0)))) {
+            lab.word("SERVERS", servers.addresses().get(0));
+            node.apply(lab.conf("weir-overload-node.yaml"));
+            OpenLoad.Request usual = new OpenLoad.Request(node.port(), 0, "/text");
+            OpenLoad.Request critical = new OpenLoad.Request(node.port(), 0, "/text/critical");
+            throughput(usual, 8);
+            String status = Files.readString(Path.of("/proc/self/status"));
+            double first = Lab.number(status, "Cpus_allowed_list:\\s+(\\d+)");
+            double last = Lab.number(status, "Cpus_allowed_list:.*?(\\d+)\\n");
+            pin(ProcessHandle.current().pid(), last);
+            for (Fleet.Node one : fleet.nodes) {
+                pin(one.process.pid(), one.equals(node) ? first : last);
+            }
+            double capacity = throughput(usual, 6);
+
+            int seconds = options.quick() ? 20 : 35;
+            OpenLoad load = new OpenLoad(clientLoop)
+                    .arrivals(3 * capacity, random -> random.nextInt(20) == 0 ? critical : usual);
+            int unhealthy = 0;
+            for (long end = System.nanoTime() + seconds * 1_000_000_000L; System.nanoTime() - end < 0; ) {
+                Thread.sleep(1000);
+                unhealthy += node.isReady() && fleet.nodes.get(1).seesUp(node) ? 0 : 1;
+            }
+            OverloadRow.Outcome outcome = new OverloadRow.Outcome(load.stop(), servers.take(), seconds);
+            System.err.println("node: " + timeline(outcome.all()));
+            for (OverloadRow.Figure figure : OverloadRow.ofNode(capacity, unhealthy, critical)) {
+                print("node", figure, List.of("weir"), Map.of("weir", figure.value().applyAsDouble(outcome)));
+            }
+        }
+    }
+
+    private static void pin(long pid, double cpu) throws IOException, InterruptedException {
+        Lab.output("taskset", "-apc", Integer.toString((int) cpu), Long.toString(pid));
+    }
+
+    /** Responses a second for clients that wait for them, after the first second. */
+    private double throughput(OpenLoad.Request request, int seconds) throws InterruptedException {
+        OpenLoad load = new OpenLoad(clientLoop).closedLoop(16, request);
+        Thread.sleep(seconds * 1000L);
+        return load.stop().stream()
+                        .filter(result -> result.status() == 200 && result.second() >= 1 && result.second() < seconds)
+                        .count()
+                / (seconds - 1.0);
+    }
+
     /** Shows how quickly Weir reacts. */
     static String timeline(List<OpenLoad.Result> results) {
         return results.stream()
-                .collect(Collectors.groupingBy(result -> (int) result.second(), java.util.TreeMap::new, Collectors.toList()))
+                .collect(Collectors.groupingBy(result -> (int) result.second(), TreeMap::new, Collectors.toList()))
                 .values()
                 .stream()
                 .map(second -> {

@@ -126,6 +126,32 @@ record OverloadRow(
                     List.of(new Figure(
                             "one user gets 503 eight times: others affected, of 30", "", "<=", 0, OverloadRow::affected))));
 
+    /** @param unhealthy how often the overloaded node was not ready, or not up for another one */
+    static List<Figure> ofNode(double capacity, int unhealthy, OpenLoad.Request critical) {
+        return List.of(
+                new Figure("capacity of a node on one CPU, with gzip 9", "/s", "", 0, o -> capacity),
+                new Figure(
+                        "three times that: served, of the capacity",
+                        "%",
+                        ">=",
+                        90,
+                        o -> 100 * o.served().size() / (capacity * (o.seconds() - SETTLE_SECONDS))),
+                new Figure("p99 of those", "ms", "", 0, o -> millis(o.served(), 99)),
+                new Figure("of the others, 503 with Retry-After", "%", ">=", 99, o -> {
+                    List<OpenLoad.Result> others = failed(o);
+                    return 100.0 * others.stream().filter(one -> one.status() == 503 && one.retryAfter()).count() / others.size();
+                }),
+                new Figure("p99 of those", "ms", "", 0, o -> millis(failed(o), 99)),
+                new Figure("critical requests that fail", "", "<=", 0, o -> failed(o).stream()
+                        .filter(one -> one.request().equals(critical))
+                        .count()),
+                new Figure("checks in which it is not a healthy member", "", "<=", 0, o -> unhealthy));
+    }
+
+    private static List<OpenLoad.Result> failed(Outcome outcome) {
+        return outcome.settled().stream().filter(one -> one.status() != 200).toList();
+    }
+
     private static List<Servers.Kind> oneAmong(int count, Servers.Kind one, Servers.Kind others) {
         List<Servers.Kind> all = new ArrayList<>(Collections.nCopies(count, others));
         all.set(1, one);

@@ -1,4 +1,5 @@
 import io.netty.bootstrap.ServerBootstrap;
+import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -23,7 +24,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * The HTTP servers of one upstream, which count what they do. Like most servers, they finish a request whose client has
- * gone. {@code /broken} returns 503, and {@code X-Server} names the server. Confined to one event loop.
+ * gone. {@code /broken} returns 503, {@code /text} a body that is slow to compress, and {@code X-Server} names the server. Confined to one event loop.
  */
 final class Servers implements AutoCloseable {
     /**
@@ -38,6 +39,12 @@ final class Servers implements AutoCloseable {
 
     /** @param maxConcurrency over all servers, with their queues, since the start */
     record Counts(long requests, long errors, double meanConcurrency, int maxConcurrency) {}
+
+    private static final ByteBuf TEXT = Unpooled.unreleasableBuffer(Unpooled.directBuffer());
+
+    static {
+        new Random(1).ints(24_000, 'a', 'e').forEach(TEXT::writeByte);
+    }
 
     private final EventLoop loop;
     private final List<Channel> listeners = new ArrayList<>();
@@ -123,6 +130,7 @@ final class Servers implements AutoCloseable {
             switch (request.uri()) {
                 case "/health" -> respond(context.channel(), 200);
                 case "/broken" -> respond(context.channel(), 503);
+                case "/text", "/text/critical" -> respond(context.channel(), 200, TEXT.duplicate());
                 default -> {
                     add(1);
                     waiting.add(context.channel());
@@ -150,9 +158,16 @@ final class Servers implements AutoCloseable {
         }
 
         private void respond(Channel channel, int status) {
+            respond(channel, status, Unpooled.EMPTY_BUFFER);
+        }
+
+        private void respond(Channel channel, int status, ByteBuf body) {
             FullHttpResponse response = new DefaultFullHttpResponse(
-                    HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(status), Unpooled.EMPTY_BUFFER);
-            response.headers().setInt("Content-Length", 0).setInt("X-Server", index);
+                    HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(status), body);
+            response.headers()
+                    .setInt("Content-Length", body.readableBytes())
+                    .set("Content-Type", "text/plain")
+                    .setInt("X-Server", index);
             channel.writeAndFlush(response);
         }
 

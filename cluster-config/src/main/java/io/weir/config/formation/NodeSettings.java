@@ -25,6 +25,7 @@ import java.util.Set;
  * @param healthAddress a plaintext health endpoint in addition to the admin API; port 0 is ephemeral
  * @param shutdownDelay how long listeners keep accepting after SIGTERM while the node reports not ready
  * @param isolated the behaviour while no majority is reachable
+ * @param maxLag of an event loop, above which it sheds load; 0 for never
  */
 public record NodeSettings(
         Profile profile,
@@ -46,7 +47,8 @@ public record NodeSettings(
         OtlpSettings otlp,
         long usageMaxBytes,
         DocumentMode documentMode,
-        Role role) {
+        Role role,
+        Duration maxLag) {
 
     /** Without a separate health endpoint or shutdown delay. */
     public NodeSettings(
@@ -81,7 +83,8 @@ public record NodeSettings(
                 OtlpSettings.OFF,
                 1L << 30,
                 DocumentMode.START,
-                Role.CORE);
+                Role.CORE,
+                Duration.ZERO);
     }
 
     /** A copy for a standalone node, without peer discovery. */
@@ -114,7 +117,8 @@ public record NodeSettings(
                 otlp,
                 usageMaxBytes,
                 documentMode,
-                role);
+                role,
+                maxLag);
     }
 
     /**

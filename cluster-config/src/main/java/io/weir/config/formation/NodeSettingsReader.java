@@ -76,7 +76,11 @@ public final class NodeSettingsReader {
                         .read(name, accessLog.to() instanceof NodeSettings.Target.Otlp, warnings),
                 reader.bytes("weir.usage.max-disk"),
                 reader.constant("weir.node.document-mode", NodeSettings.DocumentMode.values()),
-                reader.constant("weir.node.role", NodeSettings.Role.values()));
+                reader.constant("weir.node.role", NodeSettings.Role.values()),
+                reader.duration("weir.node.max-lag"));
+        if (!settings.maxLag().isZero() && settings.maxLag().toMillis() < 200) {
+            problems.add("weir.node.max-lag: is too short (expected 0, or a duration from 200ms)");
+        }
         if (settings.role() == NodeSettings.Role.EDGE) {
             checkEdge(settings.cluster());
         }

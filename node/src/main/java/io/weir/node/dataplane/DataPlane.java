@@ -95,7 +95,7 @@ public final class DataPlane implements EndpointObservations, Probes {
                     pickers.forLoop(index),
                     recorders.forLoop(index),
                     endpoint -> ejectionListeners.forEach(listener -> listener.accept(endpoint)));
-            loop.start();
+            loop.start(settings.maxLag);
             traffic.add(new LoopExchanges(loop, gates, tls.certificates(), maxRequests / settings.loops));
         }
         traffic.forEach(one -> sockets.onScarcity(one.pools()::closeSomeIdle));
@@ -116,7 +116,12 @@ public final class DataPlane implements EndpointObservations, Probes {
      * @param portOffset added to each listener's port
      */
     public record Settings(
-            Transport transport, int loops, int portOffset, NetworkMemory memory, NodeCapacity capacity) {}
+            Transport transport,
+            int loops,
+            int portOffset,
+            NetworkMemory memory,
+            NodeCapacity capacity,
+            Duration maxLag) {}
 
     /** @throws IllegalStateException if the requested transport is unavailable */
     public static DataPlane start(
@@ -137,7 +142,18 @@ public final class DataPlane implements EndpointObservations, Probes {
     public NodeResources resources() {
         NetworkMemory memory = sockets.memory();
         int requests = traffic.stream().mapToInt(LoopExchanges::requests).sum();
-        return new NodeResources(memory.used(), memory.limit(), sockets.open(), sockets.limit(), requests, maxRequests);
+        return new NodeResources(
+                memory.used(),
+                memory.limit(),
+                sockets.open(),
+                sockets.limit(),
+                requests,
+                maxRequests,
+                traffic.stream().anyMatch(one -> one.loop().shedder().isShedding()));
+    }
+
+    LoopContext loop(int index) {
+        return traffic.get(index).loop();
     }
 
     /** The longest time for which one of the loops has not turned. Any thread. */

@@ -117,7 +117,7 @@ public interface TrafficRecorder {
         NEW_CONNECTIONS_PER_ADDRESS,
         /** A PROXY header was required, but the peer is untrusted or sent no valid one. */
         PROXY_PROTOCOL,
-        /** The node is low on sockets or memory. */
+        /** The node is low on sockets, memory or CPU. */
         OVERLOADED
     }
 

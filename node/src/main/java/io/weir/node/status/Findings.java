@@ -149,6 +149,9 @@ final class Findings {
                             has.maxRequests(),
                             "low on memory: %d of the %d requests that its heap holds are in progress")
                     .ifPresent(found::add);
+            if (has.shedding()) {
+                found.add(ofNode(CRITICAL, node, "low on CPU: it rejects the requests that it has no time for"));
+            }
             ofShare(node, has.sockets(), has.maxSockets(), "low on sockets: %d of %d are open")
                     .ifPresent(found::add);
         });

@@ -55,8 +55,8 @@ class StatusResourceTest {
         "300, 100000, ''"
     })
     void namesANodeWhoseDiskIsFull(long freeMib, long totalMib, String expected) {
-        NodeFigures figures =
-                new NodeFigures(new NodeResources(0, 1L << 30, 0, 100, 0, 100), "/data", freeMib << 20, totalMib << 20);
+        NodeFigures figures = new NodeFigures(
+                new NodeResources(0, 1L << 30, 0, 100, 0, 100, false), "/data", freeMib << 20, totalMib << 20);
         assertThat(Findings.ofResources(Map.of("a", figures)))
                 .map(finding -> finding.severity() + " " + finding.name() + ": " + finding.text())
                 .isEqualTo(expected.isEmpty() ? List.of() : List.of(expected));
@@ -66,9 +66,13 @@ class StatusResourceTest {
     void namesTheNodesThatAreLowOnMemoryOrSockets() {
         long mib = 1 << 20;
         Map<String, NodeFigures> nodes = new TreeMap<>(Map.of(
-                "calm", new NodeFigures(new NodeResources(96 * mib, 128 * mib, 10, 1000, 10, 1000), "/data", 0, 0),
-                "crowded", new NodeFigures(new NodeResources(0, 128 * mib, 800, 1000, 900, 1000), "/data", 0, 0),
-                "full", new NodeFigures(new NodeResources(120 * mib, 128 * mib, 10, 1000, 10, 1000), "/data", 0, 0)));
+                "calm",
+                        new NodeFigures(
+                                new NodeResources(96 * mib, 128 * mib, 10, 1000, 10, 1000, false), "/data", 0, 0),
+                "crowded", new NodeFigures(new NodeResources(0, 128 * mib, 800, 1000, 900, 1000, false), "/data", 0, 0),
+                "full",
+                        new NodeFigures(
+                                new NodeResources(120 * mib, 128 * mib, 10, 1000, 10, 1000, false), "/data", 0, 0)));
         assertThat(Findings.ofResources(nodes))
                 .map(finding -> finding.severity() + " " + finding.name() + ": " + finding.text())
                 .containsExactly(

@@ -100,6 +100,9 @@ public final class TestGateway implements AutoCloseable {
                 new Resources(new NetworkMemory(128 << 20, loops), NodeCapacity.ofProcess()));
     }
 
+    /** The tests share a busy machine, so only a lag that they feign starts load shedding. */
+    public static final Duration MAX_LAG = Duration.ofMinutes(1);
+
     private record Resources(NetworkMemory memory, NodeCapacity capacity) {}
 
     /** With one loop, and its own limits. */
@@ -138,7 +141,7 @@ public final class TestGateway implements AutoCloseable {
         compiler = new SnapshotCompiler(
                 change.apply(FakePorts.compiler(statuses, limiters, resolver, tls.certificates(), backendTls)));
         plane = DataPlane.start(
-                new DataPlane.Settings(transport, loops, 0, resources.memory(), resources.capacity()),
+                new DataPlane.Settings(transport, loops, 0, resources.memory(), resources.capacity(), MAX_LAG),
                 snapshots,
                 new EndpointPickers(FakePorts.PLAIN_COOKIES, "here"),
                 recorders == null ? loop -> new Recording() : recorders,

@@ -9,6 +9,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
+import io.netty.channel.ServerChannelRecvByteBufAllocator;
 import io.netty.channel.unix.UnixChannelOption;
 import io.netty.handler.ssl.SslContext;
 import io.weir.config.model.HostPort;
@@ -113,6 +114,11 @@ final class ListenerBinder {
                 .group(loop.events(), shares ? loop.events() : loop.events().parent())
                 .channel(loop.sockets().transport().server())
                 .option(ChannelOption.SO_BACKLOG, BACKLOG)
+                // Each turn empties the backlog. Clients that waited there could not be rejected, and would not show as
+                // lag.
+                .option(
+                        ChannelOption.RECVBUF_ALLOCATOR,
+                        new ServerChannelRecvByteBufAllocator().maxMessagesPerRead(BACKLOG))
                 .option(ChannelOption.SO_REUSEADDR, true)
                 .option(ChannelOption.AUTO_READ, false)
                 .childOption(ChannelOption.TCP_NODELAY, true)
@@ -153,6 +159,12 @@ final class ListenerBinder {
         }
 
         private void addHandlers(Channel channel, LoopExchanges one) {
+            if (gate.tls() != null && !one.loop().admitsHandshake()) {
+                one.loop().recorder().connectionRefused(gate.name(), ConnectionRefusal.OVERLOADED);
+                channel.config().setOption(ChannelOption.SO_LINGER, 0);
+                channel.close();
+                return;
+            }
             one.loop().sockets().prepare(channel);
             boolean proxied = gate.settings().proxied();
             if (proxied) {

@@ -20,6 +20,7 @@ import io.weir.node.state.CallContext;
 import io.weir.node.state.CoreContext;
 import io.weir.node.state.EndpointPlan;
 import io.weir.node.state.ExchangeRecord;
+import io.weir.node.state.NodeResources;
 import io.weir.node.state.PeerPlan;
 import io.weir.node.state.RequestTrace;
 import io.weir.node.state.RoutePlan;
@@ -140,6 +141,9 @@ public final class Exchange implements CoreContext, FilterContext.Background {
     private boolean expectsContinue;
     private boolean keepAlive;
     private boolean decided;
+    /** Whether the node itself had room for it. */
+    private boolean accepted;
+
     private boolean awaited;
     /** Whether the admission of the upstream has been run. */
     private boolean admitted;
@@ -179,6 +183,7 @@ public final class Exchange implements CoreContext, FilterContext.Background {
         expectsContinue = false;
         keepAlive = false;
         decided = false;
+        accepted = false;
         awaited = false;
         admitted = false;
         nextFilter = 0;
@@ -233,7 +238,7 @@ public final class Exchange implements CoreContext, FilterContext.Background {
             if (parser.limit() >= weight * HEAD_PART) {
                 setWeight(weight + 1);
                 if (!traffic.hasMemory()) {
-                    reject(lowMemory());
+                    reject(retryLater(DataPlaneProblems.LOW_MEMORY));
                     return;
                 }
             }
@@ -376,10 +381,13 @@ public final class Exchange implements CoreContext, FilterContext.Background {
         Problem handshake = fields.upgrade() < 0 ? null : RequestChecks.checkUpgrade(this, plan);
         if (handshake != null) {
             respondWithProblem(handshake);
-        } else if (traffic.hasMemory()) {
-            runFilters();
+        } else if (!traffic.hasMemory()) {
+            respondWithProblem(retryLater(DataPlaneProblems.LOW_MEMORY));
+        } else if (loop.shedder().isAlert() && !loop.admitsRequest(importance())) {
+            respondWithProblem(retryLater(NodeResources.LOW_CPU));
         } else {
-            respondWithProblem(lowMemory());
+            accepted = true;
+            runFilters();
         }
     }
 
@@ -710,6 +718,9 @@ public final class Exchange implements CoreContext, FilterContext.Background {
         if (background) {
             return;
         }
+        if (accepted && record.status != 0) {
+            loop.shedder().onServed();
+        }
         record.endNanos = System.nanoTime();
         record.head = decided ? request : null;
         record.bytesIn = decided ? body.data() : 0;
@@ -774,13 +785,13 @@ public final class Exchange implements CoreContext, FilterContext.Background {
     public void onNoMemory() {
         if (phase == Phase.AWAIT || phase == Phase.CONNECT || phase == Phase.FORWARD) {
             forwarding.abandon();
-            respondWithProblem(lowMemory());
+            respondWithProblem(retryLater(DataPlaneProblems.LOW_MEMORY));
         }
     }
 
-    private Problem lowMemory() {
+    private Problem retryLater(Problem problem) {
         response.addHeader("Retry-After", "1");
-        return DataPlaneProblems.LOW_MEMORY;
+        return problem;
     }
 
     /** Ends unbounded exchanges when the node drains. */

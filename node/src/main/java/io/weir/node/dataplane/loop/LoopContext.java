@@ -3,11 +3,14 @@ package io.weir.node.dataplane.loop;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.EventLoop;
+import io.weir.config.model.Importance;
 import io.weir.node.balancing.BalancingPicker;
+import io.weir.node.dataplane.decide.LoadShedder;
 import io.weir.node.state.EndpointPlan;
 import io.weir.node.state.EndpointStatus;
 import io.weir.node.state.Snapshots;
 import io.weir.node.state.TrafficRecorder;
+import io.weir.node.support.LogThrottle;
 import io.weir.node.support.PeriodicWork;
 import io.weir.protocol.http.value.HttpDate;
 import java.nio.charset.StandardCharsets;
@@ -16,6 +19,8 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** One event loop and its resources. All but {@link #events()} is confined to that loop. */
 public final class LoopContext {
@@ -25,6 +30,7 @@ public final class LoopContext {
     /** An idle loop still turns this often, so that {@link #stalledNanos} notices if it hangs. */
     private static final Duration MAX_SLEEP = Duration.ofSeconds(2);
 
+    private static final Logger LOG = LoggerFactory.getLogger(LoopContext.class);
     private static final PeriodicWork TICKS = PeriodicWork.of("event-loop-timeouts");
 
     private final int index;
@@ -38,7 +44,9 @@ public final class LoopContext {
     private final EndpointChannels channels = new EndpointChannels();
     private final HeadBuffer headBytes = new HeadBuffer();
     private final DateLine dateLine = new DateLine();
+    private LoadShedder shedder = new LoadShedder(0, System.nanoTime());
 
+    private final LogThrottle overloadWarnings = new LogThrottle();
     private long random;
     private volatile long dueAt = System.nanoTime();
     private final Runnable tick = this::tick;
@@ -65,8 +73,13 @@ public final class LoopContext {
         this.random = new java.security.SecureRandom().nextLong() | 1;
     }
 
-    /** Starts the timer. Call once, from any thread. */
-    public void start() {
+    /**
+     * Starts the timer. Call once, from any thread, before the loop is used.
+     *
+     * @param maxLag see {@link LoadShedder}
+     */
+    public void start(Duration maxLag) {
+        shedder = new LoadShedder(maxLag.toNanos(), System.nanoTime());
         PeriodicWork.register("event-loop-timeouts", MAX_SLEEP);
         events.execute(tick);
     }
@@ -76,6 +89,12 @@ public final class LoopContext {
         sleep = null;
         long now = System.nanoTime();
         timer.postpone(Math.max(0, now - dueAt - LATE_NANOS));
+
+        shedder.onTick(now, Math.max(0, now - dueAt));
+        if (shedder.isShedding() && overloadWarnings.tryAcquire()) {
+            LOG.warn(
+                    "the node is overloaded: it rejects the requests that an event loop has no time for with 503. Add nodes or CPUs");
+        }
         timer.advance(now);
         schedule(now, timer.nextAdvance(MAX_SLEEP.toNanos()));
     }
@@ -97,6 +116,22 @@ public final class LoopContext {
     /** The time for which the loop's timers are overdue. Any thread. */
     public long stalledNanos() {
         return Math.max(0, System.nanoTime() - dueAt);
+    }
+
+    public LoadShedder shedder() {
+        return shedder;
+    }
+
+    /** Whether the loop has time for another request. Call only while the shedder is alert. */
+    public boolean admitsRequest(Importance importance) {
+        long now = System.nanoTime();
+        return shedder.admitsRequest(now, now - dueAt, importance);
+    }
+
+    /** Whether the loop has time for another TLS handshake. */
+    public boolean admitsHandshake() {
+        long now = System.nanoTime();
+        return !shedder.isAlert() || shedder.admitsHandshake(now, now - dueAt);
     }
 
     public int index() {

@@ -1,0 +1,168 @@
+package io.weir.node.dataplane.decide;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.weir.config.model.Importance;
+import java.util.Comparator;
+import java.util.PriorityQueue;
+import java.util.Queue;
+import java.util.SplittableRandom;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** A simulated event loop that can serve 500 requests a second. Each turn handles all that was ready at its start. */
+@SuppressWarnings("EnumOrdinal") // counts by importance
+class LoadShedderTest {
+    private static final long MILLI = 1_000_000;
+    private static final long SECOND = 1000 * MILLI;
+    private static final long COST = 2 * MILLI;
+    private static final long REJECTION_COST = COST / 50;
+    private static final long TICK = 17 * MILLI;
+    private static final int CAPACITY = 500;
+
+    private record Response(long readyAt, long sentAt, Importance importance) {}
+
+    private static final class Loop {
+        final LoadShedder shedder;
+        final SplittableRandom random = new SplittableRandom(1);
+        final Queue<Response> responses = new PriorityQueue<>(Comparator.comparingLong(Response::readyAt));
+        /** Within 2 s, by importance. */
+        int[] served = new int[3];
+
+        int rejected;
+        long now = -5 * SECOND;
+        long arrival = now;
+        long due = now;
+        /** The part of the cost that comes before the backend is called. */
+        long earlyCost = COST;
+
+        long backend = 10 * MILLI;
+        boolean handshakes;
+        double criticalShare;
+        double lowShare;
+
+        Loop(long maxLag) {
+            shedder = new LoadShedder(maxLag, now);
+        }
+
+        Loop() {
+            this(500 * MILLI);
+        }
+
+        /** The share of the capacity that was served. */
+        double run(double load, int seconds) {
+            served = new int[3];
+            rejected = 0;
+            long start = now;
+            while (now < start + seconds * SECOND) {
+                long turn = now;
+                boolean requestsFirst = random.nextBoolean();
+                if (!requestsFirst) {
+                    respond(turn);
+                }
+                for (; arrival <= turn; arrival += (long) (random.nextExponential() * SECOND / load / CAPACITY)) {
+                    read();
+                }
+                respond(turn);
+                if (now >= due) {
+                    shedder.onTick(now, now - due);
+                    due = now + TICK;
+                }
+                now = Math.max(now, turn + MILLI / 10);
+            }
+            return (served[0] + served[1] + served[2]) * (double) COST / (now - start);
+        }
+
+        private void read() {
+            double draw = random.nextDouble();
+            Importance importance = draw < criticalShare
+                    ? Importance.CRITICAL
+                    : draw < criticalShare + lowShare ? Importance.LOW : Importance.NORMAL;
+            if (handshakes && shedder.isAlert() && !shedder.admitsHandshake(now, now - due)) {
+                reject();
+                return;
+            }
+            now += handshakes ? earlyCost : 0;
+            if (shedder.isAlert() && !shedder.admitsRequest(now, now - due, importance)) {
+                reject();
+                return;
+            }
+            now += handshakes ? 0 : earlyCost;
+            responses.add(new Response(now + random.nextLong(backend / 2, backend * 3 / 2), arrival, importance));
+        }
+
+        private void reject() {
+            now += REJECTION_COST;
+            rejected++;
+        }
+
+        private void respond(long turn) {
+            while (!responses.isEmpty() && responses.peek().readyAt <= turn) {
+                Response response = responses.remove();
+                now += COST - earlyCost;
+                shedder.onServed();
+                served[response.importance.ordinal()] += now - response.sentAt < 2 * SECOND ? 1 : 0;
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "3, 100, 10, false",
+        "3, 5, 10, false",
+        "3, 5, 300, false",
+        "3, 50, 1000, false",
+        "3, 5, 1000, false",
+        "1.3, 50, 10, false",
+        "3, 90, 10, true"
+    })
+    void servesItsCapacityUnderOverloadAndEverythingAfterwards(
+            double load, int earlyPercent, int backendMillis, boolean handshakes) {
+        Loop loop = new Loop();
+        loop.earlyCost = COST * earlyPercent / 100;
+        loop.backend = backendMillis * MILLI;
+        loop.handshakes = handshakes;
+        loop.run(load, 15);
+        assertThat(loop.run(load, 30)).isGreaterThan(0.9);
+        loop.run(0.7, 2);
+        loop.run(0.7, 15);
+        assertThat(loop.rejected).isZero();
+        assertThat(loop.shedder.isAlert()).isFalse();
+    }
+
+    @Test
+    void withoutSheddingOverloadServesNobody() {
+        Loop loop = new Loop(0);
+        loop.run(3, 10);
+        assertThat(loop.run(3, 10)).isZero();
+        assertThat(loop.rejected).isZero();
+    }
+
+    @Test
+    void lessImportantRequestsAreRejectedFirst() {
+        Loop loop = new Loop();
+        loop.criticalShare = 0.1;
+        loop.lowShare = 0.5;
+        loop.run(3, 15);
+        loop.run(3, 20);
+        assertThat(loop.served[Importance.CRITICAL.ordinal()]).isGreaterThan(95 * 3 * CAPACITY * 20 / 1000);
+        assertThat(loop.served[Importance.NORMAL.ordinal()]).isGreaterThan(CAPACITY * 20 / 2);
+        assertThat(loop.served[Importance.LOW.ordinal()]).isZero();
+    }
+
+    @Test
+    void aPauseABurstAndAFullLoadCauseNoRejections() {
+        Loop loop = new Loop();
+        loop.run(0.05, 5);
+        loop.now += 8 * SECOND;
+        loop.run(0.05, 15);
+        assertThat(loop.rejected).isZero();
+        loop.run(2, 1);
+        assertThat(loop.rejected).isZero();
+        loop.run(0.2, 5);
+        assertThat(loop.rejected).isZero();
+        loop.run(0.95, 60);
+        assertThat(loop.rejected).isZero();
+    }
+}
