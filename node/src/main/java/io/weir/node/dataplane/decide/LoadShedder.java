@@ -24,7 +24,7 @@ public final class LoadShedder {
     private static final int MIN_ARRIVALS_IN_TURN = 64;
     private static final double MIN_RATE = 10;
     /** For each second in which the loop rejects requests although it has time to spare. */
-    private static final double GROWTH = 1.1;
+    private static final double GROWTH = 1.2;
     /** Shedding ends after this time without a rejection. */
     private static final long CALM = 10 * SECOND;
 
@@ -100,7 +100,7 @@ public final class LoadShedder {
         } else if (maxLagInWindow > 5 * TARGET_LAG) {
             capacity = (2 * capacity + throughput) / 3;
         }
-        if (shedding && maxLagInWindow < TARGET_LAG / 2 && lastRejection - windowStart > 0) {
+        if (shedding && maxLagInWindow < TARGET_LAG && lastRejection - windowStart > 0) {
             capacity = Math.max(MIN_RATE, capacity) * GROWTH;
         }
         windowStart = now;
