@@ -24,6 +24,7 @@ public sealed interface SlotMessage extends ClusterMessage {
     /**
      * @param max the limit; if it is adaptive, the last one that the node knows
      * @param allowed the slots that the node may use
+     * @param waiting the number of requests for each importance, the most important first
      * @param waitedNanos of the oldest waiting request
      * @param latencies null unless the limit is adaptive
      */
@@ -32,9 +33,13 @@ public sealed interface SlotMessage extends ClusterMessage {
             int max,
             int allowed,
             int used,
-            int waiting,
+            List<Integer> waiting,
             long waitedNanos,
-            @Nullable Latencies latencies) {}
+            @Nullable Latencies latencies) {
+        public int allWaiting() {
+            return waiting.stream().mapToInt(Integer::intValue).sum();
+        }
+    }
 
     /**
      * The responses since the last claim.
@@ -53,7 +58,7 @@ public sealed interface SlotMessage extends ClusterMessage {
      * @param share its part of a limit that is used up, including unused slots that others have yet to give up; -1 if slots are left
      * @param watch the node reports each change of its demand for a while
      * @param report the node reports its demand now
-     * @param othersWaiting the requests in the queues of the other nodes
+     * @param othersWaiting the requests in the queues of the other nodes, as in {@link Claim}
      * @param nodes the nodes that use the key
      * @param overloaded whether an adaptive limit was lowered lately
      */
@@ -64,7 +69,7 @@ public sealed interface SlotMessage extends ClusterMessage {
             int share,
             boolean watch,
             boolean report,
-            int othersWaiting,
+            List<Integer> othersWaiting,
             int nodes,
             boolean overloaded,
             double baselineMicros) {}

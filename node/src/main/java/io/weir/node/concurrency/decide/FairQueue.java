@@ -2,6 +2,7 @@ package io.weir.node.concurrency.decide;
 
 import io.weir.config.model.Importance;
 import java.util.ArrayDeque;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
@@ -9,6 +10,7 @@ import java.util.Deque;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
@@ -18,6 +20,36 @@ final class FairQueue {
     private final Map<Importance, Map<Long, Deque<SlotRequest>>> classes = new EnumMap<>(Importance.class);
 
     private final Set<SlotRequest> byArrival = new LinkedHashSet<>();
+
+    private final int[] counts = new int[Importance.values().length];
+
+    /** The number of requests for each importance. */
+    List<Integer> counts() {
+        return Arrays.stream(counts).boxed().toList();
+    }
+
+    /** The index in {@link #counts} of the most important requests; the queue must not be empty. */
+    int firstRank() {
+        int rank = 0;
+        while (counts[rank] == 0) {
+            rank++;
+        }
+        return rank;
+    }
+
+    /** Likewise, of the least important ones; that of the last importance if the queue is empty. */
+    int lastRank() {
+        int rank = counts.length - 1;
+        while (counts[rank] == 0 && !isEmpty()) {
+            rank--;
+        }
+        return rank;
+    }
+
+    @SuppressWarnings("EnumOrdinal") // they are declared in this order
+    private static int rank(SlotRequest request) {
+        return request.importance.ordinal();
+    }
 
     int size() {
         return byArrival.size();
@@ -29,6 +61,7 @@ final class FairQueue {
 
     void add(SlotRequest request) {
         byArrival.add(request);
+        counts[rank(request)]++;
         classes.computeIfAbsent(request.importance, any -> new LinkedHashMap<>())
                 .computeIfAbsent(request.client, any -> new ArrayDeque<>(2))
                 .add(request);
@@ -69,6 +102,7 @@ final class FairQueue {
         if (!byArrival.remove(request)) {
             return;
         }
+        counts[rank(request)]--;
         classes.computeIfPresent(request.importance, (importance, clients) -> {
             clients.computeIfPresent(request.client, (client, requests) -> {
                 if (requests.getLast().equals(request)) {

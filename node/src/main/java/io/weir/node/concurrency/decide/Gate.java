@@ -151,12 +151,11 @@ final class Gate implements Slot {
             sweepsLeft = Math.max(sweepsLeft, 2);
             queue.removeNext().admit(this);
         }
-        int room = room();
-        if (queue.size() <= room) {
+        if (queue.size() <= room()) {
             withinQueueNanos = nowNanos;
         } else if (nowNanos - rejectUntilNanos < 0 || nowNanos - withinQueueNanos >= GRACE_NANOS) {
             rejectUntilNanos = nowNanos + REJECTING_NANOS;
-            while (queue.size() > room) {
+            while (queue.size() > room()) {
                 queue.removeLast().reject(Verdict.QUEUE_FULL);
             }
         }
@@ -175,7 +174,13 @@ final class Gate implements Slot {
         if (last == null || last.share() == NO_SHARE) {
             return length + Math.max(0, max() - used());
         }
-        return Math.max(length - last.othersWaiting(), length / last.nodes()) + Math.max(0, last.share() - used());
+        // More important requests on other nodes come first. Among equal ones, each node has at least its part.
+        int rank = queue.lastRank();
+        for (int before = 0; before < rank; before++) {
+            length = Math.max(0, length - last.othersWaiting().get(before));
+        }
+        return Math.max(length - last.othersWaiting().get(rank), length / last.nodes())
+                + Math.max(0, last.share() - used());
     }
 
     void onGrant(Grant received, long nowNanos) {
@@ -216,9 +221,9 @@ final class Gate implements Slot {
         if (queue.isEmpty()) {
             Grant granted = grant;
             boolean scarce = nowNanos - watchUntilNanos < 0 && granted != null && granted.share() != NO_SHARE;
-            return scarce && used() < allowed() && used() < last.used() + last.waiting();
+            return scarce && used() < allowed() && used() < last.used() + last.allWaiting();
         }
-        return last.waiting() == 0;
+        return last.waiting().get(queue.firstRank()) == 0;
     }
 
     /** Whether the coordinator should get a claim with the next message. */
@@ -226,7 +231,7 @@ final class Gate implements Slot {
         Claim last = claimed;
         return last == null
                 || !queue.isEmpty()
-                || last.waiting() > 0
+                || last.allWaiting() > 0
                 || nowNanos - watchUntilNanos < 0 && last.used() != used();
     }
 
@@ -244,7 +249,7 @@ final class Gate implements Slot {
                     (int) (sums >>> COUNT_SHIFT), logSum, squares.getAndSet(0) / LOG_SCALE, table.baselineMicros);
         }
         long waited = queue.isEmpty() ? 0 : nowNanos - queue.oldest().sinceNanos;
-        Claim next = new Claim(key, max(), (int) (current >>> 32), (int) current, queue.size(), waited, measured);
+        Claim next = new Claim(key, max(), (int) (current >>> 32), (int) current, queue.counts(), waited, measured);
         claimed = next;
         return next;
     }

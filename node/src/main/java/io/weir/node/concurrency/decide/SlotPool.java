@@ -1,18 +1,22 @@
 package io.weir.node.concurrency.decide;
 
+import io.weir.config.model.Importance;
 import io.weir.protocol.cluster.SlotMessage.Claim;
 import io.weir.protocol.cluster.SlotMessage.Grant;
 import io.weir.protocol.cluster.SlotMessage.Latencies;
 import io.weir.protocol.cluster.SlotMessage.SlotKey;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The slots of one key at the coordinator. While there are enough, a node that needs more gets half of the free ones, and no other
- * node is involved. When they are scarce, they are divided by demand. A slot is granted only after its last holder has reported
+ * node is involved. When they are scarce, they are divided by importance and demand. A slot is granted only after its last holder has reported
  * that it is free. Not thread-safe.
  */
 final class SlotPool {
@@ -36,7 +40,7 @@ final class SlotPool {
 
         private int used;
         private int demand;
-        private int waiting;
+        private List<Integer> waiting = List.of();
         private long oldestNanos;
         private int target;
         private int share = -1;
@@ -61,7 +65,7 @@ final class SlotPool {
             held = Math.max(allowed, claim.used());
             waiting = claim.waiting();
             used = claim.used();
-            demand = used + waiting;
+            demand = used + claim.allWaiting();
             oldestNanos = nowNanos - claim.waitedNanos();
             current = true;
             Latencies latencies = claim.latencies();
@@ -89,8 +93,9 @@ final class SlotPool {
             if (scarce) {
                 watchedNanos = nowNanos;
             }
-            int othersWaiting =
-                    holders.stream().mapToInt(holder -> holder.waiting).sum() - waiting;
+            List<Integer> othersWaiting = IntStream.range(0, waiting.size())
+                    .mapToObj(rank -> waiting(rank) - waiting.get(rank))
+                    .toList();
             AdaptiveLimit limit = adaptive;
             return new Grant(
                     key,
@@ -121,6 +126,10 @@ final class SlotPool {
     boolean remove(Holder holder) {
         holders.remove(holder);
         return holders.isEmpty();
+    }
+
+    private int waiting(int rank) {
+        return holders.stream().mapToInt(holder -> holder.waiting.get(rank)).sum();
     }
 
     private int used() {
@@ -178,22 +187,57 @@ final class SlotPool {
         }
     }
 
-    /** In proportion to demand. What rounding leaves goes to the requests that have waited longest. */
     private void divide(long nowNanos) {
         long demand = demand();
-        int left = max;
-        for (Holder holder : holders) {
-            holder.target = (int)
-                    (demand > max
-                            ? (long) max * holder.demand / demand
-                            : holder.demand + (max - demand) * (holder.demand + 1) / (demand + holders.size()));
-            left -= holder.target;
+        if (demand <= max) {
+            holders.forEach(holder -> holder.target =
+                    (int) (holder.demand + (max - demand) * (holder.demand + 1) / (demand + holders.size())));
+            return;
         }
-        List<Holder> byWait = holders.stream()
+        holders.forEach(holder -> holder.target = 0);
+        int ranks = Importance.values().length;
+        int last = IntStream.range(0, ranks)
+                .filter(rank -> waiting(rank) > 0)
+                .max()
+                .orElse(0);
+        int left = max;
+        for (int rank = 0; rank <= last && left > 0; rank++) {
+            left -= divide(left, rank, rank == last, nowNanos);
+        }
+    }
+
+    /**
+     * Divides slots among the nodes with waiting requests of one importance, in proportion to demand. What rounding leaves goes to the
+     * requests that have waited longest. Returns how many are taken.
+     *
+     * @param isLast nodes without waiting requests take part
+     */
+    private int divide(int slots, int rank, boolean isLast, long nowNanos) {
+        Map<Holder, Integer> wanted = new LinkedHashMap<>();
+        for (Holder holder : holders) {
+            int waiting = holder.waiting.get(rank);
+            if (waiting > 0 || isLast) {
+                wanted.put(holder, waiting + Math.max(0, holder.used - holder.target));
+            }
+        }
+        long sum = wanted.values().stream().mapToLong(Integer::longValue).sum();
+        if (sum <= slots) {
+            wanted.forEach((holder, count) -> holder.target += count);
+            return (int) sum;
+        }
+        int left = slots;
+        for (Map.Entry<Holder, Integer> entry : wanted.entrySet()) {
+            int part = (int) ((long) slots * entry.getValue() / sum);
+            entry.getKey().target += part;
+            left -= part;
+        }
+        wanted.keySet().stream()
                 .filter(holder -> holder.target < holder.demand)
-                .sorted(Comparator.comparingLong(holder -> holder.waiting == 0 ? 0 : holder.oldestNanos - nowNanos - 1))
+                .sorted(Comparator.comparingLong(
+                        holder -> holder.demand == holder.used ? 0 : holder.oldestNanos - nowNanos - 1))
                 .limit(left)
-                .toList();
-        byWait.forEach(holder -> holder.target++);
+                .toList()
+                .forEach(holder -> holder.target++);
+        return slots;
     }
 }

@@ -197,6 +197,21 @@ class SlotSimulationTest {
     }
 
     @Test
+    void importanceCountsAcrossNodes() {
+        SlotWorld world = new SlotWorld(9, 3, 0, limit(6, 30));
+        world.load(0, 10_000, 150, () -> world.random.nextInt(2), () -> 0);
+        for (int at = 0; at < 10_000; at += 22) {
+            world.after(at, () -> world.send(2, 0, CRITICAL, 0));
+        }
+        world.runUntil(16_000);
+
+        assertThat(world.arrived(500, 10_000))
+                .filteredOn(one -> one.importance == CRITICAL)
+                .allMatch(one -> !one.isRejected() && one.started - one.arrived < 200);
+        assertThat(world.inUse(500, 10_000)).isGreaterThan(0.9 * 6);
+    }
+
+    @Test
     void aRequestWaitsNoLongerThanConfigured() {
         SlotWorld world = new SlotWorld(7, 3, 0, limit(1, 5));
         world.serviceMillis = () -> 9000;
