@@ -116,10 +116,17 @@ public final class ClusterConcurrency implements HoldService {
         Members members = Members.of(system);
         List<Member> cores = members.joined().stream().filter(Members::isCore).toList();
         peers.keySet().retainAll(Members.ids(members.all()));
+        List<String> candidates = members.up().stream()
+                .filter(member -> Members.isCore(member) && members.isReachable(member))
+                .map(Members::id)
+                .toList();
+        List<String> all = cores.stream().map(Members::id).toList();
         node.members(
-                cores.stream().map(Members::id).toList(),
-                cores.stream().filter(members::isReachable).map(Members::id).toList(),
-                members.serving().size());
+                all, candidates.isEmpty() ? all : candidates, members.serving().size());
+        if (members.isDeparting() && !candidates.isEmpty()) {
+            node.leave(candidates.get(0), System.nanoTime());
+            step();
+        }
     }
 
     private void onHold(String upstream, String text) {

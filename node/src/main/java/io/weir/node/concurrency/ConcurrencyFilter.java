@@ -99,9 +99,14 @@ public final class ConcurrencyFilter implements UpstreamAdmission {
     }
 
     @Override
+    public boolean isOnHold() {
+        return usual.table().isOnHold();
+    }
+
+    @Override
     public @Nullable Slot tryAcquire() {
         Concurrency terms = usual.terms();
-        if (usual.table().isOnHold()) {
+        if (isOnHold()) {
             return null;
         }
         Slot slot = terms == null ? Slot.NONE : usual.table().tryAcquire(0, terms, System.nanoTime());

@@ -49,7 +49,7 @@ public final class RolloutCounters implements Consumer<ExchangeRecord> {
         Map<String, Step> steps = byRoute;
         RoutePlan route = exchange.route;
         Step step = steps.isEmpty() || route == null ? null : steps.get(route.name());
-        if (step == null) {
+        if (step == null || exchange.onHold) {
             return;
         }
         if (step.rollout.to().equals(exchange.upstream)) {

@@ -75,6 +75,8 @@ public class ExchangeRecord implements FilterContext.Log {
     public long upstreamStartNanos;
     /** The response head arrived from the endpoint. */
     public long upstreamHeadNanos;
+    /** Whether it arrived while its upstream was on hold. */
+    public boolean onHold;
 
     /** Whether the backend's response is a stream: an event stream, or a body of unknown length that has not ended with its head. */
     public boolean streamed;
@@ -169,6 +171,7 @@ public class ExchangeRecord implements FilterContext.Log {
         startNanos = 0;
         upstreamStartNanos = 0;
         upstreamHeadNanos = 0;
+        onHold = false;
         streamed = false;
         bytesOut = 0;
         problem = null;

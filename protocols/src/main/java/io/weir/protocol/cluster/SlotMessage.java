@@ -83,9 +83,16 @@ public sealed interface SlotMessage extends ClusterMessage {
     /** The reply to {@link Find}, and to claims that have reached another core node. */
     record Coordinator(String from, long sequence, String id) implements SlotMessage {}
 
-    /** Requests the promise to elect no other coordinator for a while. */
-    record Candidacy(String from, long sentNanos, boolean elected) implements SlotMessage {}
+    /** From a coordinator that stops for good, to its successor. Only {@code holders} have slots. */
+    record Handover(String from, List<String> holders) implements SlotMessage {}
 
-    /** @param otherAgeNanos how long ago the voter's last promise to another node ended */
-    record Promise(String from, long sentNanos, long otherAgeNanos) implements SlotMessage {}
+    /**
+     * Requests the promise to elect no other coordinator for a while.
+     *
+     * @param succeeds the node that has sent it a {@link Handover}, so that promises to that node have ended; or empty
+     */
+    record Candidacy(String from, long sentNanos, boolean elected, String succeeds) implements SlotMessage {}
+
+    /** @param otherAgeNanos how long ago the voter's last promise to another node, {@code other}, ended */
+    record Promise(String from, long sentNanos, String other, long otherAgeNanos) implements SlotMessage {}
 }

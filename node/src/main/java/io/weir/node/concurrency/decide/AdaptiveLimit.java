@@ -22,7 +22,7 @@ final class AdaptiveLimit {
     /** A probe aims at this part of the capacity. */
     private static final double PROBE = 0.75;
 
-    private static final int MIN_COUNT = 12;
+    private static final int MIN_COUNT = 8;
     private static final double MAX_ERROR = 0.12;
     private static final long MIN_WINDOW_NANOS = 60 * SlotTimes.MILLISECOND;
     private static final long MAX_WINDOW_NANOS = 2000 * SlotTimes.MILLISECOND;
@@ -118,6 +118,8 @@ final class AdaptiveLimit {
                                     * Math.min(1.6, (double) window.concurrency() / previous.concurrency())) {
                 overloaded = window;
                 lower(window);
+                // Few slots give few responses, so the probe would take long.
+                max = Math.max(max, Math.min(FIRST, window.concurrency() / 2));
             }
         } else {
             boolean unloaded = window.micros() / Math.exp(window.error()) < 1.1 * baselineMicros + SLACK_MICROS / 2;

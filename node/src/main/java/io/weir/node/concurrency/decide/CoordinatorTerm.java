@@ -2,12 +2,15 @@ package io.weir.node.concurrency.decide;
 
 import io.weir.protocol.cluster.SlotMessage;
 import io.weir.protocol.cluster.SlotMessage.Candidacy;
+import io.weir.protocol.cluster.SlotMessage.Handover;
 import io.weir.protocol.cluster.SlotMessage.Promise;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Elects one core node as the coordinator, for as long as it gets claims. It has the promises of a majority, so no two terms
@@ -30,6 +33,7 @@ final class CoordinatorTerm {
 
     private String promisedTo = "";
     private long promisedUntilNanos;
+    private String other = "";
     private long otherUntilNanos;
 
     private long neededUntilNanos;
@@ -40,7 +44,14 @@ final class CoordinatorTerm {
     private long endNanos;
     private long otherLeasesEndNanos;
 
-    private record Vote(long sentNanos, long otherUntilNanos) {}
+    /** The last one received, and the one with which this term has begun. */
+    private Handover handover = new Handover("", List.of());
+
+    private @Nullable Handover inherited;
+    /** Not empty once this node has resigned. */
+    private String successor = "";
+
+    private record Vote(long sentNanos, String other, long otherUntilNanos) {}
 
     /** @param onOtherTerm runs when a term begins, if another node may have been the coordinator since the last one */
     CoordinatorTerm(String self, BiConsumer<String, SlotMessage> network, Runnable onOtherTerm, long nowNanos) {
@@ -65,14 +76,43 @@ final class CoordinatorTerm {
         return nowNanos - endNanos < 0;
     }
 
-    /** Whether it may also hand out slots that no node has: all leases of other coordinators have ended. */
-    boolean mayGrant(long nowNanos) {
+    /**
+     * Whether it may also hand out slots that no node has: all leases of other coordinators have ended, or are known.
+     *
+     * @param hasClaimed whether a node has sent all its keys
+     */
+    boolean mayGrant(Predicate<String> hasClaimed, long nowNanos) {
+        if (inherited != null && inherited.holders().stream().allMatch(hasClaimed)) {
+            inherited = null;
+            otherLeasesEndNanos = nowNanos;
+        }
         return isElected(nowNanos) && nowNanos - otherLeasesEndNanos >= 0;
     }
 
-    /** The other node that has this one's promise; empty if there is none. */
+    /** The other node that has this one's promise, or else its successor; empty if there is none. */
     String rival(long nowNanos) {
-        return nowNanos - promisedUntilNanos < 0 && !promisedTo.equals(self) ? promisedTo : "";
+        return nowNanos - promisedUntilNanos < 0 && !promisedTo.equals(self) ? promisedTo : successor;
+    }
+
+    /** Ends this node's term, and it is never a candidate again. */
+    void resign(String next, long nowNanos) {
+        successor = next;
+        if (isElected(nowNanos)) {
+            endNanos = nowNanos;
+        }
+        withdrawnNanos = nowNanos;
+    }
+
+    void onHandover(Handover received, long nowNanos) {
+        handover = received;
+        release(received.from(), nowNanos);
+        needed(nowNanos);
+    }
+
+    private void release(String resigned, long nowNanos) {
+        if (promisedTo.equals(resigned) && nowNanos - promisedUntilNanos < 0) {
+            promisedUntilNanos = nowNanos;
+        }
     }
 
     void needed(long nowNanos) {
@@ -84,7 +124,7 @@ final class CoordinatorTerm {
             return;
         }
         sentNanos = nowNanos;
-        Candidacy candidacy = new Candidacy(self, nowNanos, isElected(nowNanos));
+        Candidacy candidacy = new Candidacy(self, nowNanos, isElected(nowNanos), handover.from());
         cores.forEach(core -> network.accept(core, candidacy));
     }
 
@@ -99,6 +139,7 @@ final class CoordinatorTerm {
 
     void onCandidacy(Candidacy candidacy, long nowNanos) {
         String candidate = candidacy.from();
+        release(candidacy.succeeds(), nowNanos);
         boolean outranks = candidacy.elected() || cores.indexOf(candidate) < cores.indexOf(self);
         if (promisedTo.equals(self) && !candidate.equals(self) && !isElected(nowNanos) && outranks) {
             // Of two candidates one must give way. Its promise to itself has counted until the end of its last term.
@@ -110,11 +151,12 @@ final class CoordinatorTerm {
             if (nowNanos - promisedUntilNanos < 0) {
                 return;
             }
+            other = promisedTo;
             otherUntilNanos = promisedUntilNanos;
             promisedTo = candidate;
         }
         promisedUntilNanos = nowNanos + SlotTimes.longer(SlotTimes.PROMISE);
-        network.accept(candidate, new Promise(self, candidacy.sentNanos(), nowNanos - otherUntilNanos));
+        network.accept(candidate, new Promise(self, candidacy.sentNanos(), other, nowNanos - otherUntilNanos));
     }
 
     void onPromise(Promise promise, long nowNanos) {
@@ -124,7 +166,7 @@ final class CoordinatorTerm {
         long age = promise.otherAgeNanos();
         votes.merge(
                 promise.from(),
-                new Vote(promise.sentNanos(), nowNanos - (age - age / 40)),
+                new Vote(promise.sentNanos(), promise.other(), nowNanos - (age - age / 40)),
                 (old, next) -> next.sentNanos() - old.sentNanos() > 0 ? next : old);
         List<Vote> majority = votes.values().stream()
                 .filter(vote -> nowNanos - vote.sentNanos() < SlotTimes.PROMISE)
@@ -135,18 +177,24 @@ final class CoordinatorTerm {
             return;
         }
         if (!isElected(nowNanos)) {
-            begin(majority.stream()
-                    .map(Vote::otherUntilNanos)
-                    .reduce(SlotTimes::later)
-                    .orElseThrow());
+            begin(majority);
         }
         endNanos = SlotTimes.later(endNanos, majority.get(majority.size() - 1).sentNanos() + SlotTimes.PROMISE);
     }
 
-    private void begin(long otherTermEndNanos) {
+    private void begin(List<Vote> majority) {
+        long otherTermEndNanos = majority.stream()
+                .map(Vote::otherUntilNanos)
+                .reduce(SlotTimes::later)
+                .orElseThrow();
         if (otherTermEndNanos - endNanos > 0) {
-            otherLeasesEndNanos = otherTermEndNanos + SlotTimes.longer(SlotTimes.LEASE);
+            otherLeasesEndNanos = otherTermEndNanos + SlotTimes.RECLAIM;
+            // A term in between would have had the promise of one of these voters.
+            boolean follows = !handover.from().isEmpty()
+                    && majority.stream().allMatch(vote -> vote.other().equals(handover.from()));
+            inherited = follows ? handover : null;
             onOtherTerm.run();
         }
+        handover = new Handover("", List.of());
     }
 }

@@ -255,12 +255,12 @@ final class Gate implements Slot {
     }
 
     /** Call once a second. Gives up the slots of a key that is not in use, and then returns true. */
-    boolean sweep() {
+    boolean sweep(boolean atOnce) {
         if (touched) {
             touched = false;
             sweepsLeft = 5;
         }
-        sweepsLeft = Math.max(0, sweepsLeft - 1);
+        sweepsLeft = atOnce ? 0 : Math.max(0, sweepsLeft - 1);
         return sweepsLeft == 0 && queue.isEmpty() && slots.compareAndSet((long) allowed() << 32, 0);
     }
 

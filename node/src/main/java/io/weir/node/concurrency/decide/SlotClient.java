@@ -60,6 +60,7 @@ final class SlotClient {
     private boolean leased;
     private boolean urgent;
     private boolean isolated;
+    private boolean leaving;
     private long sentNanos;
     private long foundNanos;
     private long sweptNanos;
@@ -199,15 +200,20 @@ final class SlotClient {
         return true;
     }
 
+    void leave() {
+        leaving = true;
+        urgent = true;
+    }
+
     /** Lets time pass for the waiting requests and the unused keys. */
     void tick(long nowNanos) {
         List.copyOf(watched).forEach(gate -> serve(gate, nowNanos));
-        if (nowNanos - sweptNanos < SWEEP_INTERVAL) {
+        if (nowNanos - sweptNanos < SWEEP_INTERVAL && !leaving) {
             return;
         }
         sweptNanos = nowNanos;
         for (Gate gate : List.copyOf(gates.values())) {
-            if (gate.sweep()) {
+            if (gate.sweep(leaving)) {
                 changed.add(gate);
                 if (isolated) {
                     remove(gate);

@@ -43,6 +43,7 @@ final class SlotLedger {
         long number;
         long endNanos;
         boolean needsReply;
+        boolean complete;
 
         Lease(String node) {
             this.node = node;
@@ -63,6 +64,18 @@ final class SlotLedger {
 
     boolean isEmpty() {
         return leases.isEmpty();
+    }
+
+    boolean hasAllKeysOf(String node) {
+        Lease lease = leases.get(node);
+        return lease != null && lease.complete;
+    }
+
+    List<String> holders() {
+        return leases.values().stream()
+                .filter(lease -> !lease.holders.isEmpty() || !lease.complete)
+                .map(lease -> lease.node)
+                .toList();
     }
 
     /** Call before anything else at a new time. */
@@ -95,8 +108,9 @@ final class SlotLedger {
             return;
         }
         lease.sequence = claims.sequence();
-        lease.endNanos = nowNanos + SlotTimes.longer(SlotTimes.LEASE);
+        lease.endNanos = nowNanos + SlotTimes.RECLAIM;
         lease.needsReply = true;
+        lease.complete = claims.complete();
         due.add(lease);
         lease.unconfirmed.stream()
                 .filter(holder -> holder.sentNumber > claims.heard())

@@ -7,6 +7,7 @@ import io.weir.protocol.cluster.SlotMessage.Claims;
 import io.weir.protocol.cluster.SlotMessage.Coordinator;
 import io.weir.protocol.cluster.SlotMessage.Find;
 import io.weir.protocol.cluster.SlotMessage.Grants;
+import io.weir.protocol.cluster.SlotMessage.Handover;
 import io.weir.protocol.cluster.SlotMessage.Promise;
 import io.weir.protocol.cluster.SlotMessage.Unknown;
 import java.util.ArrayDeque;
@@ -80,6 +81,15 @@ public final class SlotNode {
         client.members(reachableCores, count);
     }
 
+    /** This node stops. It gives up its unused slots, and hands over if it is the coordinator. */
+    public void leave(String successor, long nowNanos) {
+        if (term.mayGrant(ledger::hasAllKeysOf, nowNanos)) {
+            send(successor, new Handover(self, ledger.holders()));
+        }
+        term.resign(successor, nowNanos);
+        client.leave();
+    }
+
     /** Begins, changes or ends the hold of an upstream. */
     public void hold(GateTable table, Hold hold, long nowNanos) {
         holds.computeIfAbsent(table, absent -> new HeldRequests(table, hold, nowNanos))
@@ -103,6 +113,8 @@ public final class SlotNode {
             }
         } else if (message instanceof Candidacy candidacy) {
             term.onCandidacy(candidacy, nowNanos);
+        } else if (message instanceof Handover handover) {
+            term.onHandover(handover, nowNanos);
         } else if (message instanceof Promise promise) {
             term.onPromise(promise, nowNanos);
         }
@@ -110,7 +122,7 @@ public final class SlotNode {
 
     private void advance(long nowNanos) {
         client.advance(nowNanos);
-        ledger.advance(term.mayGrant(nowNanos), nowNanos);
+        ledger.advance(term.mayGrant(ledger::hasAllKeysOf, nowNanos), nowNanos);
     }
 
     private void onClaims(Claims claims, long nowNanos) {

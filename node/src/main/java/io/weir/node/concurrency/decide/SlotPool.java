@@ -22,11 +22,18 @@ import org.jspecify.annotations.Nullable;
 final class SlotPool {
     private static final long SCARCE_NANOS = SlotTimes.WATCH / 2;
 
+    /** A queue that is gone sooner is a burst, and no reason to shorten it. */
+    private static final long BURST_NANOS = 1500 * SlotTimes.MILLISECOND;
+
     final SlotKey key;
     private final List<Holder> holders = new ArrayList<>(1);
     private int max;
     private @Nullable AdaptiveLimit adaptive;
     private long scarceUntilNanos;
+    /** When no request was waiting. */
+    private long drainedNanos;
+
+    private boolean overloaded;
 
     /** What one node has and needs. */
     final class Holder {
@@ -61,6 +68,9 @@ final class SlotPool {
 
         /** @param granting false while the limit has no effect on the nodes */
         void claim(Claim claim, boolean granting, long nowNanos) {
+            if (demand() == used()) {
+                drainedNanos = nowNanos;
+            }
             allowed = claim.allowed();
             held = Math.max(allowed, claim.used());
             waiting = claim.waiting();
@@ -81,6 +91,7 @@ final class SlotPool {
                 limit.add(latencies, used(), nowNanos);
             }
             max = limit.max();
+            overloaded = limit.isOverloaded(nowNanos) && (overloaded || nowNanos - drainedNanos >= BURST_NANOS);
         }
 
         boolean isEmpty() {
@@ -106,7 +117,7 @@ final class SlotPool {
                     scarce && !current,
                     othersWaiting,
                     holders.size(),
-                    limit != null && limit.isOverloaded(nowNanos),
+                    limit != null && overloaded,
                     limit == null ? 0 : limit.baselineMicros());
         }
     }
@@ -114,6 +125,7 @@ final class SlotPool {
     SlotPool(SlotKey key, long nowNanos) {
         this.key = key;
         this.scarceUntilNanos = nowNanos;
+        this.drainedNanos = nowNanos;
     }
 
     Holder add(String node, long nowNanos) {

@@ -1,11 +1,14 @@
 package io.weir.node.concurrency.decide;
 
-/** The durations of the protocol, in nanoseconds. The slots of a failed node return after {@link #PROMISE} and {@link #LEASE} at most. */
+/** The durations of the protocol, in nanoseconds. The slots of a failed node return after {@link #PROMISE} and {@link #RECLAIM} at most. */
 final class SlotTimes {
     static final long MILLISECOND = 1_000_000;
 
     /** A node may use its slots for this long after it has sent claims that got a reply. */
     static final long LEASE = 1800 * MILLISECOND;
+
+    /** The coordinator counts them a little longer, so that short requests have ended. */
+    static final long RECLAIM = longer(LEASE) + 100 * MILLISECOND;
 
     static final long RENEW = 300 * MILLISECOND;
 

@@ -467,6 +467,7 @@ public final class Exchange implements CoreContext, FilterContext.Background {
         if (passes(upstream().admission().onRequest(this))) {
             return true;
         }
+        record.onHold = upstream().admission().isOnHold();
         long total = route().overrides().timeouts(upstream().model()).total().toNanos();
         long end = Math.min(call.deadline(), total == 0 ? Long.MAX_VALUE : record.startNanos + total);
         if (phase == Phase.AWAIT && end != Long.MAX_VALUE) {

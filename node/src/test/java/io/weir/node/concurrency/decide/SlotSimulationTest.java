@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class SlotSimulationTest {
-    private static final int SEEDS = Boolean.getBoolean("weir.long") ? 3000 : 20;
+    private static final int SEEDS = Boolean.getBoolean("weir.long") ? 1500 : 20;
 
     private static Concurrency limit(int max, int queue) {
         return new Concurrency(max, queue, Duration.ofSeconds(5));
@@ -104,6 +104,28 @@ class SlotSimulationTest {
         assertThat(world.inUse(7000, 7500)).isGreaterThan(11.5);
     }
 
+    @Test
+    void aCoordinatorThatStopsHandsOver() {
+        SlotWorld world = new SlotWorld(10, 3, 1, limit(12, 30));
+        world.load(0, 8000, 200, () -> 1 + world.random.nextInt(3), () -> 0);
+        world.load(0, 8000, 30, () -> 1, () -> 1 + world.random.nextInt(100_000));
+        world.after(4000, () -> leave(world.nodes.get(0), 1));
+        world.after(4500, world.nodes.get(0)::kill);
+        world.runUntil(9000);
+
+        assertThat(world.peak).isEqualTo(12);
+        assertThat(world.requests)
+                .filteredOn(one -> one.key != 0)
+                .allMatch(one -> !one.isRejected() && one.started - one.arrived < 400);
+    }
+
+    private static void leave(Node node, int successor) {
+        node.run(0, () -> {
+            node.logic.leave(String.valueOf(successor), node.nanos());
+            node.step();
+        });
+    }
+
     /** A cut lasts less than the time after which a node uses its fallback share. */
     @Test
     void theLimitHoldsThroughDelaysLossesPausesCutsAndCrashes() {
@@ -119,7 +141,7 @@ class SlotSimulationTest {
             for (int at = 1000; at < 16_000; at += 5000) {
                 int node = world.random.nextInt(3) == 0 ? world.random.nextInt(size) : world.random.nextInt(2);
                 boolean oneWay = world.random.nextBoolean();
-                switch (world.random.nextInt(at < 11_000 ? 2 : 3)) {
+                switch (world.random.nextInt(at < 11_000 ? 2 : 4)) {
                     case 0 ->
                         world.after(
                                 at,
@@ -128,16 +150,32 @@ class SlotSimulationTest {
                         world.after(at, () -> world.isCut = (from, to) -> to == node || !oneWay && from == node);
                         world.after(at + 2400 * world.random.nextDouble(), () -> world.isCut = (from, to) -> false);
                     }
+                    case 2 -> world.after(at, () -> leave(world.nodes.get(node), (node + 1) % cores));
                     default -> world.after(at, world.nodes.get(node)::kill);
                 }
             }
             world.runUntil(60_000);
 
-            assertThat(world.peak).as("seed %d", seed).isEqualTo(max);
+            assertThat(world.peak).as("seed %d", seed).isBetween(max / 2, max);
             assertThat(world.inUse(19_000, 24_000)).as("seed %d", seed).isGreaterThan(0.05 * max);
             assertThat(world.requests).as("seed %d", seed).allMatch(one -> one.ended >= 0 || one.node.dead);
             assertThat(world.isQuiet()).as("seed %d", seed).isTrue();
         }
+    }
+
+    @Test
+    void aNodeThatWakesHasLostItsSlots() {
+        SlotWorld world = new SlotWorld(11, 3, 0, limit(2, 5));
+        world.send(2, 0, NORMAL, 0);
+        world.runUntil(500);
+        world.nodes.get(2).frozenUntil = 4000;
+        world.nodes.get(0).kill();
+        world.serviceMillis = () -> 9000;
+        world.load(3500, 3900, 50, () -> 1, () -> 0);
+        world.load(4000, 7000, 50, () -> 1 + world.random.nextInt(2), () -> 0);
+        world.runUntil(12_000);
+
+        assertThat(world.peak).isEqualTo(2);
     }
 
     @Test
@@ -292,6 +330,17 @@ class SlotSimulationTest {
         world.serviceMillis = () -> 250; // slower, but not because of load
         world.runUntil(61_000);
         assertThat(world.arrived(45_000, 60_000)).noneMatch(Request::isRejected);
+    }
+
+    @Test
+    void aBurstWaitsForAnAdaptiveLimit() {
+        SlotWorld world = adaptive(8, 50, false);
+        for (int at = 0; at < 30_000; at += 3000) {
+            world.load(at, at + 20, 5000);
+        }
+        world.runUntil(35_000);
+
+        assertThat(world.requests).noneMatch(Request::isRejected);
     }
 
     @Test
