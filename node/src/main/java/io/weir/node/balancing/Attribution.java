@@ -50,6 +50,7 @@ public final class Attribution {
 
     private static final class History {
         final Majority servedPath = new Majority();
+        final Majority servedClient = new Majority();
         final Majority badPath = new Majority();
         final Majority badClient = new Majority();
         long badAt;
@@ -89,7 +90,9 @@ public final class Attribution {
 
     /** Records a good response. While nothing fails, a sample of them is enough. */
     public void served(int slot, long path, long client, long now) {
-        history(slot, now).servedPath.add(path);
+        History history = history(slot, now);
+        history.servedPath.add(path);
+        history.servedClient.add(client);
         remember(path, slot, now);
         remember(client, slot, now);
     }
@@ -159,7 +162,9 @@ public final class Attribution {
         boolean ejects = max > 0
                 && history.run >= max
                 && (history.pathsDiffer || history.servedPath.is(path) || servedElsewhere(path, slot, history.runStart))
-                && (history.clientsDiffer || servedElsewhere(client, slot, history.runStart))
+                && (history.clientsDiffer
+                        || servedElsewhere(client, slot, history.runStart)
+                        || failsOver(upstream, endpoint, history, client))
                 && Math.pow(bestOtherRate(upstream, endpoint, history.runStart, now), history.run) < MAX_CHANCE;
         if (ejects) {
             history.run = 0;
@@ -167,14 +172,26 @@ public final class Attribution {
         return ejects;
     }
 
+    /** A standby gets no requests that could clear the client. So the main client of a primary, such as a proxy, is trusted. */
+    private static boolean failsOver(UpstreamPlan upstream, EndpointPlan endpoint, History history, long client) {
+        return upstream.model().sticky().isEmpty()
+                && (history.servedClient.votes == 0 || history.servedClient.is(client))
+                && Arrays.stream(upstream.endpoints()).anyMatch(other -> isStandby(upstream, endpoint, other));
+    }
+
+    private static boolean isStandby(UpstreamPlan upstream, EndpointPlan endpoint, EndpointPlan other) {
+        return other.status().slot() != endpoint.status().slot()
+                && (upstream.model().balance().kind() == Balance.Kind.FIRST
+                        || other.origin().priority() > endpoint.origin().priority());
+    }
+
     /** The lowest failure rate among the standbys and the endpoints that had requests since then; 0 if there are none. */
     private double bestOtherRate(UpstreamPlan upstream, EndpointPlan endpoint, long since, long now) {
-        boolean ordered = upstream.model().balance().kind() == Balance.Kind.FIRST;
+
         double best = Double.MAX_VALUE;
         for (EndpointPlan other : upstream.endpoints()) {
             History history = history(other.status().slot(), now);
-            boolean standby =
-                    ordered || other.origin().priority() > endpoint.origin().priority();
+            boolean standby = isStandby(upstream, endpoint, other);
             if (other.status().slot() != endpoint.status().slot() && (standby || history.endedAt - since >= 0)) {
                 // The average lags behind an outage that has just begun.
                 best = Math.min(best, history.run > 0 ? Math.max(0.5, history.failureRate) : history.failureRate);

@@ -65,6 +65,18 @@ final class LoopCountersTest {
         }
     }
 
+    @Test
+    void aPrimaryWithOneClientFailsOver() {
+        upstream = TestUpstream.weights(1, 1)
+                .balance(new Balance(Balance.Kind.FIRST, Optional.empty()))
+                .plan();
+        play("A1p+ A1q+", 100);
+        play("A1x-", 8);
+        assertThat(ejected).as("one path").isEmpty();
+        play("A1p- A1q-", 3);
+        assertThat(ejected).containsExactly('A');
+    }
+
     @ParameterizedTest(name = "{2}")
     @CsvSource({
         "A1p-,                     [],  one client and one path",
@@ -131,15 +143,12 @@ final class LoopCountersTest {
     @Test
     void failsOverFromAnApiWithOnePath() {
         upstream = TestUpstream.weights(1, 1)
+                .sticky(new Sticky.Cookie("weir"))
                 .balance(new Balance(Balance.Kind.FIRST, Optional.empty()))
                 .plan();
         play("A1p+", 1);
         play("A1p-", 50);
         assertThat(ejected).isEmpty();
-        upstream = TestUpstream.weights(1, 1)
-                .sticky(new Sticky.Cookie("weir"))
-                .balance(upstream.model().balance())
-                .plan();
         play("A1p- A2p-", 1);
         assertThat(ejected).containsExactly('A');
     }
