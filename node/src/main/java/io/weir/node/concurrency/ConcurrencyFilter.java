@@ -5,6 +5,7 @@ import io.weir.config.model.Importance;
 import io.weir.config.model.Upstream;
 import io.weir.node.concurrency.decide.GateTable;
 import io.weir.node.concurrency.decide.SlotRequest;
+import io.weir.node.concurrency.decide.SlotRequest.Verdict;
 import io.weir.node.state.CoreContext;
 import io.weir.node.state.KeyReader;
 import io.weir.node.state.UpstreamAdmission;
@@ -17,7 +18,6 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -36,7 +36,6 @@ public final class ConcurrencyFilter implements UpstreamAdmission {
     private final Map<String, Limit> plans;
     private final KeyReader[] keys;
     private final Problem problem;
-    private final AtomicBoolean asksForSlots = new AtomicBoolean();
 
     /**
      * @param policy the name for logs; null for an upstream
@@ -91,11 +90,24 @@ public final class ConcurrencyFilter implements UpstreamAdmission {
             context.releaseAtEnd(slot);
             return Outcome.CONTINUE;
         }
-        Waiting waiting = new Waiting(context, limit, key);
-        context.releaseAtEnd(waiting);
         context.extendWait(LONGEST_WAIT_NANOS);
-        limit.table().await(waiting);
+        Consumer<Verdict> resume = verdict -> resume(exchange, limit, verdict);
+        context.releaseAtEnd(
+                new Waiting(limit, key, context.importance(), client(exchange), exchange.loop(), resume).enqueue());
         return Outcome.WAIT;
+    }
+
+    private void resume(FilterContext exchange, Limit limit, Verdict verdict) {
+        if (verdict == Verdict.ADMITTED) {
+            exchange.resume(Outcome.CONTINUE);
+            return;
+        }
+        if (limit.policy() != null) {
+            exchange.log().deniedBy(limit.policy());
+        }
+        exchange.response().addHeader("Retry-After", "1");
+        exchange.resume(exchange.deny(
+                verdict == Verdict.TIMED_OUT ? problem.withDetail("The request has waited too long.") : problem));
     }
 
     @Override
@@ -104,23 +116,15 @@ public final class ConcurrencyFilter implements UpstreamAdmission {
     }
 
     @Override
-    public @Nullable Slot tryAcquire() {
+    public Slot acquire(Executor loop, Consumer<Boolean> then) {
         Concurrency terms = usual.terms();
-        if (isOnHold()) {
-            return null;
-        }
         Slot slot = terms == null ? Slot.NONE : usual.table().tryAcquire(0, terms, System.nanoTime());
-        if (slot == null && !asksForSlots.getAndSet(true)) {
-            // Only waiting requests cause the node to lease slots.
-            usual.table().await(new SlotRequest(usual.table(), 0, terms, Importance.LOW, 0) {
-                @Override
-                protected void onVerdict(Verdict verdict) {
-                    release(0, NO_LATENCY);
-                    asksForSlots.set(false);
-                }
-            });
+        if (slot != null) {
+            loop.execute(() -> then.accept(true));
+            return slot;
         }
-        return slot;
+        return new Waiting(usual, 0, Importance.LOW, 0, loop, verdict -> then.accept(verdict == Verdict.ADMITTED))
+                .enqueue();
     }
 
     @Override
@@ -163,41 +167,27 @@ public final class ConcurrencyFilter implements UpstreamAdmission {
         return hash(consumer == null ? exchange.head().clientAddress() : consumer.keyBytes());
     }
 
-    private final class Waiting extends SlotRequest {
-        private final FilterContext exchange;
+    private static final class Waiting extends SlotRequest {
         private final Executor loop;
-        private final @Nullable String policy;
+        private final Consumer<Verdict> then;
 
-        Waiting(CoreContext exchange, Limit limit, long key) {
-            super(limit.table(), key, limit.terms(), exchange.importance(), client(exchange));
-            this.exchange = exchange;
-            this.loop = exchange.loop();
-            this.policy = limit.policy();
+        Waiting(Limit limit, long key, Importance importance, long client, Executor loop, Consumer<Verdict> then) {
+            super(limit.table(), key, limit.terms(), importance, client);
+            this.loop = loop;
+            this.then = then;
         }
 
         @Override
         protected void onVerdict(Verdict verdict) {
             try {
-                loop.execute(() -> resume(verdict));
+                loop.execute(() -> {
+                    if (!hasEnded()) {
+                        then.accept(verdict);
+                    }
+                });
             } catch (RejectedExecutionException stopping) {
                 // The connection is closed with its loop.
             }
-        }
-
-        private void resume(Verdict verdict) {
-            if (hasEnded()) {
-                return;
-            }
-            if (verdict == Verdict.ADMITTED) {
-                exchange.resume(Outcome.CONTINUE);
-                return;
-            }
-            if (policy != null) {
-                exchange.log().deniedBy(policy);
-            }
-            exchange.response().addHeader("Retry-After", "1");
-            exchange.resume(exchange.deny(
-                    verdict == Verdict.TIMED_OUT ? problem.withDetail("The request has waited too long.") : problem));
         }
     }
 }

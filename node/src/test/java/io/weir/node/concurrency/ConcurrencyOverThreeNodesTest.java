@@ -45,6 +45,7 @@ class ConcurrencyOverThreeNodesTest {
               - { name: low, match: { path: /low/** }, to: narrow, importance: low }
               - { name: each, match: { path: /each/** }, policies: [each], to: wide }
               - { name: hasty, match: { path: /hasty }, to: wide, timeouts: { total: 100ms } }
+              - { name: copy, match: { path: /copy }, to: wide, mirror: [{ to: narrow }] }
               - { name: wide, to: wide }
             """;
 
@@ -195,6 +196,16 @@ class ConcurrencyOverThreeNodesTest {
             finish(one, "/held/1");
             finish(two, "/held/2");
         }
+    }
+
+    @Test
+    @Order(3)
+    void aMirroredRequestTakesASlot() {
+        try (WireClient client = send(2, "/copy", "")) {
+            await("upstream/narrow", Counts::active, 1);
+            finish(client, "/copy");
+        }
+        await("upstream/narrow", Counts::active, 0);
     }
 
     @ParameterizedTest

@@ -77,7 +77,7 @@ public final class GateTable {
         return gate != null && gate.tryAcquire(limit, nowNanos) ? gate : null;
     }
 
-    public void await(SlotRequest request) {
+    void await(SlotRequest request) {
         used = true;
         limit = request.limit;
         inbox.add(request);

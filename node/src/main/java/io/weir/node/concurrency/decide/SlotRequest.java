@@ -47,6 +47,12 @@ public abstract class SlotRequest implements Slot {
         this.client = client;
     }
 
+    /** Passes it to the control side. Call once. */
+    public final Slot enqueue() {
+        table.await(this);
+        return this;
+    }
+
     /** Called at most once, on the control side. The request may end at any time. */
     protected abstract void onVerdict(Verdict verdict);
 

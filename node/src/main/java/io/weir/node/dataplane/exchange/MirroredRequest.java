@@ -108,7 +108,8 @@ final class MirroredRequest extends TimerEntry implements ConnectionRequester, R
         LoopContext loop = traffic.loop();
         UpstreamPlan upstream =
                 Objects.requireNonNull(exchange.snapshot.upstreams().get(mirror.upstream()));
-        if (traffic.pools().mirrored(upstream).get() >= mirror.maxInFlight()) {
+        if (traffic.pools().mirrored(upstream).get() >= mirror.maxInFlight()
+                || upstream.admission().isOnHold()) {
             return MirrorSkip.BUSY;
         }
         // Half of the sockets is less than the level at which the node closes idle connections of other upstreams.
@@ -129,14 +130,9 @@ final class MirroredRequest extends TimerEntry implements ConnectionRequester, R
             copy.release();
             return MirrorSkip.BUSY;
         }
-        Slot taken = upstream.admission().tryAcquire();
-        if (taken == null) {
-            copy.release();
-            return MirrorSkip.BUSY;
-        }
-        copy.slot = taken;
+
         loop.counters().begun(endpoint.status());
-        loop.events().execute(copy::connect); // after the original has been sent
+        copy.slot = upstream.admission().acquire(loop.events(), copy::connect); // after the original has been sent
         return null;
     }
 
@@ -150,7 +146,11 @@ final class MirroredRequest extends TimerEntry implements ConnectionRequester, R
         HeapBudget.MIRRORED_REQUESTS.release(heapBytes());
     }
 
-    private void connect() {
+    private void connect(boolean admitted) {
+        if (!admitted) {
+            end(UpstreamFailure.OVERLOADED);
+            return;
+        }
         loop.timer().set(this, System.nanoTime() + rules.connectNanos);
         traffic.pools().acquire(rules.plan, endpoint, this, 0);
     }
