@@ -36,6 +36,7 @@ import io.weir.node.rollouts.ClusterRollouts;
 import io.weir.node.rollouts.RolloutCounters;
 import io.weir.node.sessions.ClusterSessions;
 import io.weir.node.state.Snapshots;
+import io.weir.node.state.UpstreamPlan;
 import io.weir.node.status.DiagnosticsResource;
 import io.weir.node.status.StatusResource;
 import io.weir.node.support.PeriodicWork;
@@ -68,7 +69,7 @@ final class ControlWiring {
     private final ClusterTraffic traffic;
     private final ClusterDns dns;
     private final AlertWiring alerts;
-    private final RolloutCounters rolloutCounters = new RolloutCounters();
+    private final RolloutCounters rolloutCounters = new RolloutCounters(this::unanswered);
     final ClusterLimits limits;
     final ClusterConcurrency concurrency;
     final ClusterSessions sessions;
@@ -116,6 +117,11 @@ final class ControlWiring {
         replays.registerMetrics(telemetry);
         dns.registerMetrics(telemetry);
         usage.registerMetrics(telemetry);
+    }
+
+    private long unanswered(String upstream) {
+        UpstreamPlan plan = snapshots.current().upstreams().get(upstream);
+        return plan == null ? 0 : plan.unanswered().sum();
     }
 
     HostResolver endpoints() {

@@ -136,7 +136,7 @@ public final class ConcurrencyResource implements AdminExtension {
     private CompletionStage<HttpResponse> hold(AdminRequest call) {
         call.allowQuery("for", "queue", "rate");
         String upstream = upstream(call);
-        String expected = "a duration from 1s to 1h, such as ?for=30s";
+        String expected = "a duration from 1s to 1h, such as 30s";
         String text = call.requiredQuery("for", expected);
         Duration duration = Units.duration(text)
                 .filter(value -> value.toSeconds() >= 1 && value.compareTo(MAX_HOLD) <= 0)
@@ -165,8 +165,7 @@ public final class ConcurrencyResource implements AdminExtension {
         return call.query("rate")
                 .map(text -> ValueParsers.rate(text, Concurrency.MAX)
                         .filter(rate -> rate >= 1)
-                        .orElseThrow(
-                                () -> AdminException.invalidValue("rate", text, "at least 1/s, such as ?rate=100/s")))
+                        .orElseThrow(() -> AdminException.invalidValue("rate", text, "at least 1/s, such as 100/s")))
                 .or(() -> before.map(Hold::ratePerSecond))
                 .orElse(0.0);
     }

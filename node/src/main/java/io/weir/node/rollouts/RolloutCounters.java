@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.Consumer;
+import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
 
 /** Counts this node's requests on both sides of the running rollouts, from the start of each step. Thread-safe; counting neither locks nor allocates. */
@@ -16,6 +17,7 @@ public final class RolloutCounters implements Consumer<ExchangeRecord> {
     private static final int ERRORS = Sample.BUCKETS;
     private static final int CLIENT_ERRORS = ERRORS + 1;
 
+    private final ToLongFunction<String> unanswered;
     private volatile Map<String, Step> byRoute = Map.of();
 
     private record Step(Rollout rollout, AtomicLongArray baseline, AtomicLongArray canary) {}
@@ -26,6 +28,11 @@ public final class RolloutCounters implements Consumer<ExchangeRecord> {
      * @param sinceMillis with the route, identifies the step
      */
     record Counts(String route, long sinceMillis, Sample baseline, Sample canary) {}
+
+    /** @param unanswered by the name of an upstream, see {@link io.weir.node.state.UpstreamPlan#unanswered} */
+    public RolloutCounters(ToLongFunction<String> unanswered) {
+        this.unanswered = unanswered;
+    }
 
     /** Keeps the counts of the steps that go on. */
     synchronized void follow(List<Rollout> running) {
@@ -77,15 +84,19 @@ public final class RolloutCounters implements Consumer<ExchangeRecord> {
     List<Counts> counts() {
         return byRoute.values().stream()
                 .map(step -> new Counts(
-                        step.rollout.route(), step.rollout.sinceMillis(), sample(step.baseline), sample(step.canary)))
+                        step.rollout.route(),
+                        step.rollout.sinceMillis(),
+                        sample(step.baseline, step.rollout.from()),
+                        sample(step.canary, step.rollout.to())))
                 .toList();
     }
 
     /** Reads the client errors first, so that they are never more than the requests. */
-    private static Sample sample(AtomicLongArray side) {
+    private Sample sample(AtomicLongArray side, String upstream) {
         return new Sample(
                 side.get(ERRORS),
                 side.get(CLIENT_ERRORS),
-                IntStream.range(0, Sample.BUCKETS).mapToObj(side::get).toList());
+                IntStream.range(0, Sample.BUCKETS).mapToObj(side::get).toList(),
+                unanswered.applyAsLong(upstream));
     }
 }

@@ -3,6 +3,7 @@ package io.weir.node.state;
 import io.weir.config.model.RequestKey;
 import io.weir.config.model.Upstream;
 import io.weir.policy.api.Filter;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +21,7 @@ public final class UpstreamPlan {
     private final boolean findsOutliers;
     private final boolean reducesShares;
     private final UpstreamAdmission admission;
+    private final LongAdder unanswered = new LongAdder();
     private volatile EndpointPlan[] endpoints;
 
     public UpstreamPlan(int id, String name, Upstream model, EndpointPlan[] endpoints) {
@@ -71,6 +73,11 @@ public final class UpstreamPlan {
 
     public Upstream model() {
         return model;
+    }
+
+    /** Counts the requests of split routes that are waiting for a response head. */
+    public LongAdder unanswered() {
+        return unanswered;
     }
 
     public UpstreamAdmission admission() {

@@ -133,8 +133,8 @@ public final class FakeNode implements LimitQuery, ClusterView, ConfigService, H
                 maintenance,
                 new NoHolds(),
                 new NoRegistrations(),
-                rollouts.orElseGet(
-                        () -> new ClusterRollouts(logCalls, config, new RolloutCounters(), InstantSource.system())),
+                rollouts.orElseGet(() -> new ClusterRollouts(
+                        logCalls, config, new RolloutCounters(upstream -> 0), InstantSource.system())),
                 telemetry.recentRequests(),
                 new NoExplanations(),
                 () -> CompletableFuture.completedFuture(Map.of()),

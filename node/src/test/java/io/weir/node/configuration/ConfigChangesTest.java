@@ -99,7 +99,7 @@ class ConfigChangesTest {
         FakeNode node = new FakeNode();
         node.config = config;
         node.usage = usage;
-        RolloutCounters counters = new RolloutCounters();
+        RolloutCounters counters = new RolloutCounters(upstream -> 0);
         node.rollouts = Optional.of(ClusterRollouts.start(
                 system,
                 calls,

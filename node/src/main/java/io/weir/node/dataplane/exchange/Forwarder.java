@@ -28,6 +28,7 @@ import io.weir.protocol.http.ParsedResponse;
 import io.weir.protocol.http.Problem;
 import io.weir.protocol.http.WebSocketHandshake;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -59,6 +60,9 @@ final class Forwarder implements ConnectionRequester, RequestSource, ResponseSin
     private RequestTrace.@Nullable Attempt span;
 
     private @Nullable HedgedRequest hedge;
+    /** Set while it counts this request. */
+    private @Nullable LongAdder unanswered;
+
     private @Nullable TranslatedResponse translated;
     /** True until this attempt's response has started. */
     private boolean relocates;
@@ -109,6 +113,10 @@ final class Forwarder implements ConnectionRequester, RequestSource, ResponseSin
         }
         endBefore = total == 0 ? Long.MAX_VALUE : exchange.record.startNanos + total;
         endBefore = Math.min(endBefore, exchange.call.deadline());
+        if (exchange.route().targets().upstreams().length > 1) {
+            unanswered = target.unanswered();
+            unanswered.increment();
+        }
         Route.Action.Hedge hedging = exchange.preparedRoute().hedge;
         hedge = hedging == null ? null : HedgedRequest.of(exchange, this, traffic, hedging);
         upload.prepare(target.model().protocol(), hedge != null);
@@ -427,6 +435,7 @@ final class Forwarder implements ConnectionRequester, RequestSource, ResponseSin
             endBefore = exchange.call.deadline();
         }
         exchange.enter(Phase.RESPOND);
+        answered();
         if (!ended && exchange.credentialLifetime != null) {
             length(head);
         }
@@ -799,7 +808,15 @@ final class Forwarder implements ConnectionRequester, RequestSource, ResponseSin
         }
     }
 
+    private void answered() {
+        if (unanswered != null) {
+            unanswered.decrement();
+            unanswered = null;
+        }
+    }
+
     private void leave() {
+        answered();
         cancelHedge();
         hedge = null;
         endTranslation();

@@ -10,10 +10,11 @@ import java.util.stream.IntStream;
  * @param errors responses from 500 on
  * @param clientErrors responses from 400 to 499
  * @param latencies counts the requests without {@code errors}. Bucket 0 ends at 1 ms, and eight buckets make a factor of two
+ * @param unanswered the requests that are waiting for a response head. The other counts do not have them
  */
-public record Sample(long errors, long clientErrors, List<Long> latencies) {
+public record Sample(long errors, long clientErrors, List<Long> latencies, long unanswered) {
     public static final int BUCKETS = 160;
-    public static final Sample EMPTY = new Sample(0, 0, Collections.nCopies(BUCKETS, 0L));
+    public static final Sample EMPTY = new Sample(0, 0, Collections.nCopies(BUCKETS, 0L), 0);
 
     private static final double BUCKET_WIDTH = Math.log(2) / 8;
 
@@ -64,6 +65,7 @@ public record Sample(long errors, long clientErrors, List<Long> latencies) {
                 clientErrors + other.clientErrors,
                 IntStream.range(0, BUCKETS)
                         .mapToObj(i -> latencies.get(i) + other.latencies.get(i))
-                        .toList());
+                        .toList(),
+                unanswered + other.unanswered);
     }
 }

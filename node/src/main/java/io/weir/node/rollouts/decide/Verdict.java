@@ -53,9 +53,21 @@ public record Verdict(Action action, String reason) {
                     Action.WAIT,
                     "the step lasts until " + Instant.ofEpochMilli(end).truncatedTo(ChronoUnit.SECONDS));
         }
+        if (hangs(baseline, canary, margin)) {
+            return new Verdict(
+                    Action.WAIT,
+                    "waiting for the responses to " + canary.unanswered() + " requests at " + rollout.to());
+        }
         return Math.min(before.of, after.of) >= MIN_REQUESTS && after.maxRiseOver(before) < margin + LARGE_RISE
                 ? new Verdict(Action.ADVANCE, errors)
                 : new Verdict(Action.WAIT, "waiting for enough requests to compare");
+    }
+
+    /** Requests that hang are no errors until their timeout. The share of those that only take a while shrinks as the step goes on. */
+    private static boolean hangs(Sample baseline, Sample canary, double margin) {
+        Rate before = new Rate(baseline.unanswered(), Math.max(1, baseline.requests() + baseline.unanswered()));
+        Rate after = new Rate(canary.unanswered(), canary.requests() + canary.unanswered());
+        return after.count >= MIN_EVENTS && after.value() > before.value() + margin;
     }
 
     /** A version that returns 404 or 401 to everybody has no errors, and is fast. */

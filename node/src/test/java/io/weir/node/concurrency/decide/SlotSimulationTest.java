@@ -9,6 +9,7 @@ import io.weir.config.model.Concurrency;
 import io.weir.node.concurrency.decide.SlotRequest.Verdict;
 import io.weir.node.concurrency.decide.SlotWorld.Node;
 import io.weir.node.concurrency.decide.SlotWorld.Request;
+import io.weir.policy.api.testkit.Scale;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -18,7 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class SlotSimulationTest {
-    private static final int SEEDS = Boolean.getBoolean("weir.long") ? 1500 : 20;
+    private static final int SEEDS = Scale.of(20, 1500);
 
     private static Concurrency limit(int max, int queue) {
         return new Concurrency(max, queue, Duration.ofSeconds(5));

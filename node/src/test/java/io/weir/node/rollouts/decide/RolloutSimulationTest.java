@@ -64,7 +64,7 @@ class RolloutSimulationTest {
 
         Sample sample() {
             return new Sample(
-                    errors, clientErrors, Arrays.stream(latencies).boxed().toList());
+                    errors, clientErrors, Arrays.stream(latencies).boxed().toList(), 0);
         }
     }
 
@@ -137,6 +137,18 @@ class RolloutSimulationTest {
     void differencesWithinTheMarginsPassEvenWithMuchTraffic() {
         assertThat(runAll(Version.of(0.001), Version.of(0.002, 0.04, 26, 0), 1000, 1))
                 .allMatch(one -> one.state() == Rollout.State.COMPLETED);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 20, ADVANCE", "0, 300, WAIT", "300, 300, ADVANCE"})
+    void aStepWaitsWhileRequestsHang(int atOld, int atNew, Verdict.Action expected) {
+        List<Long> latencies = IntStream.range(0, Sample.BUCKETS)
+                .mapToObj(bucket -> bucket == 30 ? 10_000L : 0L)
+                .toList();
+
+        assertThat(Verdict.of(START, new Sample(0, 0, latencies, atOld), new Sample(0, 0, latencies, atNew), 600_000)
+                        .action())
+                .isEqualTo(expected);
     }
 
     @Test
