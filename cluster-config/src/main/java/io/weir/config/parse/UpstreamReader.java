@@ -85,7 +85,7 @@ final class UpstreamReader {
                 ProxyProtocolReader.sends(fields, health),
                 PathHandlingReader.read(fields, true),
                 fields.value("host", UpstreamReader::host, "client, endpoint or a host name, optionally with a port"));
-fields.reserved("zone", "metadata", "priorities", "discovery")
+        fields.reserved("zone", "metadata", "priorities", "discovery")
                 .elsewhere("mirror", "mirror of a route")
                 .elsewhere("hedge", "hedge of a route")
                 .elsewhere("outlier", "health.outliers")
