@@ -10,6 +10,8 @@ import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.WireClient;
 import io.weir.node.testkit.WireMessage;
 import io.weir.policy.api.testkit.Await;
+import java.io.UncheckedIOException;
+import java.net.SocketTimeoutException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -32,16 +34,14 @@ final class Http2ChurnTest {
         for (int i = 0; i < CLIENTS; i++) {
             Random random = new Random(seed + i);
             Thread thread = new Thread(() -> {
-                try (WireClient client = gateway.client()) {
-                    for (int request = 0; request < REQUESTS; request++) {
-                        String body = "x".repeat(random.nextInt(3_000));
-                        String method = random.nextBoolean() ? "POST" : "PUT";
-                        WireMessage response = client.send(method + " / HTTP/1.1\r\nHost: a\r\nContent-Length: "
-                                        + body.length() + "\r\n\r\n" + body)
-                                .answer();
-                        boolean good =
-                                response.status() == 200 && response.body().equals(body);
-                        seen.add(good ? "good" : response.status() + " " + response.problem());
+                for (int left = REQUESTS; left > 0; ) {
+                    try (WireClient client = gateway.client()) {
+                        while (left-- > 0) {
+                            seen.add(send(client, random));
+                        }
+                    } catch (UncheckedIOException e) {
+                        // The backend's connection can break between the head and the body of a response.
+                        seen.add(e.getCause() instanceof SocketTimeoutException ? "timeout" : "cut off");
                     }
                 }
             });
@@ -52,6 +52,17 @@ final class Http2ChurnTest {
             thread.join();
         }
         return seen;
+    }
+
+    private static String send(WireClient client, Random random) {
+        String body = "x".repeat(random.nextInt(3_000));
+        String method = random.nextBoolean() ? "POST" : "PUT";
+        WireMessage response = client.send(
+                        method + " / HTTP/1.1\r\nHost: a\r\nContent-Length: " + body.length() + "\r\n\r\n" + body)
+                .answer();
+        return response.status() == 200 && response.body().equals(body)
+                ? "good"
+                : response.status() + " " + response.problem();
     }
 
     @ParameterizedTest(name = "seed {0}")
@@ -95,7 +106,7 @@ final class Http2ChurnTest {
             assertThat(seen).as("seed %s", seed).hasSize(CLIENTS * REQUESTS);
             assertThat(seen)
                     .filteredOn(one -> !one.equals("good"))
-                    .allMatch(one -> one.equals("502 connection-lost") || one.equals("502 connect-failed"));
+                    .isSubsetOf("502 connection-lost", "502 connect-failed", "cut off");
             assertThat(seen).filteredOn("good"::equals).hasSizeGreaterThan(CLIENTS * REQUESTS * 3 / 4);
             Await.until(() -> "nothing is under way", () -> gateway.inFlight() == 0);
         }
