@@ -13,6 +13,7 @@ import io.weir.policy.api.testkit.Await;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -73,10 +74,11 @@ class ProcessUpdateTest {
                                 () -> "sessions " + sessions + " at node " + through,
                                 () -> endpoints(cluster, through).equals(sessions));
                         assertThat(get(cluster, asked, "/once", 0).status()).isEqualTo(429);
-                        Await.until(() -> "all sessions are listed at node " + through, () -> cluster.send(
-                                        through, "GET", "/v1/sessions?upstream=app", "")
-                                .body()
-                                .matches("(?s).*\"count\" ?: ?" + SESSIONS + "\\b.*"));
+                        Supplier<String> list = () -> cluster.send(through, "GET", "/v1/sessions?upstream=app", "")
+                                .body();
+                        Await.until(
+                                () -> "all sessions in the list of node " + through + ": " + list.get(),
+                                () -> list.get().matches("(?s).*\"count\" ?: ?" + SESSIONS + "\\b.*"));
                     }
                     assertThat(cluster.get(node, "/v1/revocations")).contains("leaked");
                 }
