@@ -13,6 +13,7 @@ import io.weir.policy.api.testkit.Await;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -51,9 +52,11 @@ class ProcessUpdateTest {
                             "/change")) {
                 List<String> sessions = endpoints(cluster, 0);
                 assertThat(sessions).contains("a", "b");
+                // A grant that arrives too late still takes the token, so each attempt has a key of its own.
+                AtomicInteger spent = new AtomicInteger();
                 Await.until(
-                        () -> "the only token",
-                        () -> get(cluster, 0, "/once", 0).status() == 200);
+                        () -> "the only token of a key",
+                        () -> get(cluster, 0, "/once", spent.incrementAndGet()).status() == 200);
                 Await.until(
                         () -> "a revocation",
                         () -> cluster.post(
@@ -73,7 +76,8 @@ class ProcessUpdateTest {
                         Await.until(
                                 () -> "sessions " + sessions + " at node " + through,
                                 () -> endpoints(cluster, through).equals(sessions));
-                        assertThat(get(cluster, asked, "/once", 0).status()).isEqualTo(429);
+                        assertThat(get(cluster, asked, "/once", spent.get()).status())
+                                .isEqualTo(429);
                         Supplier<String> list = () -> cluster.send(through, "GET", "/v1/sessions?upstream=app", "")
                                 .body();
                         Await.until(

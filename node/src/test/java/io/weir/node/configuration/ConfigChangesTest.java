@@ -516,7 +516,9 @@ class ConfigChangesTest {
         Await.until(
                 () -> "the first revision",
                 () -> joined.revision("1").toCompletableFuture().join().isPresent());
-        assertThat(send(members.size() - 1, "GET /revisions", "").body()).isEqualTo(text("/revisions"));
+        Await.until(
+                () -> "the same history",
+                () -> send(members.size() - 1, "GET /revisions", "").body().equals(text("/revisions")));
     }
 
     @Test
