@@ -1,5 +1,7 @@
 package io.weir.config.balance;
 
+import io.weir.protocol.hash.Rendezvous;
+
 /**
  * Consistent hashing with bounded loads (Mirrokni, Thorup and Zadimoghaddam, 2018): a key goes to the first endpoint in its
  * ranking that has room. The bounds add up to more than the load, so one always has.
@@ -26,7 +28,7 @@ public final class BoundedHash implements Balancer {
             if (weights[i] > 0) {
                 // Loads of other nodes may change during the choice, so a full endpoint only ranks last.
                 boolean full = isFull(request.load(i), weights[i], totalLoad, totalWeight, maxLoadPercent);
-                double score = full ? 0 : RendezvousHash.score(weights[i], request.rank(i));
+                double score = full ? 0 : Rendezvous.weighted(request.rank(i), weights[i]);
                 if (best < 0 || score > bestScore) {
                     best = i;
                     bestScore = score;

@@ -1,5 +1,7 @@
 package io.weir.config.balance;
 
+import io.weir.protocol.hash.Rendezvous;
+
 /**
  * Highest random weight (Thaler and Ravishankar, 1998): each key ranks all endpoints, so when one goes only its own keys
  * move. Weighted as in Schindelhauer and Schomaker (2005): {@code -weight / ln(u)}.
@@ -11,7 +13,7 @@ public final class RendezvousHash implements Balancer {
         double bestScore = 0;
         for (int i = 0; i < count; i++) {
             if (weights[i] > 0) {
-                double score = score(weights[i], request.rank(i));
+                double score = Rendezvous.weighted(request.rank(i), weights[i]);
                 if (best < 0 || score > bestScore) {
                     best = i;
                     bestScore = score;
@@ -19,15 +21,5 @@ public final class RendezvousHash implements Balancer {
             }
         }
         return best;
-    }
-
-    /** Above 0. */
-    static double score(int weight, long rank) {
-        return -weight / Math.log(unit(rank));
-    }
-
-    /** In (0, 1). */
-    private static double unit(long hash) {
-        return ((hash >>> 11) + 0.5) * 0x1.0p-53;
     }
 }
