@@ -173,14 +173,7 @@ public final class ConcurrencyResource implements AdminExtension {
     private String upstream(AdminRequest call) {
         String name = call.segment("upstream");
         GatewayConfig document = ConfigProblems.requireLive(config).document();
-        if (document.upstreams().stream().noneMatch(upstream -> upstream.name().equals(name))) {
-            throw AdminException.unknown(
-                    "upstream",
-                    "upstream",
-                    name,
-                    document.upstreams().stream().map(Upstream::name),
-                    "an upstream of GET /v1/upstreams");
-        }
+        ConfigProblems.requireUpstream(config, name);
         if (document.listeners().stream()
                 .flatMap(listener -> listener.tcp().stream())
                 .anyMatch(tcp ->
