@@ -58,7 +58,7 @@ public record Listener(
      * @param fields number of headers
      * @param bodyBytes request body; 0 means unbounded
      * @param connections open connections per node; 0 means unbounded
-     * @param streams concurrent streams per HTTP/2 connection
+     * @param streams concurrent streams per HTTP/2 or HTTP/3 connection
      */
     public record ListenerLimits(
             int headBytes, int fields, long bodyBytes, int connections, int streams, PerAddress perAddress) {
@@ -118,12 +118,26 @@ public record Listener(
             TlsProfile profile,
             List<String> protocols,
             Optional<Client> client) {
-        /** All supported protocols, in their default order. */
+        /** The default protocols, in their order. */
         public static final List<String> PROTOCOLS = List.of("h2", "http/1.1");
+
+        /** HTTP/3, on the UDP port of the same number. */
+        public static final String HTTP3 = "h3";
 
         public ListenerTls {
             certificates = List.copyOf(certificates);
             protocols = List.copyOf(protocols);
+        }
+
+        public boolean hasHttp3() {
+            return protocols.contains(HTTP3);
+        }
+
+        /** The protocols that are offered on TCP. */
+        public List<String> tcpProtocols() {
+            return hasHttp3()
+                    ? protocols.stream().filter(name -> !name.equals(HTTP3)).toList()
+                    : protocols;
         }
 
         /** Whether a client certificate is required. */

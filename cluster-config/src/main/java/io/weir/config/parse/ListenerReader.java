@@ -54,6 +54,13 @@ final class ListenerReader {
                 plainProtocols(fields),
                 RouteReader.policies(fields),
                 clientHeaders(fields));
+        if (listener.proxyProtocol()
+                && listener.tls().filter(ListenerTls::hasHttp3).isPresent()) {
+            fields.mistake(
+                    "proxy-protocol",
+                    "cannot be combined with h3, because QUIC packets have no PROXY header",
+                    "h3 on a listener that clients reach directly");
+        }
         fields.reserved("http2", "roles").end();
         reading.checks().listener(listener, fields.place("address"));
         reading.checks().tcp().listener(listener, fields.place("tcp"));
@@ -194,13 +201,30 @@ final class ListenerReader {
     private static List<String> plainProtocols(MappingReader listener) {
         if (listener.has("tls") && listener.has("protocols")) {
             listener.mistake("protocols", "applies only to listeners without TLS", "the protocols within tls");
+        } else if (listener.tree("protocols") instanceof SyntaxNode.Sequence list
+                && list.items().stream()
+                        .anyMatch(item -> item instanceof SyntaxNode.Scalar name
+                                && name.text().equals(ListenerTls.HTTP3))) {
+            listener.mistake(
+                    "protocols",
+                    "has h3, which requires TLS",
+                    "tls with certificates and protocols: [h3, h2, http/1.1]");
+            return Listener.DEFAULT_PROTOCOLS;
         }
         return readProtocols(listener, Listener.PROTOCOLS, Listener.DEFAULT_PROTOCOLS);
     }
 
     /** The protocols offered by ALPN. */
     private static List<String> tlsProtocols(MappingReader tls) {
-        return readProtocols(tls, ListenerTls.PROTOCOLS, ListenerTls.PROTOCOLS);
+        List<String> protocols =
+                readProtocols(tls, List.of(ListenerTls.HTTP3, "h2", "http/1.1"), ListenerTls.PROTOCOLS);
+        if (protocols.equals(List.of(ListenerTls.HTTP3))) {
+            tls.mistake(
+                    "protocols",
+                    "has only h3, but clients learn of HTTP/3 from a response over TCP",
+                    "[h3, h2, http/1.1]");
+        }
+        return protocols;
     }
 
     /** Reads a listener's protocols. */

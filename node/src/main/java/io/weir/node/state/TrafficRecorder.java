@@ -43,6 +43,12 @@ public interface TrafficRecorder {
     /** An HTTP/2 client stream has opened or closed. */
     default void http2Stream(boolean opened) {}
 
+    /** An HTTP/3 client connection has completed its handshake, or has closed after that. */
+    default void http3Connection(boolean opened) {}
+
+    /** An HTTP/3 request stream has opened or closed. */
+    default void http3Stream(boolean opened) {}
+
     /** The listener rejected a connection. */
     default void connectionRefused(String listener, ConnectionRefusal why) {}
 

@@ -306,6 +306,7 @@ final class AccessLogFormatter {
         line.text(
                 switch (exchange.protocol) {
                     case "h2" -> " HTTP/2.0";
+                    case "h3" -> " HTTP/3.0";
                     case "http/1.0" -> " HTTP/1.0";
                     default -> " HTTP/1.1";
                 });

@@ -315,6 +315,16 @@ final class LoopRecorder implements TrafficRecorder {
         opened(Metric.HTTP2_STREAMS_OPENED, Metric.HTTP2_STREAMS, opened);
     }
 
+    @Override
+    public void http3Connection(boolean opened) {
+        opened(Metric.HTTP3_CONNECTIONS_OPENED, Metric.HTTP3_CONNECTIONS, opened);
+    }
+
+    @Override
+    public void http3Stream(boolean opened) {
+        opened(Metric.HTTP3_STREAMS_OPENED, Metric.HTTP3_STREAMS, opened);
+    }
+
     private void opened(Metric total, Metric open, boolean opened) {
         loop.add(total, opened ? 1 : 0);
         loop.change(open, opened);

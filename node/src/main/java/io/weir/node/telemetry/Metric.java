@@ -116,6 +116,10 @@ enum Metric {
     HTTP2_CONNECTIONS("weir.http2.connections", "Open HTTP/2 client connections", Series.LOOP, open()),
     HTTP2_STREAMS_OPENED("weir.http2.streams.opened", "HTTP/2 streams opened by clients", Series.LOOP, events()),
     HTTP2_STREAMS("weir.http2.streams", "Open HTTP/2 client streams", Series.LOOP, open()),
+    HTTP3_CONNECTIONS_OPENED("weir.http3.connections.opened", "HTTP/3 client connections", Series.LOOP, events()),
+    HTTP3_CONNECTIONS("weir.http3.connections", "Open HTTP/3 client connections", Series.LOOP, open()),
+    HTTP3_STREAMS_OPENED("weir.http3.streams.opened", "HTTP/3 streams opened by clients", Series.LOOP, events()),
+    HTTP3_STREAMS("weir.http3.streams", "Open HTTP/3 client streams", Series.LOOP, open()),
     CONNECTIONS_EXPIRED(
             "weir.connections.expired", "Client connections that reached their maximum age", Series.LISTENER, events()),
     CONNECTIONS_REFUSED(

@@ -76,7 +76,7 @@ final class OtlpSpans {
         put(
                 to,
                 "network.protocol.version",
-                request.protocol().equals("h2") ? "2" : request.protocol().replace("http/", ""));
+                request.protocol().replace("http/", "").replace("h", ""));
         put(to, "http.request.body.size", request.bytesIn());
         put(to, "http.response.body.size", request.bytesOut());
         put(to, "weir.request_id", request.requestId());

@@ -18,6 +18,7 @@ import io.weir.node.dataplane.accept.AddressTable.AddressLimits;
 import io.weir.node.dataplane.exchange.ListenerState;
 import io.weir.node.dataplane.exchange.LoopExchanges;
 import io.weir.node.dataplane.http1.Http1ClientConnection;
+import io.weir.node.dataplane.http3.Http3Listener;
 import io.weir.node.dataplane.loop.LoopContext;
 import io.weir.node.dataplane.tcp.TcpConnection;
 import io.weir.node.dataplane.tls.ClientHelloHandler;
@@ -67,10 +68,19 @@ final class ListenerBinder {
                 sockets.add(socket);
                 target = (InetSocketAddress) socket.localAddress(); // port 0: the others take the one chosen
             }
-            return new BoundListener(listener.address(), gate, sockets);
+            return new BoundListener(listener.address(), gate, limits, sockets);
         } catch (IOException e) {
             sockets.forEach(Channel::close);
             throw new StagingException("listener " + listener.name() + ": " + reason(address, e));
+        }
+    }
+
+    /** Opens the UDP sockets beside those of {@code tcp}, which share its limits. */
+    Http3Listener bindHttp3(String name, BoundListener tcp, ListenerTlsContext tls) {
+        try {
+            return Http3Listener.bind(traffic, tcp.local(), tcp.gate(), tcp.limits()::admit, tls);
+        } catch (IOException e) {
+            throw new StagingException("listener " + name + ": h3 on UDP: " + reason(tcp.local(), e));
         }
     }
 
@@ -250,7 +260,7 @@ final class ListenerBinder {
      *
      * @param address as configured, without the node's offset
      */
-    record BoundListener(HostPort address, ListenerState gate, List<Channel> sockets) {
+    record BoundListener(HostPort address, ListenerState gate, AddressLimits limits, List<Channel> sockets) {
         private static final long CLOSING_MILLIS = 1_000;
 
         BoundListener {

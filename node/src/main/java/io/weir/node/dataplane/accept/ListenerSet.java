@@ -11,6 +11,7 @@ import io.weir.config.model.Route.Action;
 import io.weir.node.dataplane.accept.ListenerBinder.BoundListener;
 import io.weir.node.dataplane.exchange.ListenerState;
 import io.weir.node.dataplane.exchange.LoopExchanges;
+import io.weir.node.dataplane.http3.Http3Listener;
 import io.weir.node.dataplane.tls.ListenerTlsContext;
 import io.weir.node.dataplane.tls.ListenerTlsManager;
 import io.weir.node.state.RoutePlan;
@@ -36,6 +37,11 @@ public final class ListenerSet {
     private final ListenerTlsManager tls;
     private Map<Key, BoundListener> live = new LinkedHashMap<>();
     private Map<String, InetSocketAddress> listening = Map.of();
+    private final Map<Key, Http3Listener> http3 = new LinkedHashMap<>();
+
+    /** UDP sockets that are no longer configured, and stay open for their last connections. */
+    private final List<Http3Listener> draining = new ArrayList<>();
+
     private @Nullable BoundListener peerListener;
     private boolean closed;
 
@@ -65,27 +71,75 @@ public final class ListenerSet {
         Map<String, @Nullable ListenerTlsContext> fronts = new LinkedHashMap<>();
         wanted.forEach(listener -> fronts.put(listener.name(), tls.stage(listener)));
         Map<Key, BoundListener> fresh = new LinkedHashMap<>();
+        Map<Key, Http3Listener> freshHttp3 = new LinkedHashMap<>();
+        Runnable discard = () -> {
+            fresh.values().forEach(BoundListener::close);
+            closeAll(freshHttp3.values());
+        };
         try {
             for (Listener listener : wanted) {
-                if (!live.containsKey(Key.of(listener))) {
-                    fresh.put(Key.of(listener), binder.bind(listener, fronts.get(listener.name())));
+                Key key = Key.of(listener);
+                ListenerTlsContext front = fronts.get(listener.name());
+                BoundListener bound = live.get(key);
+                if (bound == null) {
+                    bound = binder.bind(listener, front);
+                    fresh.put(key, bound);
+                }
+                if (front != null && front.quic() != null && !http3.containsKey(key)) {
+                    freshHttp3.put(key, bindHttp3(listener, bound, front));
                 }
             }
         } catch (RuntimeException e) {
-            fresh.values().forEach(BoundListener::close);
+            discard.run();
             throw e;
         }
         return new Staged() {
             @Override
             public void activate() {
+                activateHttp3(wanted, freshHttp3, fronts);
                 ListenerSet.this.activate(wanted, fresh, fronts);
             }
 
             @Override
             public void discard() {
-                fresh.values().forEach(BoundListener::close);
+                discard.run();
             }
         };
+    }
+
+    /** A loop, because a method reference would load the classes of HTTP/3. */
+    private static void closeAll(Iterable<Http3Listener> listeners) {
+        for (Http3Listener one : listeners) {
+            one.close();
+        }
+    }
+
+    /** A port that is configured again is taken from the connections that still drain on it. */
+    private Http3Listener bindHttp3(Listener listener, BoundListener tcp, ListenerTlsContext front) {
+        draining.removeIf(one -> !one.isOpen());
+        closeAll(draining.stream()
+                .filter(one -> one.port() == tcp.local().getPort())
+                .toList());
+        return binder.bindHttp3(listener.name(), tcp, front);
+    }
+
+    private synchronized void activateHttp3(
+            List<Listener> wanted, Map<Key, Http3Listener> fresh, Map<String, @Nullable ListenerTlsContext> fronts) {
+        Map<Key, Http3Listener> before = new LinkedHashMap<>(http3);
+        before.putAll(fresh);
+        http3.clear();
+        for (Listener listener : wanted) {
+            ListenerTlsContext front = fronts.get(listener.name());
+            if (!closed && front != null && front.quic() != null) {
+                Http3Listener kept = Objects.requireNonNull(before.remove(Key.of(listener)), "not staged");
+                kept.serve(front);
+                http3.put(Key.of(listener), kept);
+            }
+        }
+        for (Http3Listener removed : before.values()) {
+            removed.drain();
+            draining.add(removed);
+        }
     }
 
     private synchronized void activate(
@@ -138,6 +192,9 @@ public final class ListenerSet {
     public synchronized void close() {
         closed = true;
         live.values().forEach(BoundListener::close);
+        for (Http3Listener one : http3.values()) {
+            one.drain();
+        }
         BoundListener known = peerListener;
         if (known != null) {
             known.close();

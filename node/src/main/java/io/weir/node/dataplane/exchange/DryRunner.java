@@ -121,7 +121,7 @@ public final class DryRunner {
             return refused(
                     request, certificate, 0, "no-listener", "There is no HTTP listener " + request.listener() + ".");
         }
-        Run run = new Run(request, certificate, listener.get(), ListenerState.Settings.of(listener.get(), null));
+        Run run = new Run(request, certificate, listener.get(), ListenerState.Settings.of(listener.get(), null, null));
         traffic.loop().events().execute(run::start);
         return run.result
                 .orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS)

@@ -26,6 +26,7 @@ public final class ListenerState {
      * @param addressHeader where trusted proxies report the client; null for {@code X-Forwarded-For}
      * @param droppedFromProxies headers to remove from the requests of trusted peers; null if none
      * @param droppedFromClients the same for other peers
+     * @param http3 whether this node serves HTTP/3 on the listener
      * @param internalRoute an internal route that handles all requests; null to use the configured routes
      */
     public record Settings(
@@ -48,8 +49,10 @@ public final class ListenerState {
             ParsedRequest.@Nullable NameTest droppedFromClients,
             boolean tcp,
             boolean proxied,
+            boolean http3,
             @Nullable RoutePlan internalRoute) {
-        static Settings of(Listener listener, @Nullable RoutePlan own) {
+
+        static Settings of(Listener listener, @Nullable ListenerTlsContext tls, @Nullable RoutePlan own) {
             PerAddress perAddress = listener.limits().perAddress();
             return new Settings(
                     listener.name(),
@@ -71,6 +74,7 @@ public final class ListenerState {
                     dropped(listener.headers(), false),
                     listener.tcp().isPresent(),
                     listener.proxyProtocol(),
+                    tls != null && tls.quic() != null,
                     own);
         }
 
@@ -99,19 +103,19 @@ public final class ListenerState {
 
     /** @param tls null for plaintext */
     public ListenerState(Listener listener, @Nullable ListenerTlsContext tls) {
-        this.settings = Settings.of(listener, null);
+        this.settings = Settings.of(listener, tls, null);
         this.tls = tls;
     }
 
     /** @param own handles all requests on this internal listener */
     public ListenerState(Listener listener, RoutePlan own) {
-        this.settings = Settings.of(listener, own);
+        this.settings = Settings.of(listener, null, own);
         this.tls = null;
     }
 
     /** Applies a new revision. */
     public void update(Listener listener, @Nullable ListenerTlsContext newTls) {
-        settings = Settings.of(listener, null);
+        settings = Settings.of(listener, newTls, null);
         tls = newTls;
     }
 

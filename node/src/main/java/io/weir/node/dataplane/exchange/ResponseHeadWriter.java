@@ -28,6 +28,8 @@ public final class ResponseHeadWriter {
     private static final byte[] CONTENT_LENGTH = Octets.ascii("Content-Length: ");
     private static final byte[] SET_COOKIE = Octets.ascii("Set-Cookie: ");
 
+    private static final byte[] ALT_SVC = Octets.ascii("Alt-Svc: h3=\":");
+    private static final byte[] ALT_SVC_END = Octets.ascii("\"; ma=86400\r\n");
     private static final byte[] NO_LINES = {};
 
     static final ParsedResponse PROCESSING = interim("HTTP/1.1 102 Processing\r\n\r\n");
@@ -154,6 +156,9 @@ public final class ResponseHeadWriter {
             out.add(SET_COOKIE).add(cookie).line();
         }
         out.add(edits);
+        if (exchange.client().settings().http3() && !exchange.isOwnTraffic()) {
+            advertiseHttp3(out, exchange.request);
+        }
         switch (exchange.persistence()) {
             case CLOSE -> out.add(CLOSE);
             case KEEP_ALIVE -> out.add(KEEP_ALIVE);
@@ -161,6 +166,20 @@ public final class ResponseHeadWriter {
             case USUAL -> {}
         }
         out.line();
+    }
+
+    /** RFC 9114 §3.1.1. The port is the one that the client used, which differs from the listener's behind a port mapping. */
+    private static void advertiseHttp3(HeadBuffer out, RequestHead request) {
+        byte[] buffer = request.buffer();
+        int end = request.authorityEnd();
+        int start = end;
+        while (start > request.hostEnd() && buffer[start - 1] >= '0' && buffer[start - 1] <= '9') {
+            start--;
+        }
+        if (end > request.hostStart()) {
+            out.add(ALT_SVC);
+            (start < end ? out.add(buffer, start, end) : out.number(443)).add(ALT_SVC_END);
+        }
     }
 
     /** Detects server-sent events, whose responses may last indefinitely. */

@@ -7,9 +7,12 @@ import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.util.AsciiString;
 import io.weir.node.dataplane.loop.HeadBuffer;
+import io.weir.node.dataplane.loop.LoopContext;
 import io.weir.protocol.http.Octets;
 import io.weir.protocol.http.TrailerLine;
 import io.weir.protocol.http.WebSocketHandshake;
+import java.nio.ByteBuffer;
+import java.util.Base64;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -226,6 +229,15 @@ public final class HeaderListReader extends DefaultHttp2Headers {
     /** Whether it is a CONNECT to a WebSocket (RFC 8441 §5). */
     public boolean asksForWebSocket() {
         return pseudo.protocol != null && WEBSOCKET.contentEqualsIgnoreCase(pseudo.protocol);
+    }
+
+    /** As the next method, with a new key for the upstream handshake. The client never sees it; it only needs to be unique. */
+    public boolean webSocket(HeadBuffer out, LoopContext loop) {
+        byte[] key = ByteBuffer.allocate(16)
+                .putLong(loop.random())
+                .putLong(loop.random())
+                .array();
+        return webSocket(out, Base64.getEncoder().encode(key));
     }
 
     /** Writes a WebSocket CONNECT as the equivalent HTTP/1.1 GET; false if it is malformed. */

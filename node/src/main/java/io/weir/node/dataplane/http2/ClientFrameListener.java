@@ -13,10 +13,7 @@ import io.netty.handler.codec.http2.Http2Stream;
 import io.weir.node.dataplane.fields.HeaderListReader;
 import io.weir.node.dataplane.fields.PriorityHeader;
 import io.weir.node.dataplane.loop.HeadBuffer;
-import io.weir.node.dataplane.loop.LoopContext;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.util.Base64;
 
 /** Dispatches a connection's incoming frames to its streams. Netty has already checked the stream states. */
 final class ClientFrameListener extends Http2EventAdapter {
@@ -64,7 +61,7 @@ final class ClientFrameListener extends Http2EventAdapter {
         // The response scratch buffer is free, since none is written while a request is decoded.
         HeadBuffer lines = connection.traffic().loop().headBytes();
         boolean webSocket = fields.asksForWebSocket() && !end;
-        boolean good = webSocket ? fields.webSocket(lines, key()) : fields.request(lines);
+        boolean good = webSocket ? fields.webSocket(lines, connection.traffic().loop()) : fields.request(lines);
         if (!good || end && fields.announcesBody()) {
             String fault = fields.fault();
             throw Http2Exception.streamError(
@@ -77,16 +74,6 @@ final class ClientFrameListener extends Http2EventAdapter {
         early.opened(stream.id(), served.out());
         stream.setProperty(wire.key(), served);
         served.begin(lines.toBuffer(connection.allocator(), 0), end);
-    }
-
-    /** A key for the upstream WebSocket handshake. The client never sees it; it only needs to be unique. */
-    private byte[] key() {
-        LoopContext loop = connection.traffic().loop();
-        return Base64.getEncoder()
-                .encode(ByteBuffer.allocate(16)
-                        .putLong(loop.random())
-                        .putLong(loop.random())
-                        .array());
     }
 
     @Override

@@ -13,6 +13,7 @@ import io.weir.node.dataplane.body.BodyReader.Framing;
 import io.weir.node.dataplane.exchange.ClientPeer;
 import io.weir.node.dataplane.exchange.ClientStream;
 import io.weir.node.dataplane.exchange.Exchange;
+import io.weir.node.dataplane.exchange.FramedRequestBody;
 import io.weir.node.dataplane.exchange.ListenerState;
 import io.weir.node.dataplane.exchange.ResponseHeadWriter;
 import io.weir.node.dataplane.loop.HeadBuffer;
@@ -28,7 +29,7 @@ import io.weir.protocol.http.Problem;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** One client stream and its exchange. {@link Http2RequestBody} handles input and {@link Http2ResponseWriter} output. Confined to its loop. */
+/** One client stream and its exchange. {@link FramedRequestBody} handles input and {@link Http2ResponseWriter} output. Confined to its loop. */
 final class Http2ClientStream extends TimerEntry implements ClientStream {
     private static final byte[] VIA = Octets.ascii("Via: 2.0 weir\r\n");
 
@@ -38,7 +39,7 @@ final class Http2ClientStream extends TimerEntry implements ClientStream {
     private final Http2ClientConnection connection;
     private final Http2Stream stream;
     private final OutboundQueue out;
-    private final Http2RequestBody request;
+    private final FramedRequestBody request;
     private final Http2ResponseWriter response;
     /** Null until request data arrives. */
     private @Nullable StreamWindow window;
@@ -54,7 +55,7 @@ final class Http2ClientStream extends TimerEntry implements ClientStream {
     Http2ClientStream(Http2ClientConnection connection, Http2Stream stream, int window, boolean webSocket) {
         this.connection = connection;
         this.stream = stream;
-        this.request = new Http2RequestBody(stream.id(), webSocket);
+        this.request = new FramedRequestBody(webSocket);
         this.out = new OutboundQueue(stream, connection.traffic().loop().memory(), window, this::hasRoomAgain);
         this.response = new Http2ResponseWriter(connection, out);
     }
@@ -85,6 +86,9 @@ final class Http2ClientStream extends TimerEntry implements ClientStream {
     /** Receives request body data and returns the number of bytes consumed. */
     int onData(ByteBuf data, boolean ended) throws Http2Exception {
         int taken = request.onData(exchange, data, ended);
+        if (taken == FramedRequestBody.MALFORMED) {
+            throw malformed();
+        }
         if (!ended) {
             widen(taken);
         }
@@ -117,7 +121,14 @@ final class Http2ClientStream extends TimerEntry implements ClientStream {
 
     /** Ends the request with trailers; {@code lines} is null if they are invalid. */
     void onTrailers(byte @Nullable [] lines) throws Http2Exception {
-        request.onTrailers(exchange, lines);
+        if (!request.onTrailers(exchange, lines)) {
+            throw malformed();
+        }
+    }
+
+    /** The stream error for a malformed request, which gets no response. */
+    private Http2Exception malformed() {
+        return Http2Exception.streamError(stream.id(), Http2Error.PROTOCOL_ERROR, "the request is malformed");
     }
 
     @Override

@@ -10,9 +10,9 @@ import io.weir.node.protection.decide.GcraRate;
 
 /**
  * Per-connection limits on unproductive client activity (RFC 9113 §10.5). Each kind has a rate and burst far above what
- * legitimate clients reach.
+ * legitimate clients reach. HTTP/3 uses the limit on wasted streams.
  */
-final class Http2FloodLimits {
+public final class Http2FloodLimits {
     /** PING, SETTINGS, PRIORITY, WINDOW_UPDATE, empty DATA and the like. */
     private static final GcraRate OVERHEAD = GcraRate.of(1_000, 10_000);
 
@@ -28,7 +28,7 @@ final class Http2FloodLimits {
     private long overhead;
     private long resets;
 
-    Http2FloodLimits(long now) {
+    public Http2FloodLimits(long now) {
         overhead = now;
         resets = now;
     }
@@ -55,12 +55,12 @@ final class Http2FloodLimits {
     }
 
     /** Credits a completed stream, because some of the many callers behind a proxy will cancel. */
-    void streamCompleted() {
+    public void streamCompleted() {
         resets -= RESETS.intervalNanos() / COMPLETED_PER_RESET;
     }
 
     /** Counts a wasted stream; returns false if the limit is exceeded. */
-    boolean reset() {
+    public boolean reset() {
         long now = System.nanoTime();
         boolean calm = RESETS.admits(resets, now);
         resets = RESETS.after(resets, now);

@@ -27,6 +27,7 @@ public class NetworkMemory extends PooledByteBufAllocator {
 
     private final long limit;
     private final AtomicLong windows = new AtomicLong();
+    private final AtomicLong external = new AtomicLong();
     private final AtomicLong sampledAt = new AtomicLong(System.nanoTime() - SAMPLE_NANOS);
     private volatile Level level = Level.PLENTY;
     private final LogThrottle warnings = new LogThrottle();
@@ -74,12 +75,17 @@ public class NetworkMemory extends PooledByteBufAllocator {
 
     /** Bytes in buffers that are in use. Visits the whole pool. */
     public final long used() {
-        return pinnedDirectMemory();
+        return pinnedDirectMemory() + external.get();
+    }
+
+    /** Counts bytes that the QUIC library may hold in its own memory; negative to take them back. */
+    public final void countExternal(int change) {
+        external.addAndGet(change);
     }
 
     /** Costs one counter read while the pool is small. Otherwise the level is at most 4 ms old. */
     public final Level level() {
-        if (PlatformDependent.usedDirectMemory() < limit / 4) {
+        if (PlatformDependent.usedDirectMemory() + external.get() < limit / 4) {
             return Level.PLENTY;
         }
         long now = System.nanoTime();

@@ -103,6 +103,12 @@ public final class Sockets {
         }
     }
 
+    /** Counts a QUIC connection until it is closed. It has no descriptor, but needs memory like one that has. */
+    public void countQuic(Channel connection) {
+        open.incrementAndGet();
+        connection.closeFuture().addListener(closed);
+    }
+
     /** Call for each new connection on its loop, before it is read. */
     public void prepare(Channel channel) {
         open.incrementAndGet();

@@ -65,7 +65,7 @@ public final class ClientHelloHandler extends ChannelInboundHandlerAdapter {
                 return;
             }
         }
-        if (!isServed(hello.protocols(), front.settings().protocols())) {
+        if (!isServed(hello.protocols(), front.settings().tcpProtocols())) {
             reject(context, TlsHandshakeOutcome.NO_PROTOCOL, TlsAlert.NO_APPLICATION_PROTOCOL.bytes());
             return;
         }

@@ -32,6 +32,7 @@ public final class ListenerTlsContext {
     private final Map<String, ServerCertificate> shown = new LinkedHashMap<>();
     private volatile CertificateTable<ServerCertificate> table;
     private volatile @Nullable ClientTrust trust;
+    private volatile @Nullable QuicTlsContext quic;
     private OpenSslSessionTicketKey[] keys;
 
     /**
@@ -52,6 +53,18 @@ public final class ListenerTlsContext {
             throw new StagingException("listener " + listener.name() + ": tls: " + e.getMessage());
         }
         table = newTable();
+        quic = newQuicContext();
+    }
+
+    private @Nullable QuicTlsContext newQuicContext() {
+        return settings.hasHttp3() && QuicTlsContext.isAvailable(listener)
+                ? new QuicTlsContext(settings, trust, sessionIdContext(), keys)
+                : null;
+    }
+
+    /** Null if the listener has no HTTP/3, or this platform has no QUIC library. */
+    public @Nullable QuicTlsContext quic() {
+        return quic;
     }
 
     private @Nullable ClientTrust readTrust() throws IOException {
@@ -112,7 +125,9 @@ public final class ListenerTlsContext {
                 return false;
             }
             trust = now;
+            quic = quic == null ? null : newQuicContext();
             shown.clear(); // rebuild all with the new trust
+
             LOG.info("listener {}: the CA files for client certificates were reloaded", listener);
             return true;
         } catch (IOException e) {
@@ -151,6 +166,10 @@ public final class ListenerTlsContext {
     synchronized void setTicketKeys(OpenSslSessionTicketKey[] newKeys) {
         keys = newKeys;
         shown.values().forEach(one -> one.setTicketKeys(newKeys));
+        QuicTlsContext known = quic;
+        if (known != null) {
+            known.setTicketKeys(newKeys);
+        }
     }
 
     private synchronized CertificateTable<ServerCertificate> newTable() {

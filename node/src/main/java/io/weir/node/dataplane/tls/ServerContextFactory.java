@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Builds a listener's TLS contexts. All its certificates share versions, cipher suites and other settings. */
 final class ServerContextFactory {
-    private static final String[] GROUPS = {"X25519MLKEM768", "X25519", "P-256", "P-384"};
+    static final String[] GROUPS = {"X25519MLKEM768", "X25519", "P-256", "P-384"};
     /** Netty passes the key through an in-memory key store. The default type runs 10,000 key derivation rounds. */
     private static final String QUICK_STORE = "JKS";
 
@@ -39,10 +39,14 @@ final class ServerContextFactory {
     ServerContextFactory(TlsEngine engine, ListenerTls terms, byte[] sessions, @Nullable ClientTrust trust) {
         this.engine = engine;
         this.profile = terms.profile();
-        this.protocols = terms.protocols();
+        this.protocols = terms.tcpProtocols();
         this.sessions = sessions;
         this.trust = trust;
-        this.clientAuth = terms.client()
+        this.clientAuth = clientAuth(terms);
+    }
+
+    static ClientAuth clientAuth(ListenerTls terms) {
+        return terms.client()
                 .map(client -> client.mode() == ListenerTls.Mode.REQUIRED ? ClientAuth.REQUIRE : ClientAuth.OPTIONAL)
                 .orElse(ClientAuth.NONE);
     }

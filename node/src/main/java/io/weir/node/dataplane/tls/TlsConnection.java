@@ -21,6 +21,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.Locale;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
@@ -77,9 +78,21 @@ public final class TlsConnection {
         if (known == null) {
             return false;
         }
-        HandshakeInfo engine = new HandshakeInfo(known.engine());
-        boolean resumed = engine.isResumed(begunMillis);
-        ClientTls tls = engine.client(serverName);
+        return established(known.engine(), new HandshakeInfo(known.engine()).isResumed(begunMillis));
+    }
+
+    /** Selects the certificate of a QUIC handshake. Without this call, or without a certificate, the handshake fails. */
+    public void chooseForQuic(SSLEngine engine, @Nullable String name) {
+        serverName = name == null ? "" : name.toLowerCase(Locale.ROOT);
+        shown = QuicTlsContext.choose(front, engine, serverName);
+        if (shown == null) {
+            end(TlsHandshakeOutcome.UNKNOWN_NAME);
+        }
+    }
+
+    /** As {@link #established()}, for an engine without a handler. */
+    public boolean established(SSLEngine engine, boolean resumed) {
+        ClientTls tls = new HandshakeInfo(engine).client(serverName);
         ClientTrust trust = front.trust();
         boolean accepted = tls.clientChain().isEmpty()
                 || !resumed
@@ -156,7 +169,7 @@ public final class TlsConnection {
                 if (one instanceof ClosedChannelException) {
                     return TlsHandshakeOutcome.GONE;
                 }
-                if (one instanceof CertificateException || isMissingCertificate(one)) {
+                if (one instanceof CertificateException || isAboutCertificate(one)) {
                     return TlsHandshakeOutcome.CLIENT_CERTIFICATE;
                 }
             }
@@ -167,10 +180,11 @@ public final class TlsConnection {
             return one.getCause();
         }
 
-        /** Matches the BoringSSL and JDK messages for a missing required client certificate. */
-        private static boolean isMissingCertificate(Throwable one) {
+        /** Matches the BoringSSL and JDK messages for a missing client certificate, and that of QUIC for a rejected one. */
+        private static boolean isAboutCertificate(Throwable one) {
             String message = String.valueOf(one.getMessage());
             return message.contains("PEER_DID_NOT_RETURN_A_CERTIFICATE")
+                    || message.contains("CERTIFICATE_VERIFY_FAILED")
                     || message.contains("Empty client certificate");
         }
     }

@@ -1,11 +1,8 @@
-package io.weir.node.dataplane.http2;
+package io.weir.node.dataplane.exchange;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
-import io.netty.handler.codec.http2.Http2Error;
-import io.netty.handler.codec.http2.Http2Exception;
 import io.weir.node.dataplane.body.BodyReader;
-import io.weir.node.dataplane.exchange.Exchange;
 import io.weir.node.dataplane.loop.Chunks;
 import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.HeaderTable;
@@ -13,12 +10,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Feeds one stream's request body to the exchange and buffers what it cannot consume yet. The buffer is bounded by the
+ * Feeds the request body of an HTTP/2 or HTTP/3 stream to the exchange and buffers what it cannot consume yet. The buffer is bounded by the
  * stream window, which reopens as bytes are consumed.
  */
-final class Http2RequestBody {
+public final class FramedRequestBody {
 
-    private final int stream;
+    /** The result of {@link #onData} for a body that differs from its declared length. */
+    public static final int MALFORMED = -1;
+
     private final boolean webSocket;
     private @Nullable BodyReader body;
     private List<HeaderName> refused = List.of();
@@ -28,17 +27,16 @@ final class Http2RequestBody {
     private boolean received;
     private boolean feeding;
 
-    Http2RequestBody(int stream, boolean webSocket) {
-        this.stream = stream;
+    public FramedRequestBody(boolean webSocket) {
         this.webSocket = webSocket;
     }
 
     /** @param whole no body follows */
-    void begin(boolean whole) {
+    public void begin(boolean whole) {
         received = whole;
     }
 
-    void beginBody(BodyReader newBody, HeaderTable fields, List<HeaderName> newRefused) {
+    public void beginBody(BodyReader newBody, HeaderTable fields, List<HeaderName> newRefused) {
         body = newBody;
         refused = newRefused;
         if (received || webSocket) {
@@ -49,8 +47,8 @@ final class Http2RequestBody {
         }
     }
 
-    /** Returns the number of bytes consumed, both new and buffered. */
-    int onData(@Nullable Exchange exchange, ByteBuf data, boolean ended) throws Http2Exception {
+    /** Returns the number of bytes consumed, both new and buffered, or {@link #MALFORMED}. */
+    public int onData(@Nullable Exchange exchange, ByteBuf data, boolean ended) {
         int length = data.readableBytes();
         if (exchange == null || received) {
             received |= ended;
@@ -58,7 +56,7 @@ final class Http2RequestBody {
         }
         arrived += length;
         if (isMalformed(ended)) {
-            throw malformed();
+            return MALFORMED;
         }
         ByteBuf before = pending;
         ByteBuf all = before == null ? data.retain() : append(before, data);
@@ -91,11 +89,11 @@ final class Http2RequestBody {
         return larger;
     }
 
-    boolean isWaiting() {
+    public boolean isWaiting() {
         return pending != null;
     }
 
-    int waiting() {
+    public int waiting() {
         return pending == null ? 0 : pending.readableBytes();
     }
 
@@ -104,18 +102,14 @@ final class Http2RequestBody {
         return announced >= 0 && (arrived > announced || ended && arrived < announced);
     }
 
-    /** The stream error for a malformed request, which gets no response. */
-    private Http2Exception malformed() {
-        return Http2Exception.streamError(stream, Http2Error.PROTOCOL_ERROR, "the request is malformed");
-    }
-
-    /** Ends the request with trailers; {@code lines} is null if they are invalid. */
-    void onTrailers(@Nullable Exchange exchange, byte @Nullable [] lines) throws Http2Exception {
+    /** Ends the request with trailers; {@code lines} is null if they are invalid. Returns false if it is malformed. */
+    public boolean onTrailers(@Nullable Exchange exchange, byte @Nullable [] lines) {
         // RFC 9113 §8.5: a CONNECT stream has no trailers.
         if (lines == null || webSocket || isMalformed(true) || TrailerNames.anyOf(lines, refused)) {
-            throw malformed();
+            return false;
         }
         end(exchange, lines);
+        return true;
     }
 
     /** Ends the request after the buffered body. */
@@ -129,7 +123,7 @@ final class Http2RequestBody {
     }
 
     /** Redelivers buffered bytes and returns how many were consumed. */
-    int resume(@Nullable Exchange exchange, boolean tunnel) {
+    public int resume(@Nullable Exchange exchange, boolean tunnel) {
         if (exchange == null || feeding || pending == null && !received) {
             return 0;
         }
@@ -176,7 +170,7 @@ final class Http2RequestBody {
     }
 
     /** Discards the buffered bytes. */
-    void drop() {
+    public void drop() {
         if (pending != null) {
             pending.release();
             pending = null;
