@@ -1,22 +1,35 @@
 package io.weir.node.telemetry;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.LoggerContext;
+import ch.qos.logback.classic.encoder.JsonEncoder;
+import ch.qos.logback.classic.encoder.PatternLayoutEncoder;
+import ch.qos.logback.classic.spi.Configurator;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.ConsoleAppender;
+import ch.qos.logback.core.encoder.Encoder;
+import ch.qos.logback.core.spi.ContextAwareBase;
 import io.weir.config.model.EnumNames;
+import java.nio.charset.StandardCharsets;
+import org.jspecify.annotations.Nullable;
 
-/** Selects the log format. Logs go to standard error. */
-public final class Logging {
-    private static final String CONFIGURATION = "logback.configurationFile";
+/**
+ * Configures Logback, which finds this class as a service. It is code because reading XML takes a twentieth of a node's start. Logs
+ * go to standard error, since the access log may use standard output.
+ */
+public final class Logging extends ContextAwareBase implements Configurator {
+    /** Line feeds within a message do not begin a new event. The root cause comes first, with six lines of each trace. */
+    private static final String PATTERN =
+            "%d{yyyy-MM-dd'T'HH:mm:ss.SSSXXX} %-5level %logger{0} %replace(%msg){'[\\r\\n]+', ' | '}%n%rEx{6}";
+
+    private static volatile @Nullable Format selected;
 
     public enum Format {
         /** One human-readable line per event. */
-        TEXT("logback.xml"),
+        TEXT,
         /** A JSON object for each event. */
-        JSON("logback-json.xml");
-
-        private final String resource;
-
-        Format(String resource) {
-            this.resource = resource;
-        }
+        JSON;
 
         /** As on the command line: {@code text}, {@code json}. */
         @Override
@@ -25,12 +38,79 @@ public final class Logging {
         }
     }
 
-    private Logging() {}
-
     /** Selects the format. Has no effect after the first logger is created, or if {@code -Dlogback.configurationFile} is set. */
-    public static void use(Format form) {
-        if (System.getProperty(CONFIGURATION) == null) {
-            System.setProperty(CONFIGURATION, form.resource);
+    public static void use(Format format) {
+        selected = format;
+    }
+
+    @Override
+    public ExecutionStatus configure(LoggerContext loggers) {
+        if (System.getProperty("logback.configurationFile") != null
+                || selected == null && Logging.class.getResource("/logback-test.xml") != null) {
+            return ExecutionStatus.INVOKE_NEXT_IF_ANY;
+        }
+        Encoder<ILoggingEvent> encoder = selected == Format.JSON ? json() : text();
+        encoder.setContext(loggers);
+        encoder.start();
+        RepeatFilter repeats = new RepeatFilter();
+        repeats.addLogger("org.apache.pekko");
+        repeats.addLogger("io.weir.node.membership.NamesakesTrust");
+        ConsoleAppender<ILoggingEvent> appender = new ConsoleAppender<>();
+        appender.setContext(loggers);
+        appender.setTarget("System.err");
+        appender.setEncoder(encoder);
+        appender.addFilter(repeats);
+        appender.start();
+        Logger root = loggers.getLogger(Logger.ROOT_LOGGER_NAME);
+        root.setLevel(Level.WARN);
+        root.addAppender(appender);
+        loggers.getLogger("io.weir").setLevel(Level.INFO);
+        quietPekko(loggers);
+        return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
+    }
+
+    private static Encoder<ILoggingEvent> text() {
+        PatternLayoutEncoder encoder = new PatternLayoutEncoder();
+        encoder.setCharset(StandardCharsets.UTF_8);
+        encoder.setPattern(PATTERN);
+        return encoder;
+    }
+
+    private static Encoder<ILoggingEvent> json() {
+        JsonEncoder encoder = new JsonEncoder();
+        encoder.setWithSequenceNumber(false);
+        encoder.setWithNanoseconds(false);
+        encoder.setWithContext(false);
+        encoder.setWithMarkers(false);
+        encoder.setWithMDC(false);
+        encoder.setWithKVPList(false);
+        encoder.setWithMessage(false);
+        encoder.setWithArguments(false);
+        encoder.setWithFormattedMessage(true);
+        return encoder;
+    }
+
+    private static void quietPekko(LoggerContext loggers) {
+        // Ordinary ends of connections, and failures that Weir reports itself.
+        limit(loggers, Level.OFF, "stream.Materializer", "io.TcpListener");
+        // Weir reports who joins, is unreachable or is removed, with the names of the nodes.
+        limit(loggers, Level.OFF, "cluster.sbr");
+        limit(loggers, Level.ERROR, "cluster.Cluster", "cluster.JoinSeedNodeProcess", "remote.artery.Association");
+        // A removed node is told so a hundred times by each of the others. It joins again by itself.
+        limit(loggers, Level.ERROR, "remote.artery.ArteryTransport");
+        // Late heartbeats on a busy machine. Weir reports pauses itself.
+        limit(loggers, Level.ERROR, "remote.PhiAccrualFailureDetector", "cluster.ClusterHeartbeat");
+        // Sharding retries while nodes start or are missing. Weir counts what waits for a shard.
+        limit(loggers, Level.OFF, "cluster.sharding.DDataShardCoordinator");
+        limit(loggers, Level.ERROR, "cluster.sharding");
+        // Timeouts of a shutdown whose peers are gone. Weir reports a shutdown that hangs.
+        limit(loggers, Level.ERROR, "remote.artery.FlushOnShutdown", "remote.artery.FlushBeforeDeathWatchNotification");
+        limit(loggers, Level.ERROR, "actor.CoordinatedShutdown");
+    }
+
+    private static void limit(LoggerContext loggers, Level level, String... pekkoNames) {
+        for (String name : pekkoNames) {
+            loggers.getLogger("org.apache.pekko." + name).setLevel(level);
         }
     }
 }

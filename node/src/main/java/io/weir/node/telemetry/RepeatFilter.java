@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 
 /**
  * Limits selected loggers to one copy of a message per minute, ignoring numbers in it, because libraries log every
- * failed attempt. Named in the logging configuration.
+ * failed attempt. An operator's Logback file may name it.
  */
 public final class RepeatFilter extends Filter<ILoggingEvent> {
     private static final long PAUSE_MILLIS = 60_000;

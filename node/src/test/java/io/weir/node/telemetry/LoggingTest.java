@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
@@ -15,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 /** In processes of their own: the form is chosen once in a process. */
 @Timeout(60)
@@ -47,9 +49,19 @@ class LoggingTest {
     }
 
     @Test
-    void anOperatorsOwnConfigurationStays() throws Exception {
-        assertThat(said("JSON", "-Dlogback.configurationFile=logback.xml").get(0))
-                .contains(" INFO  Sample ");
+    void anOperatorsOwnConfigurationStays(@TempDir Path folder) throws Exception {
+        Path own = Files.writeString(
+                folder.resolve("own.xml"),
+                """
+                <configuration>
+                  <appender name="own" class="ch.qos.logback.core.ConsoleAppender">
+                    <target>System.err</target><encoder><pattern>own %level%n%nopex</pattern></encoder>
+                  </appender>
+                  <root level="ERROR"><appender-ref ref="own"/></root>
+                </configuration>
+                """);
+
+        assertThat(said("JSON", "-Dlogback.configurationFile=" + own)).containsExactly("own ERROR", "own ERROR");
     }
 
     /** What a process writes to standard error; nothing goes to standard output. */
