@@ -37,6 +37,8 @@ import org.slf4j.LoggerFactory;
 final class ConfigAgent extends AbstractBehavior<AgentCommand> {
     private static final Duration TICK = Duration.ofMillis(300);
 
+    private static final Duration FIRST_REPORT = Duration.ofMillis(40);
+
     /** Between the reports of a node that is up to date. The writer requests a report when it needs one. */
     private static final Duration REPEAT = Duration.ofSeconds(30);
 
@@ -77,6 +79,10 @@ final class ConfigAgent extends AbstractBehavior<AgentCommand> {
         this.store = store;
         this.timer = Periodic.onDemand(context, "configuration-report", TICK, AgentCommand.Tick.TICK);
         timer.wakeAfter(Duration.ZERO);
+        // The proxy drops reports until it has found the writer, which it usually does within these delays.
+        for (Duration delay = FIRST_REPORT; delay.compareTo(TICK) < 0; delay = delay.plus(FIRST_REPORT)) {
+            context.scheduleOnce(delay, context.getSelf(), AgentCommand.Tick.TICK);
+        }
         Members.onChange(context.getSystem(), timer::wake);
         this.self = context.messageAdapter(ConfigAgentMessage.class, AgentCommand.Wire::new);
         this.live = onDisk.map(RevisionStore.Stored::mark).orElse(ConfigMark.NONE);
