@@ -14,7 +14,7 @@ tree=$work/tree
 
 mkdir -p "$tree/usr/lib" "$tree/usr/bin"
 cp -RL "$1" "$tree/usr/lib/weir"
-rm -f "$tree"/usr/lib/weir/jvm/*.jsa
+rm -f "$tree"/usr/lib/weir/jvm/*.jsa "$tree"/usr/lib/weir/jvm/*.jar
 printf '#!/bin/sh\nexec /usr/lib/weir/weir "$@"\n' >"$tree/usr/bin/weir"
 install -D -m 644 "$here/weir.service" "$tree/usr/lib/systemd/system/weir.service"
 install -D -m 644 -t "$tree/etc/weir" "$here/node.conf" "$here/weir.yaml" "$here/environment"

@@ -23,6 +23,13 @@ public final class ControlPlaneConfig {
 
     private ControlPlaneConfig() {}
 
+    /** Parses the libraries' default settings on another thread. {@link #pekkoConfig} finds them cached, or waits for them. */
+    public static void preload() {
+        Thread thread = new Thread(() -> ConfigFactory.defaultReference(CLASSES), "weir-preload");
+        thread.setDaemon(true);
+        thread.start();
+    }
+
     /**
      * The complete, resolved configuration. The operator's {@code pekko} section overrides Weir's defaults, but not
      * addresses and directories from the node settings.

@@ -38,7 +38,7 @@ public record AdminServices(
      *
      * @param profile {@code local}, {@code static} or {@code kubernetes}
      * @param transport {@code io_uring}, {@code epoll} or {@code nio}
-     * @param tls the TLS provider (BoringSSL or the JDK) and its version
+     * @param tls the TLS provider (BoringSSL or the JDK) and its version; the first call may load its library
      * @param startedNanos {@link System#nanoTime} at startup
      * @param listeners those currently bound
      * @param listening whether all configured listeners are bound
@@ -49,7 +49,7 @@ public record AdminServices(
             String version,
             String profile,
             String transport,
-            String tls,
+            Supplier<String> tls,
             long startedNanos,
             Supplier<List<NodeReport.Listener>> listeners,
             BooleanSupplier listening) {}

@@ -37,7 +37,7 @@ final class NodeResource {
                 node.version(),
                 node.profile(),
                 node.transport(),
-                node.tls(),
+                node.tls().get(),
                 Runtime.version().toString(),
                 Duration.ofNanos(System.nanoTime() - node.startedNanos()).toSeconds(),
                 health.isReady(),

@@ -165,7 +165,7 @@ final class ControlWiring {
                 BuildVersion.text(),
                 EnumNames.of(settings.profile()),
                 dataPlane.transport(),
-                dataPlane.tls(),
+                dataPlane::tls,
                 startedNanos,
                 () -> listeners(dataPlane),
                 () -> dataPlane.listening().size()

@@ -1,5 +1,6 @@
 package io.weir.node.app;
 
+import io.weir.config.formation.ControlPlaneConfig;
 import io.weir.config.formation.NodeSettings;
 import io.weir.config.formation.NodeSettings.IsolationMode;
 import io.weir.config.formation.NodeSettingsReader;
@@ -84,6 +85,7 @@ final class NodeCommand implements Callable<Integer> {
     /** Returns when the node has stopped or failed to start. */
     @Override
     public Integer call() {
+        ControlPlaneConfig.preload();
         Logging.use(log);
         EssentialThreads.endProcessOnFailure();
         Thread.setDefaultUncaughtExceptionHandler((thread, failure) -> LoggerFactory.getLogger(NodeCommand.class)

@@ -1,10 +1,11 @@
 package io.weir.node.app;
 
+import io.weir.config.formation.NodeSettings;
 import io.weir.config.formation.NodeSettingsReader;
 import io.weir.config.formation.NodeSettingsReader.SettingSources;
 import io.weir.config.formation.NodeSettingsReader.SettingsException;
-import io.weir.config.parse.Configuration;
 import io.weir.node.app.demo.Folders;
+import io.weir.node.configuration.StartFile;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.net.URI;
@@ -33,6 +34,7 @@ final class PrepareCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, SettingsException, InterruptedException, ExecutionException {
+
         Path folder = Files.createTempDirectory("weir-prepare");
         int[] ports = freePorts(6);
         WeirNode first = node(folder, ports, 0);
@@ -40,6 +42,7 @@ final class PrepareCommand implements Callable<Integer> {
         new Thread(
                         () -> {
                             use(folder.resolve("1"), ports[3], ports[1]);
+                            StartMemory.release();
                             second.leave();
                             first.leave();
                         },
@@ -69,32 +72,38 @@ final class PrepareCommand implements Callable<Integer> {
     }
 
     /** @param ports two each for listeners, the admin API and the cluster */
-    private static WeirNode node(Path folder, int[] ports, int index) throws SettingsException {
+    private static WeirNode node(Path folder, int[] ports, int index) throws SettingsException, IOException {
+        Path file = Files.writeString(folder.resolve("weir.yaml"), document(ports[0]));
         List<String> sets = List.of(
                 "weir.node.name=prepare-" + index,
+                "weir.node.document=" + file,
                 "weir.node.data-dir=" + folder.resolve(Integer.toString(index)),
                 "weir.node.port-offset=" + (ports[index] - ports[0]),
                 "weir.admin.port=" + ports[2 + index],
                 "weir.cluster.port=" + ports[4 + index],
                 "weir.cluster.seeds=127.0.0.1:" + ports[4] + ",127.0.0.1:" + ports[5],
                 "weir.access-log.output=" + folder.resolve("access-" + index + ".log"));
-        return new WeirNode(
-                NodeSettingsReader.read(new SettingSources(Optional.empty(), sets, Map.of(), "prepare")),
-                Optional.of(document(ports[0])));
+        NodeSettings settings =
+                NodeSettingsReader.read(new SettingSources(Optional.empty(), sets, Map.of(), "prepare"));
+        return new WeirNode(settings, StartFile.initial(settings));
     }
 
-    private static Configuration document(int port) {
-        return Configuration.of(
-                """
+    private static String document(int port) {
+        return """
                         weir: 1
                         listeners: [{ name: public, address: "127.0.0.1:@PORT@" }]
                         upstreams: [{ name: self, endpoints: ["127.0.0.1:@PORT@"], health: { active: { tcp: true } } }]
-                        policies: [{ name: limit, rate-limit: { key: address, rate: 100/s } }]
+                        policies:
+                          - { name: limit, rate-limit: { key: address, rate: 100/s } }
+                          - { name: key, authenticate: { any-of: [{ api-key: { header: X-Api-Key } }] } }
+                        consumers: [{ name: nobody, api-keys: [{ sha256: @HASH@ }] }]
                         routes:
+                          - { name: closed, match: { path: /closed/** }, policies: [key], to: self }
                           - { name: there, match: { path: /there }, respond: { body: there } }
                           - { name: via, match: { path: /via }, policies: [limit], rewrite: { prefix: /via, replacement: /there }, to: self }
                         """
-                        .replace("@PORT@", Integer.toString(port)));
+                .replace("@HASH@", "ab".repeat(32))
+                .replace("@PORT@", Integer.toString(port));
     }
 
     private static void use(Path folder, int adminPort, int dataPort) {

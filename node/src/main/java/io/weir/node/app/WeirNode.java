@@ -75,6 +75,9 @@ final class WeirNode implements RejoinLoop.Node {
     private static final Duration CONTACT_INTERVAL = Duration.ofMinutes(10);
 
     private static final Duration FILE_POLL_INTERVAL = Duration.ofSeconds(5);
+    /** By then the configuration is compiled, and so is the code of the start. */
+    private static final Duration SETTLED_AFTER = Duration.ofSeconds(3);
+
     private static final Duration NOTIFY_INTERVAL = Duration.ofMillis(250);
     /** Returned by {@link #run} when the node may rejoin. */
     static final int REMOVED_BY_OTHERS = 3;
@@ -126,6 +129,7 @@ final class WeirNode implements RejoinLoop.Node {
         DataDirectory held = DataDirectory.open(settings.dataDir());
         try {
             NativeLibraries.chooseFolder(settings.dataDir());
+
             return runAlone();
         } catch (IOException | RuntimeException e) {
             Optional<IOException> full = DataDirectory.blameFullDisk(
@@ -221,6 +225,12 @@ final class WeirNode implements RejoinLoop.Node {
             DataPlane dataPlane = open(own, control, telemetry, admin);
             control.tokens.announce(settings.name(), listening.token().digest());
             lifecycle.started();
+            own.system()
+                    .scheduler()
+                    .scheduleOnce(
+                            SETTLED_AFTER,
+                            StartMemory::release,
+                            own.system().dispatchers().lookup(DispatcherSelector.blocking()));
             Periodic.start(
                     own.system(),
                     "last-contact",
@@ -288,7 +298,7 @@ final class WeirNode implements RejoinLoop.Node {
         CertificateWiring keys = CertificateWiring.start(settings, sealing, own.system());
         NodeCertificates certificates = keys.certificates();
         Secrets secrets = keys.secrets();
-        TlsResources tls = new TlsResources(TlsEngine.best(), certificates, keys.tickets(), secrets);
+        TlsResources tls = new TlsResources(TlsEngine::best, certificates, keys.tickets(), secrets);
         int loops = Runtime.getRuntime().availableProcessors();
         DataPlane dataPlane = DataPlane.start(
                 new DataPlane.Settings(
@@ -395,9 +405,8 @@ final class WeirNode implements RejoinLoop.Node {
         awaitRevocations(control, own);
         control.open(dataPlane, stager, telemetry, keys, admin, issuer, document, startedNanos);
         LOG.info(
-                "transport {}, TLS by {}, {} loops",
+                "transport {}, {} loops",
                 dataPlane.transport(),
-                dataPlane.tls(),
                 Runtime.getRuntime().availableProcessors());
         LOG.info(
                 "cluster: {}",

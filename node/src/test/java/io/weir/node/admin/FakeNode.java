@@ -113,7 +113,7 @@ public final class FakeNode implements LimitQuery, ClusterView, ConfigService, H
                 "0.1.0",
                 "static",
                 "epoll",
-                "BoringSSL",
+                () -> "BoringSSL",
                 System.nanoTime(),
                 () -> List.of(new NodeReport.Listener("public", "127.0.0.1:8080")),
                 () -> listening);

@@ -73,6 +73,7 @@ class LauncherTest {
         String java =
                 """
                 for argument in "$@"; do
+                    case $argument in *.jar.[0-9]*) echo x > "$argument"; exit 0;; esac
                     case $argument in -XX:ArchiveClassesAtExit=*) [ -n "$NOTIFY_SOCKET" ] || echo x > "${argument#*=}"; exit 0;; esac
                 done
                 case $1 in -version) echo "openjdk version \\"17.0.9\\"" >&2;; *) echo "$@";; esac
@@ -87,12 +88,16 @@ class LauncherTest {
         assertThat(run(distribution(), environment, "node").output())
                 .as("the second time")
                 .doesNotContain("preparing")
-                .contains("-XX:SharedArchiveFile=");
+                .contains("-XX:SharedArchiveFile=")
+                .containsPattern(" -cp \\S+/jvm/classes-\\d+\\.jar:\\S+/lib/\\* ");
+
         script("jdk/bin/java", java.replace("17.0.9", "17.0.10"));
         assertThat(run(distribution(), environment, "node").output())
                 .as("with another Java")
                 .contains("preparing");
-        assertThat(flags.toFile().list()).as("archives that are kept").hasSize(1);
+        assertThat(flags.toFile().list())
+                .as("the archive and the jar that are kept")
+                .hasSize(2);
     }
 
     @Test

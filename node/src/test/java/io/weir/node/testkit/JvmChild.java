@@ -43,6 +43,12 @@ public final class JvmChild implements AutoCloseable {
         }
     }
 
+    /** Starts a node that lists the classes it loads, and their sources, in a file. */
+    public static JvmChild startListingClasses(Path classes, Path log, List<String> arguments) {
+        return start(
+                List.of("env", "JAVA_TOOL_OPTIONS=-Xlog:class+load:file=" + classes + ":none"), "node", log, arguments);
+    }
+
     /** Starts a node of another release, from its class path. */
     public static JvmChild startRelease(String classPath, Path log, List<String> arguments) {
         ProcessBuilder builder = new ProcessBuilder(

@@ -70,6 +70,6 @@ public final class TestCertificates implements Certificates {
     }
 
     public TlsResources ports(TlsEngine engine, TicketKeys tickets) {
-        return new TlsResources(engine, this, tickets, ref -> Files.readAllBytes(Path.of(ref.name())));
+        return new TlsResources(() -> engine, this, tickets, ref -> Files.readAllBytes(Path.of(ref.name())));
     }
 }

@@ -264,7 +264,7 @@ public final class TestGateway implements AutoCloseable {
 
     private static TlsResources tls(Certificates certificates) {
         return new TlsResources(
-                TlsEngine.best(), certificates, TicketKeys.NODE_LOCAL, new LocalSecrets(Path.of(""), System.getenv()));
+                TlsEngine::best, certificates, TicketKeys.NODE_LOCAL, new LocalSecrets(Path.of(""), System.getenv()));
     }
 
     /** With one loop, and addresses for the names of endpoints. */

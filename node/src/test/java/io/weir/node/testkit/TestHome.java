@@ -1,5 +1,6 @@
 package io.weir.node.testkit;
 
+import io.weir.node.app.ArchivableClasses;
 import java.io.BufferedOutputStream;
 import java.io.File;
 import java.io.IOException;
@@ -28,6 +29,7 @@ final class TestHome {
             .map(entry -> Path.of(entry).toAbsolutePath())
             .filter(Files::exists)
             .toList();
+    private static final Path ARCHIVABLE = FOLDER.resolve("classes.jar");
     private static final Path FLAGS = Path.of("src/main/dist/jvm");
     private static final Path EXAMPLE = Path.of("../examples/weir.yaml");
 
@@ -48,7 +50,10 @@ final class TestHome {
                 "io.weir.node.app.Main"));
         command.addAll(arguments);
         ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
-        List<String> jars = SOURCES.stream().map(entry -> jar(entry).toString()).toList();
+        List<String> jars = Stream.concat(
+                        Stream.of(ARCHIVABLE), SOURCES.stream().map(TestHome::jar))
+                .map(Path::toString)
+                .toList();
         builder.environment().put("CLASSPATH", String.join(File.pathSeparator, jars));
         // For the nodes of a demo.
         builder.environment().put("WEIR_JAVA_OPTS", JIT_FLAG);
@@ -78,6 +83,7 @@ final class TestHome {
                 pack(entry);
             }
         }
+        ArchivableClasses.write(SOURCES, ARCHIVABLE);
         Path archive = FOLDER.resolve("classes.jsa");
         Path log = FOLDER.resolve("prepare.log");
         Files.deleteIfExists(archive);

@@ -6,6 +6,7 @@ import io.weir.node.state.Secrets;
 import io.weir.node.state.TicketKeys;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -14,23 +15,25 @@ import org.slf4j.LoggerFactory;
 /** The dependencies of data plane TLS. Thread-safe. */
 public final class TlsResources {
 
-    private final TlsEngine engine;
+    private final Supplier<TlsEngine> engine;
     private final Certificates certificates;
     private final TicketKeys tickets;
     private final Secrets secrets;
-    private final ChallengeCertificates challenges;
+    private volatile @Nullable ChallengeCertificates challenges;
 
-    /** @param secrets reads trust stores and CRLs */
-    public TlsResources(TlsEngine engine, Certificates certificates, TicketKeys tickets, Secrets secrets) {
+    /**
+     * @param engine asked only if the configuration uses TLS, because it may load a native library
+     * @param secrets reads trust stores and CRLs
+     */
+    public TlsResources(Supplier<TlsEngine> engine, Certificates certificates, TicketKeys tickets, Secrets secrets) {
         this.engine = engine;
         this.certificates = certificates;
         this.tickets = tickets;
         this.secrets = secrets;
-        this.challenges = new ChallengeCertificates(engine);
     }
 
     public TlsEngine engine() {
-        return engine;
+        return engine.get();
     }
 
     public Certificates certificates() {
@@ -46,7 +49,12 @@ public final class TlsResources {
     }
 
     ChallengeCertificates challenges() {
-        return challenges;
+        ChallengeCertificates known = challenges;
+        if (known == null) {
+            known = new ChallengeCertificates(engine());
+            challenges = known; // a second one from another thread is only a second cache
+        }
+        return known;
     }
 
     /**

@@ -74,7 +74,7 @@ record Member(
     }
 
     TlsResources tls() {
-        return new TlsResources(TlsEngine.best(), certificates, TicketKeys.NODE_LOCAL, secrets);
+        return new TlsResources(TlsEngine::best, certificates, TicketKeys.NODE_LOCAL, secrets);
     }
 
     CertificateMaterial awaitCertificate(String name) {
