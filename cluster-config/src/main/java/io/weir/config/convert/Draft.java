@@ -55,6 +55,16 @@ final class Draft {
         return map;
     }
 
+    /** Turns on HTTP/3 for a listener with TLS, if it can have it. */
+    static void addHttp3(Map<String, Object> listener, Statement origin) {
+        if (listener.containsKey("proxy-protocol")) {
+            origin.impossible("HTTP/3 cannot share a listener with the PROXY protocol");
+        } else {
+            set(listener, "tls.protocols", List.of("h3", "h2", "http/1.1"));
+            origin.differs("Weir sends Alt-Svc itself, and also serves HTTP/2 and HTTP/1.1 on this port");
+        }
+    }
+
     /** Sets a nested field, such as {@code timeouts.connect}. */
     static void set(Map<String, Object> fields, String path, Object value) {
         int dot = path.lastIndexOf('.');

@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Converts HAProxy's frontends and backends. The order of its rules becomes the priority of routes. */
 final class HaproxyImport {
+    private static final Pattern QUIC = Pattern.compile("^quic[46]@");
     private static final Pattern WORD =
             Pattern.compile("#.*|\"((?:[^\"\\\\]++|\\\\.)*+)\"|'([^']*)'|((?:\\\\.|[^\\s#])++)");
     private static final Pattern SECTION = Pattern.compile(
@@ -166,7 +167,18 @@ final class HaproxyImport {
                 continue;
             }
             for (String address : bind.value().split(",", -1)) {
+                if (QUIC.matcher(address).find()) {
+                    if (!http
+                            || section.all("bind").stream().noneMatch(tcp -> quicBinds(section, tcp, tcp.value())
+                                    .contains(bind))) {
+                        bind.impossible("HTTP/3 needs a bind for TCP with the same address and the same TLS options");
+                    }
+                    continue;
+                }
                 Map<String, Object> listener = listener(section, bind, address, http);
+                if (http) {
+                    quicBinds(section, bind, address).forEach(quic -> Draft.addHttp3(listener, quic));
+                }
                 target.ifPresent(name -> Draft.set(listener, "tcp.to", name));
                 listeners.add(draft.share("listeners", section.value(), bind, listener));
             }
@@ -174,6 +186,22 @@ final class HaproxyImport {
         if (http && !listeners.isEmpty()) {
             routes(section, backend, listeners.stream().distinct().toList());
         }
+    }
+
+    /** The binds for QUIC that differ from this one for TCP only in their ALPN. Weir has one set of TLS options for both. */
+    private static List<Statement> quicBinds(Statement section, Statement tcp, String address) {
+        return section.all("bind").stream()
+                .filter(bind -> QUIC.matcher(bind.value()).find()
+                        && QUIC.matcher(bind.value()).replaceFirst("").equals(address))
+                .filter(bind ->
+                        tcp.arguments.contains("ssl") && optionsBesideAlpn(bind).equals(optionsBesideAlpn(tcp)))
+                .toList();
+    }
+
+    private static String optionsBesideAlpn(Statement bind) {
+        return String.join(" ", bind.arguments)
+                .replaceFirst("^\\S+", "")
+                .replaceAll(" (alpn \\S+|allow-0rtt|accept-proxy)", "");
     }
 
     private Map<String, Object> listener(Statement section, Statement bind, String address, boolean http) {

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 /** Converts nginx's servers to listeners, and gives its locations the matches and priorities that select them as nginx does. */
 final class NginxImport {
     private static final Pattern TUNING = Pattern.compile(
-            "user|pid|daemon|events|worker_\\w+|load_module|sendfile|tcp_no\\w+|types|\\w*hash_\\w*size|server_tokens|\\w+_temp_path|\\w*buffer\\w*|keepalive\\w*|zone|resolver\\w*|proxy_http_version|default_type|gzip_\\w+|ssl_(session_\\w+|ciphers|prefer_server_ciphers|dhparam|protocols|ecdh_curve)|http2");
+            "user|pid|daemon|events|worker_\\w+|load_module|sendfile|tcp_no\\w+|types|\\w*hash_\\w*size|server_tokens|\\w+_temp_path|\\w*buffer\\w*|keepalive\\w*|zone|resolver\\w*|proxy_http_version|default_type|gzip_\\w+|ssl_(session_\\w+|ciphers|prefer_server_ciphers|dhparam|protocols|ecdh_curve)|http[23]|quic_(retry|gso|bpf)");
 
     /** Priorities count before hosts, so each kind of host gets a range of them. */
     private static final int RANGE = 10_000;
@@ -33,6 +33,7 @@ final class NginxImport {
         final List<NginxRoutes.Scope> servers = new ArrayList<>();
         NginxRoutes.RealIp addresses = NginxRoutes.RealIp.NONE;
         Statement defaultServer;
+        final List<Statement> quic = new ArrayList<>();
         boolean tls;
         String name = "";
 
@@ -59,6 +60,7 @@ final class NginxImport {
             if (socket.tls) {
                 Draft.set(socket.fields, "tls.certificates", List.copyOf(socket.certificates));
             }
+            socket.quic.forEach(listen -> Draft.addHttp3(socket.fields, listen));
             socket.name = draft.add(
                     "listeners",
                     (socket.tls ? "https-" : "http-") + entry.getKey().replaceFirst(".*:", ""),
@@ -100,7 +102,9 @@ final class NginxImport {
         Socket socket =
                 sockets.computeIfAbsent(address(listen.taken()), address -> new Socket(listen, address, server.own()));
         socket.servers.add(server);
-        socket.tls |= listen.arguments.contains("ssl") || server.value("ssl").equals("on");
+        socket.tls |= listen.arguments.contains("ssl")
+                || listen.arguments.contains("quic")
+                || server.value("ssl").equals("on");
         if (listen.arguments.contains("default_server") || listen.arguments.contains("default")) {
             socket.defaultServer = server.own();
         }
@@ -108,7 +112,7 @@ final class NginxImport {
             socket.fields.put("proxy-protocol", "accept");
         }
         if (listen.arguments.contains("quic")) {
-            listen.impossible("Weir has no HTTP/3");
+            socket.quic.add(listen);
         }
         List<Statement> chains = server.all("ssl_certificate");
         List<Statement> keys = server.all("ssl_certificate_key");

@@ -160,6 +160,9 @@ class DocumentMistakesTest {
         listeners: [{name: a, address: "127.0.0.1:80", tls: {certificates: [x]}}]                 | listeners[0].tls.certificates | there is no certificate "x"
         listeners: [{name: a, address: "127.0.0.1:80", tls: {certificates: [x], default: y}}]     | listeners[0].tls.default   | "y", which is not among
         listeners: [{name: a, address: "127.0.0.1:80", tls: {certificates: [x], protocols: [h2c]}}] | listeners[0].tls.protocols[0] | "h2c"
+        listeners: [{name: a, address: "127.0.0.1:80", protocols: [h3, http/1.1]}] | listeners[0].protocols | has h3, which requires TLS
+        listeners: [{name: a, address: "127.0.0.1:80", tls: {certificates: [x], protocols: [h3]}}] | listeners[0].tls.protocols | has only h3
+        listeners: [{name: a, address: "127.0.0.1:80", proxy-protocol: accept, trusted: ["::1"], tls: {certificates: [x], protocols: [h3, h2]}}] | listeners[0].proxy-protocol | cannot be combined with h3
         listeners: [{name: a, address: "127.0.0.1:80", protocols: [h2]}] | listeners[0].protocols[0] | "h2"
         listeners: [{name: a, address: "127.0.0.1:80", protocols: [http/1.1], tls: {certificates: [x]}}] | listeners[0].protocols | applies only to listeners without TLS
         listeners: [{name: a, address: "127.0.0.1:80", limits: {streams: 0}}] | listeners[0].limits.streams | 0

@@ -42,7 +42,7 @@ public record AdminServices(
      * @param startedNanos {@link System#nanoTime} at startup
      * @param listeners those currently bound
      * @param listening whether all configured listeners are bound
-     *
+     * @param servesHttp3 whether a listener has open sockets for HTTP/3
      */
     public record NodeInfo(
             String name,
@@ -52,5 +52,6 @@ public record AdminServices(
             Supplier<String> tls,
             long startedNanos,
             Supplier<List<NodeReport.Listener>> listeners,
-            BooleanSupplier listening) {}
+            BooleanSupplier listening,
+            BooleanSupplier servesHttp3) {}
 }

@@ -169,7 +169,8 @@ final class ControlWiring {
                 startedNanos,
                 () -> listeners(dataPlane),
                 () -> dataPlane.listening().size()
-                        == snapshots.current().listeners().size());
+                        == snapshots.current().listeners().size(),
+                dataPlane::servesHttp3);
         AdminResources resources = new AdminResources(
                 calls,
                 health,

@@ -186,6 +186,11 @@ public final class DataPlane implements EndpointObservations, Probes {
         return listeners.stage(wanted);
     }
 
+    /** Whether a listener has open sockets for HTTP/3. */
+    public boolean servesHttp3() {
+        return listeners.servesHttp3();
+    }
+
     /** Bound addresses by listener name. */
     public Map<String, InetSocketAddress> listening() {
         return listeners.listening();
@@ -278,6 +283,7 @@ public final class DataPlane implements EndpointObservations, Probes {
     /** Closes everything and completes when the loop threads have exited. Never call on an event loop. */
     public CompletionStage<Void> stop() {
         listeners.close();
+        listeners.closeHttp3();
         abort();
         CompletableFuture<Void> closed = new CompletableFuture<>();
         awaitIdle(LoopExchanges::allConnections, System.nanoTime() + CLOSING_NANOS, closed);

@@ -162,6 +162,11 @@ public final class DiagnosticsResource implements AdminExtension {
                         .sorted()
                         .toList(),
                 peers.missing()));
+        if (ports.config().live().document().listeners().stream()
+                .flatMap(listener -> listener.tls().stream())
+                .anyMatch(tls -> tls.hasHttp3())) {
+            checks.add(judge.http3(ports.node().servesHttp3().getAsBoolean()));
+        }
         checks.add(judge.clock(peers.byNode()));
         checks.add(judge.dns(names));
         checks.add(cluster.tls()

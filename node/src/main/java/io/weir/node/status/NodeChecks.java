@@ -32,6 +32,17 @@ record NodeChecks(String node) {
                 "check the nodes' logs and versions, and the firewall");
     }
 
+    Check http3(boolean served) {
+        return check(
+                "http3",
+                false,
+                !served,
+                served
+                        ? "HTTP/3 is served; firewalls must pass UDP to the listeners' ports"
+                        : "the QUIC library is not loaded, so h3 is off",
+                "see the node's log");
+    }
+
     Check clock(Map<String, ClockReading> readings) {
         long worst = 0;
         String detail = "no measurable difference to other nodes";

@@ -116,7 +116,8 @@ public final class FakeNode implements LimitQuery, ClusterView, ConfigService, H
                 () -> "BoringSSL",
                 System.nanoTime(),
                 () -> List.of(new NodeReport.Listener("public", "127.0.0.1:8080")),
-                () -> listening);
+                () -> listening,
+                () -> false);
         AdminResources resources = new AdminResources(
                 logCalls,
                 this,

@@ -254,6 +254,31 @@ class ImportTest {
                         && line.reason().contains("tls.server-name"));
     }
 
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '#',
+            value = {
+                "NGINX # listen 443 ssl; listen 443 quic reuseport; http3 on; # true",
+                "NGINX # listen 443 quic; listen 443 ssl proxy_protocol; set_real_ip_from 10.0.0.1; # false",
+                "HAPROXY # bind :443 ssl crt a.pem alpn h2,http/1.1; bind quic4@:443 ssl crt a.pem alpn h3 # true",
+                "HAPROXY # bind :443 ssl crt a.pem; bind quic4@:443 ssl crt a.pem verify required ca-file b.pem # false"
+            })
+    void importsHttp3WhereOneListenerCanServeIt(Format format, String lines, boolean imported) throws IOException {
+        Conversion result = convert(
+                format,
+                format == Format.NGINX
+                        ? "server { " + lines + " ssl_certificate a.pem; ssl_certificate_key a.key; return 204; }"
+                        : ("frontend web; mode http; " + lines + "; http-request return status 204")
+                                .replace(';', '\n'));
+
+        assertThat(ConfigReader.read(result.yaml(), "weir.yaml").orThrow().listeners())
+                .singleElement()
+                .matches(listener -> listener.tls().orElseThrow().hasHttp3() == imported);
+        assertThat(result.report().stream().noneMatch(line -> line.verdict() == Conversion.Verdict.NOT_POSSIBLE))
+                .as("%s", result.report())
+                .isEqualTo(imported);
+    }
+
     @Test
     void aSourceWithoutProxiesGivesAnEmptyConfiguration() throws IOException {
         assertThat(convert(Format.HAPROXY, "global\n").yaml()).isEqualTo("weir: 1\n");

@@ -47,6 +47,12 @@ class ProcessClusterTest {
     }
 
     @Test
+    @Order(0)
+    void chromiumLoadsAPageOverHttp3FromEachNode(@TempDir Path folder) throws IOException {
+        new Http3Scenario().run(cluster, folder);
+    }
+
+    @Test
     @Order(1)
     void aKeyThatIsRevokedOnOneNodeIsRefusedByAllWhenTheResponseComes() throws Exception {
         new RevocationScenario().run(cluster);

@@ -7,6 +7,7 @@ import io.weir.node.testkit.PreviousRelease;
 import io.weir.node.testkit.ProcessCluster;
 import io.weir.node.testkit.RetryingClients;
 import io.weir.node.testkit.TestBackend;
+import io.weir.node.testkit.TestCa;
 import io.weir.node.testkit.WireClient;
 import io.weir.node.testkit.WireMessage;
 import io.weir.policy.api.testkit.Await;
@@ -71,6 +72,9 @@ class ProcessUpdateTest {
                 for (int node = 0; node < NODES; node++) {
                     cluster.update(node);
                     change(cluster, (node + 1) % NODES, configuration, "after " + node);
+                    if (node == 0) {
+                        assertHttp3IsRejected(cluster, configuration, folder);
+                    }
                     for (int asked = 0; asked < NODES; asked++) {
                         int through = asked;
                         Await.until(
@@ -90,6 +94,19 @@ class ProcessUpdateTest {
                 assertThat(clients.answered()).isPositive();
             }
         }
+    }
+
+    /** Node 0 knows h3, and the others do not. */
+    private static void assertHttp3IsRejected(ProcessCluster cluster, String configuration, Path folder) {
+        TestCa.root("root").leaf("localhost").issue().write(folder, "own");
+        String http3 = configuration.replace(
+                "listeners: [",
+                """
+     certificates: [{ name: own, chain: "file:%1$s/own.pem", key: "file:%1$s/own.key" }]
+     listeners: [{ name: secure, address: "127.0.0.1:@TLS@", tls: { certificates: [own], protocols: [h3, h2] } },"""
+                        .formatted(folder));
+        Supplier<String> reply = () -> cluster.tryPut(0, http3).body();
+        Await.until(() -> "the mistake in " + reply.get(), () -> reply.get().contains("tls.protocols[0]"));
     }
 
     private static void change(ProcessCluster cluster, int through, String configuration, String text) {

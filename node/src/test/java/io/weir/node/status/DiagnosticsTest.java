@@ -106,6 +106,7 @@ public class DiagnosticsTest {
                         checks.dns(Map.of("a", ""))))
                 .allMatch(check -> check.status().equals("ok"));
         assertThat(List.of(
+                        checks.http3(false),
                         checks.files(100, 1024),
                         checks.files(60_000, 65_536),
                         checks.disk(500 << 20, true),

@@ -36,13 +36,16 @@ public final class Chromium implements AutoCloseable {
 
     /** @param folder for the profile and downloads */
     public Chromium(Path folder) throws IOException {
+        this(folder, List.of("--disable-quic"));
+    }
+
+    public Chromium(Path folder, List<String> moreFlags) throws IOException {
         int port = Ports.lasting(1).get(0);
         Path log = folder.resolve("chromedriver.log");
         address = "http://127.0.0.1:" + port;
         List<String> flags = new ArrayList<>(List.of(
                 "--headless",
                 "--disable-gpu",
-                "--disable-quic",
                 "--no-first-run",
                 "--disable-background-networking",
                 "--disable-component-update",
@@ -52,6 +55,7 @@ public final class Chromium implements AutoCloseable {
                 "--no-proxy-server",
                 "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1",
                 "--user-data-dir=" + folder.resolve("profile")));
+        flags.addAll(moreFlags);
         if (System.getProperty("user.name").equals("root")) {
             flags.add("--no-sandbox");
         }

@@ -183,6 +183,10 @@ public final class ListenerSet {
         return bound.local();
     }
 
+    public synchronized boolean servesHttp3() {
+        return !http3.isEmpty();
+    }
+
     /** Bound addresses of the live listeners, by name. */
     public synchronized Map<String, InetSocketAddress> listening() {
         return listening;
@@ -199,6 +203,12 @@ public final class ListenerSet {
         if (known != null) {
             known.close();
         }
+    }
+
+    /** Closes the UDP sockets, which {@link #close} leaves to their connections. Blocks briefly; never call on an event loop. */
+    public synchronized void closeHttp3() {
+        closeAll(http3.values());
+        closeAll(draining);
     }
 
     /** The internal listener for other nodes, and its only route. */

@@ -222,7 +222,9 @@ final class Http3RequestReader extends ChannelInboundHandlerAdapter {
             connection.close(known.errorCode(), "");
         } else if (cause instanceof Http3Exception
                 || cause instanceof Http3HeadersValidationException
-                || cause instanceof DecoderException) {
+                || cause instanceof DecoderException
+                || cause instanceof IllegalArgumentException) { // the last for an invalid Content-Length
+
             stream.resetAsWasted(Http3ErrorCode.H3_MESSAGE_ERROR);
         } else {
             LOG.error("a connection failed and is closed", cause);

@@ -72,6 +72,9 @@ final class QuicSocket extends ChannelDuplexHandler {
     /** RFC 9000 §14.1: a reply to a smaller Initial packet could amplify an attack. */
     private static final int MIN_INITIAL_BYTES = 1200;
 
+    /** The library keeps one path for each connection id that it accepts, and drops packets from further addresses. */
+    private static final int MAX_PATHS = 16;
+
     private static final int PACKETS_PER_READ = 16;
     private static final int MAX_SEGMENTS = 32;
     private static final int MAX_HANDED_OVER = 1024;
@@ -88,6 +91,7 @@ final class QuicSocket extends ChannelDuplexHandler {
     private final Queue<DatagramPacket> handedOver = PlatformDependent.newFixedMpscQueue(MAX_HANDED_OVER);
     private final AtomicBoolean handOverDue = new AtomicBoolean();
     private final Segments segments = new Segments();
+    private final Promise<Boolean> closed;
     private volatile @Nullable Channel channel;
     private @Nullable ChannelHandlerContext context;
     private @Nullable ChannelHandler codec;
@@ -97,6 +101,7 @@ final class QuicSocket extends ChannelDuplexHandler {
         this.listener = listener;
         this.traffic = traffic;
         this.loop = traffic.loop();
+        this.closed = loop.events().newPromise();
         this.ids = new ConnectionIds(loop.index(), loops);
         this.tokens = new RetryTokens(tokenKey, System::nanoTime, this::requiresRetry);
     }
@@ -153,6 +158,7 @@ final class QuicSocket extends ChannelDuplexHandler {
                 .initialMaxStreamDataUnidirectional(StreamWindow.MIN_BYTES)
                 .initialMaxStreamsUnidirectional(Http3ClientConnection.MAX_UNIDIRECTIONAL_STREAMS)
                 .activeMigration(true)
+                .activeConnectionIdLimit(MAX_PATHS)
                 .option(ChannelOption.ALLOCATOR, loop.memory())
                 .option(QuicChannelOption.SEGMENTED_DATAGRAM_PACKET_ALLOCATOR, segments)
                 .handler(new ChannelInitializer<Channel>() {
@@ -276,19 +282,23 @@ final class QuicSocket extends ChannelDuplexHandler {
         loop.events().execute(() -> List.copyOf(connections).forEach(Http3ClientConnection::goAway));
     }
 
-    /** Any thread. */
+    /** Any thread. Completes when the loop has no more to do with the socket. */
     Future<?> close() {
-        Promise<Boolean> closed = loop.events().newPromise();
-        loop.events().execute(() -> {
-            List.copyOf(connections).forEach(Http3ClientConnection::abort);
-            Channel known = channel;
-            if (known == null) {
-                closed.setSuccess(true);
-            } else {
-                known.close().addListener(done -> closed.setSuccess(true));
-            }
-        });
+        Channel known = channel;
+        if (known == null || !known.isRegistered()) {
+            closed.trySuccess(true);
+        } else {
+            loop.events().execute(() -> {
+                List.copyOf(connections).forEach(Http3ClientConnection::abort);
+                known.close();
+            });
+        }
         return closed;
+    }
+
+    @Override
+    public void handlerRemoved(ChannelHandlerContext removed) {
+        closed.trySuccess(true);
     }
 
     /** Any thread. */

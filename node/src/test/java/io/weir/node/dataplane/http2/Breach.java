@@ -5,14 +5,27 @@ import static io.weir.node.testkit.Http2Code.PROTOCOL_ERROR;
 import io.weir.node.testkit.Frame;
 import io.weir.node.testkit.FrameClient;
 import io.weir.node.testkit.Http2Code;
+import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * Something that RFC 9113 forbids clients; {@code docs/dev/rfc9113.md} lists them by section and name.
  *
  * @param stream the one that is reset for it, or 0: the connection ends
+ * @param malformedHead names and values, if they alone are the breach; else empty
  */
-record Breach(String section, String name, int stream, Http2Code code, Consumer<FrameClient> act) {
+record Breach(
+        String section,
+        String name,
+        int stream,
+        Http2Code code,
+        Consumer<FrameClient> act,
+        List<String> malformedHead) {
+    Breach(String section, String name, int stream, Http2Code code, Consumer<FrameClient> act) {
+        this(section, name, stream, code, act, List.of());
+    }
+
     static final byte[] NOTHING = {};
 
     /** One that ends the connection. */
@@ -27,12 +40,25 @@ record Breach(String section, String name, int stream, Http2Code code, Consumer<
 
     /** A request that is good but for these fields. */
     static Breach field(String section, String name, String... fields) {
-        return stream(section, name, PROTOCOL_ERROR, client -> client.request("GET", "/", true, fields));
+        return head(
+                section,
+                name,
+                Stream.concat(
+                                Stream.of(
+                                        ":method", "GET", ":scheme", "http", ":authority", "example.com", ":path", "/"),
+                                Stream.of(fields))
+                        .toArray(String[]::new));
     }
 
     /** A head of these fields alone. */
     static Breach head(String section, String name, String... fields) {
-        return stream(section, name, PROTOCOL_ERROR, client -> client.headers(client.nextStream(), true, fields));
+        return new Breach(
+                section,
+                name,
+                1,
+                PROTOCOL_ERROR,
+                client -> client.headers(client.nextStream(), true, fields),
+                List.of(fields));
     }
 
     static byte[] bytes(int... payload) {

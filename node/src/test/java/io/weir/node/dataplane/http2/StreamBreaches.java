@@ -17,11 +17,20 @@ import static io.weir.node.testkit.Http2Code.STREAM_CLOSED;
 
 import io.weir.node.testkit.Frame;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** What resets one stream of a client and no other, by the sections of RFC 9113. */
-final class StreamBreaches {
+public final class StreamBreaches {
     private StreamBreaches() {}
+
+    /** Names and values by the name of the breach. HTTP/3 forbids the same (RFC 9114 §4.1.2). */
+    public static Map<String, List<String>> malformedHeads() {
+        return all().stream()
+                .filter(breach -> !breach.malformedHead().isEmpty())
+                .collect(Collectors.toMap(Breach::name, Breach::malformedHead));
+    }
 
     static List<Breach> all() {
         return Stream.of(states(), frames(), messages(), lengths(), names(), values(), ofConnections(), pseudo())

@@ -1,0 +1,148 @@
+package io.weir.node.dataplane.http3;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.netty.handler.codec.quic.QuicSslContext;
+import io.weir.node.dataplane.tls.TlsEngine;
+import io.weir.node.dataplane.tls.TlsResources;
+import io.weir.node.state.TrafficRecorder.TlsHandshakeOutcome;
+import io.weir.node.testkit.Documents;
+import io.weir.node.testkit.SharedTickets;
+import io.weir.node.testkit.TestBackend;
+import io.weir.node.testkit.TestCa;
+import io.weir.node.testkit.TestCertificate;
+import io.weir.node.testkit.TestCertificates;
+import io.weir.node.testkit.TestGateway;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.cert.X509Certificate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Certificates and session tickets over QUIC. */
+class Http3TlsTest {
+    private static final TestCa CLIENTS = TestCa.root("clients");
+    private static final TestCertificate GOOD = CLIENTS.leaf("robot").client().issue();
+    private static final TestCertificate REVOKED = CLIENTS.leaf("lost").client().issue();
+
+    private static X509Certificate presented(Http3Gateway h3, String name) throws IOException {
+        try (Http3Client client = new Http3Client(h3.address(), Http3Client.trusting(Http3Gateway.CA, null), name)) {
+            return client.certificate();
+        }
+    }
+
+    /** A client has finished its handshake before the gateway has checked its certificate. */
+    private static boolean isServed(InetSocketAddress address, QuicSslContext tls) {
+        try (Http3Client client = new Http3Client(address, tls, "example.com")) {
+            return client.request("GET", "/").end().completes();
+        } catch (Exception closed) {
+            return false;
+        }
+    }
+
+    private static String clientAuth(Path folder, String more) throws IOException {
+        return Http3Gateway.H3
+                + ", client: { trust: \"file:%s\", crl: \"file:%s\", %s }"
+                        .formatted(
+                                Files.writeString(folder.resolve("trust.pem"), CLIENTS.pem()),
+                                Files.writeString(folder.resolve("crl.pem"), CLIENTS.crl(REVOKED.leaf())),
+                                more);
+    }
+
+    @Test
+    void selectsByNameAndPresentsARenewedCertificate() throws IOException {
+        TestCertificate shop =
+                Http3Gateway.CA.leaf("shop").hosts("*.shop.example").rsa().issue();
+        TestCertificate renewed = Http3Gateway.CA.leaf("example.com").issue();
+        try (Http3Gateway h3 = new Http3Gateway();
+                Http3Client open = h3.client()) {
+            h3.certificates.put("shop", shop);
+            h3.gateway.change(
+                    h3.document().tls(Http3Gateway.H3, "example-com", "shop").toString());
+
+            assertThat(presented(h3, "WWW.shop.example")).isEqualTo(shop.leaf());
+            assertThat(presented(h3, "unknown.example")).isEqualTo(Http3Gateway.CERTIFICATE.leaf());
+            assertThat(presented(h3, "127.0.0.1")).isEqualTo(Http3Gateway.CERTIFICATE.leaf());
+            h3.certificates.put("example-com", renewed);
+            assertThat(presented(h3, "example.com")).isEqualTo(renewed.leaf());
+            assertThat(open.get("/").status()).isEqualTo(200);
+
+            h3.gateway.change(h3.document()
+                    .tls(Http3Gateway.H3 + ", strict-sni: true", "example-com")
+                    .toString());
+            assertThatThrownBy(() -> presented(h3, "unknown.example"))
+                    .isInstanceOf(java.util.concurrent.CompletionException.class);
+            assertThat(h3.gateway.handshakes()).contains(TlsHandshakeOutcome.UNKNOWN_NAME);
+        }
+    }
+
+    static Stream<Arguments> clients() {
+        return Stream.of(
+                Arguments.of("required", GOOD, true),
+                Arguments.of("required", null, false),
+                Arguments.of("required", REVOKED, false),
+                Arguments.of("optional", null, true),
+                Arguments.of("optional", CLIENTS.leaf("late").client().expired().issue(), false),
+                Arguments.of(
+                        "required",
+                        TestCa.root("clients").leaf("forged").client().issue(),
+                        false));
+    }
+
+    @ParameterizedTest(name = "{index}: {0} {2}")
+    @MethodSource("clients")
+    void verifiesAndForwardsClientCertificates(
+            String mode, @Nullable TestCertificate own, boolean accepted, @TempDir Path folder) throws IOException {
+        try (Http3Gateway h3 = new Http3Gateway()) {
+            h3.gateway.change(h3.document()
+                    .tls(clientAuth(folder, "forward: true, mode: " + mode), "example-com")
+                    .toString());
+
+            assertThat(isServed(h3.address(), Http3Client.trusting(Http3Gateway.CA, own)))
+                    .isEqualTo(accepted);
+
+            assertThat(h3.gateway.handshakes())
+                    .containsExactly(accepted ? TlsHandshakeOutcome.FULL : TlsHandshakeOutcome.CLIENT_CERTIFICATE);
+            if (accepted) {
+                assertThat(h3.backend.request().values("client-cert")).hasSize(own == null ? 0 : 1);
+            }
+        }
+    }
+
+    @Test
+    void aTicketResumesOnAnotherNodeButNotPastClientCertificates(@TempDir Path folder) throws IOException {
+        TlsResources tls = new TestCertificates()
+                .put("example-com", Http3Gateway.CERTIFICATE)
+                .ports(TlsEngine.best(), new SharedTickets().rotate(SharedTickets.key(true)));
+        QuicSslContext client = Http3Client.trusting(Http3Gateway.CA, null);
+        try (TestBackend backend = TestBackend.saying("hello");
+                TestGateway first = TestGateway.start(
+                        tls,
+                        Documents.to(backend)
+                                .tls(Http3Gateway.H3, "example-com")
+                                .toString());
+                TestGateway second = TestGateway.start(
+                        tls,
+                        Documents.to(backend)
+                                .tls(Http3Gateway.H3, "example-com")
+                                .toString())) {
+            assertThat(isServed(first.address("public"), client)).isTrue();
+            assertThat(isServed(second.address("public"), client)).isTrue();
+            assertThat(second.handshakes()).containsExactly(TlsHandshakeOutcome.RESUMED);
+
+            second.change(Documents.to(backend)
+                    .tls(clientAuth(folder, "mode: required"), "example-com")
+                    .toString());
+
+            assertThat(isServed(second.address("public"), client)).isFalse();
+        }
+    }
+}
