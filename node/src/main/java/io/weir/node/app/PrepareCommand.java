@@ -42,7 +42,7 @@ final class PrepareCommand implements Callable<Integer> {
         new Thread(
                         () -> {
                             use(folder.resolve("1"), ports[3], ports[1]);
-                            StartMemory.release();
+
                             second.leave();
                             first.leave();
                         },

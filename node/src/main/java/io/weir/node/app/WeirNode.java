@@ -75,8 +75,6 @@ final class WeirNode implements RejoinLoop.Node {
     private static final Duration CONTACT_INTERVAL = Duration.ofMinutes(10);
 
     private static final Duration FILE_POLL_INTERVAL = Duration.ofSeconds(5);
-    /** By then the configuration is compiled, and so is the code of the start. */
-    private static final Duration SETTLED_AFTER = Duration.ofSeconds(3);
 
     private static final Duration NOTIFY_INTERVAL = Duration.ofMillis(250);
     /** Returned by {@link #run} when the node may rejoin. */
@@ -225,12 +223,7 @@ final class WeirNode implements RejoinLoop.Node {
             DataPlane dataPlane = open(own, control, telemetry, admin);
             control.tokens.announce(settings.name(), listening.token().digest());
             lifecycle.started();
-            own.system()
-                    .scheduler()
-                    .scheduleOnce(
-                            SETTLED_AFTER,
-                            StartMemory::release,
-                            own.system().dispatchers().lookup(DispatcherSelector.blocking()));
+
             Periodic.start(
                     own.system(),
                     "last-contact",
