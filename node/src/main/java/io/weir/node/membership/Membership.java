@@ -32,6 +32,7 @@ import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.BootstrapSetup;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.ExtendedActorSystem;
+import org.apache.pekko.actor.PoisonPill;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
@@ -121,11 +122,28 @@ public final class Membership {
             downing.start((ExtendedActorSystem) system.classicSystem(), membership.pauses.overload);
         }
         EndedProcesses.watch(system);
+        boundTransportShutdown(system);
         MembersLog log =
                 new MembersLog(settings.name(), membership.members, membership.members.lost, LOG::info, LOG::warn);
         // At once: a member whose process has ended is unreachable for less than a second before it is removed.
         Members.onChange(system, log::update);
         return membership;
+    }
+
+    /**
+     * Pekko waits without a timeout for its streams to other nodes before it stops its own actors. If one never completes, the node could
+     * neither end nor join again. Without the actor that waits, the streams are stopped with all others.
+     */
+    private static void boundTransportShutdown(ActorSystem<Void> system) {
+        Duration timeout = system.settings().config().getDuration("pekko.remote.weir.shutdown-timeout");
+        Runnable giveUp = () -> system.classicSystem()
+                .actorSelection("/system/remoting-terminator")
+                .tell(PoisonPill.getInstance(), org.apache.pekko.actor.ActorRef.noSender());
+        CoordinatedShutdown.get(system.classicSystem())
+                .addTask(CoordinatedShutdown.PhaseBeforeActorSystemTerminate(), "bound-transport-shutdown", () -> {
+                    system.scheduler().scheduleOnce(timeout, giveUp, system.executionContext());
+                    return CompletableFuture.completedFuture(Done.getInstance());
+                });
     }
 
     private static ActorSystem<Void> create(Config config) {

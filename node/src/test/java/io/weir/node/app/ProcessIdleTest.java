@@ -45,6 +45,7 @@ class ProcessIdleTest {
     private static final Map<String, Integer> ALLOWED = Map.ofEntries(
             entry("event-loop-timeouts", 100 * Runtime.getRuntime().availableProcessors()),
             entry("health-probes", 4),
+            entry("replicated-changes", 4),
             entry("health-digest", 2),
             entry("HealthMessage.Digest", 2),
             entry("configuration-report", 2),

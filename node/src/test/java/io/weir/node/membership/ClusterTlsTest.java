@@ -51,7 +51,7 @@ class ClusterTlsTest {
     void endAll() {
         started.forEach(membership -> membership.system().terminate());
         started.forEach(membership -> Await.until(
-                () -> "a system ends",
+                () -> "a system ends, but has these actors: " + membership.actors(),
                 () -> membership.whenEnded().toCompletableFuture().isDone()));
     }
 

@@ -19,6 +19,7 @@ import io.weir.node.state.Limiter.LimitStatus;
 import io.weir.policy.api.testkit.Await;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -29,9 +30,17 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.apache.pekko.Done;
+import org.apache.pekko.actor.ActorRef;
+import org.apache.pekko.actor.ActorSelectionMessage;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.PostStop;
+import org.apache.pekko.actor.typed.Props;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.cluster.typed.Cluster;
+import org.apache.pekko.remote.artery.RemoteInstrument;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -50,6 +59,65 @@ class MembershipTest {
         started.forEach(membership -> Await.until(
                 () -> "a system ends",
                 () -> membership.whenEnded().toCompletableFuture().isDone()));
+    }
+
+    /** Blocks the stream that sends {@link #MESSAGE}. */
+    public static final class Stalling extends RemoteInstrument {
+        static final String MESSAGE = "stall";
+        static final Semaphore STALLED = new Semaphore(0);
+        static final Semaphore RESUME = new Semaphore(0);
+
+        @Override
+        public byte identifier() {
+            return 24;
+        }
+
+        @Override
+        public void remoteMessageSent(ActorRef recipient, Object message, ActorRef sender, int size, long time) {
+            if (message instanceof ActorSelectionMessage selection
+                    && selection.msg().equals(MESSAGE)) {
+                STALLED.release();
+                RESUME.acquireUninterruptibly();
+            }
+        }
+
+        @Override
+        public void remoteWriteMetadata(ActorRef recipient, Object message, ActorRef sender, ByteBuffer buffer) {}
+
+        @Override
+        public void remoteReadMetadata(ActorRef recipient, Object message, ActorRef sender, ByteBuffer buffer) {}
+
+        @Override
+        public void remoteMessageReceived(ActorRef recipient, Object message, ActorRef sender, int size, long time) {}
+    }
+
+    @Test
+    void aSystemStopsItsActorsAlthoughAStreamToAnotherNodeDoesNotComplete() throws Exception {
+        pekko = "pekko.remote.weir.shutdown-timeout = 100 ms, pekko.remote.artery.advanced.instruments = [\"%s\"]"
+                .formatted(Stalling.class.getName());
+        Membership ending = join(settings("ending", Profile.LOCAL, 0, List.of()));
+        Membership other = join(settings("other", Profile.LOCAL, 0, List.of()));
+        CompletableFuture<Boolean> stopped = new CompletableFuture<>();
+        Behavior<Object> witness = Behaviors.receive(Object.class)
+                .onSignal(PostStop.class, signal -> {
+                    stopped.complete(true);
+                    return Behaviors.same();
+                })
+                .build();
+        ending.system().systemActorOf(witness, "witness", Props.empty());
+        ending.system()
+                .classicSystem()
+                .actorSelection(other.system().address() + "/user/nobody")
+                .tell(Stalling.MESSAGE, ActorRef.noSender());
+        Stalling.STALLED.acquire();
+
+        try {
+            ending.system().terminate();
+
+            assertThat(stopped).succeedsWithin(Duration.ofSeconds(60));
+        } finally {
+            Stalling.RESUME.release();
+        }
     }
 
     @Test
