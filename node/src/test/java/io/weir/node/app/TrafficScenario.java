@@ -82,7 +82,11 @@ final class TrafficScenario {
             backends.get(0).kill();
             pass(3 * SECOND);
         }
-        assertNothingFailed(hammer);
+        // The backend writes head and body separately. No proxy can retry a response whose head it has passed on.
+        assertThat(hammer.failures())
+                .hasSizeLessThanOrEqualTo(CLIENTS)
+                .allSatisfy(failure -> assertThat(failure.reason()).contains("the connection ended after 0 of"));
+        assertResponsesSucceeded(hammer);
     }
 
     private void aNewDocumentCostsNothing(ProcessCluster cluster, List<Integer> ports) {
@@ -116,6 +120,10 @@ final class TrafficScenario {
 
     private static void assertNothingFailed(Hammer hammer) {
         assertThat(hammer.failures()).isEmpty();
+        assertResponsesSucceeded(hammer);
+    }
+
+    private static void assertResponsesSucceeded(Hammer hammer) {
         assertThat(hammer.answers()).hasSizeGreaterThan(100);
         assertThat(hammer.answers())
                 .allSatisfy(response ->

@@ -454,7 +454,9 @@ class ConfigChangesTest {
         serve("orders", 200, 300);
         serve("next", 500, 2);
         awaitRollout("rolled-back", "1%");
-        assertThat(text("/v1/status")).contains("back on orders", "requests failed at next");
+        // The status comes from another node, which activates the revision on its own.
+        Await.until(() -> text("/v1/status"), () -> text("/v1/status").contains("back on orders"));
+        assertThat(text("/v1/status")).contains("requests failed at next");
         assertThat(latest().path("message").asText()).startsWith("rollout of all to next rolled back at 1%");
         expect(200, "DELETE /confirm", "");
         assertThat(text("/v1/config")).isEqualTo(before);
