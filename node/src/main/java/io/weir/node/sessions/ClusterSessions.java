@@ -86,7 +86,6 @@ public final class ClusterSessions implements SessionService, SessionQuery {
         expiring = Periodic.onDemand(system, "session-expiry", EXPIRE, this::expire);
         cache = new SessionCache(MAX_CACHED, Periodic.onDemand(system, "session-use", REPORT_USE, this::onUse)::wake);
         owned = new OwnedSessions(expiring::wake);
-        calls.serve(LIST, request -> CompletableFuture.completedFuture(owned.list(request.upstream(), request.max())));
 
         Services.subscribe(system, SessionAgent.KEY, found -> agents = SessionNodes.of(found, Members.of(system)));
         this.region = Placement.sharded(
@@ -100,6 +99,10 @@ public final class ClusterSessions implements SessionService, SessionQuery {
                                 PartitionEnvelope::partition,
                                 envelope -> new SessionPartitionCommand.Wire(envelope.message()))));
         agent = system.systemActorOf(SessionAgent.create(cache, owned, this::tell), "weir-session-desk", Props.empty());
+        calls.serve(LIST, request -> {
+            agent.tell(SessionAgent.Own.WAKE_OWNERS);
+            return CompletableFuture.completedFuture(owned.list(request.upstream(), request.max()));
+        });
         saving.wake();
     }
 

@@ -26,7 +26,8 @@ final class SessionAgent {
     record Wire(SessionDeskMessage message) implements Command {}
 
     enum Own implements Command {
-        TELL_USED
+        TELL_USED,
+        WAKE_OWNERS
     }
 
     private SessionAgent() {}
@@ -38,7 +39,16 @@ final class SessionAgent {
             ActorRef<SessionDeskMessage> self = context.messageAdapter(SessionDeskMessage.class, Wire::new);
             Services.register(context.getSystem(), KEY, self);
             return Behaviors.receive(Command.class)
-                    .onMessage(Wire.class, wire -> onMessage(self, wire.message(), cache, owned))
+                    .onMessage(Wire.class, wire -> {
+                        if (wire.message() instanceof SessionDeskMessage.ListOwned) {
+                            wakeOwners(self, cache, owners);
+                        }
+                        return onMessage(self, wire.message(), cache, owned);
+                    })
+                    .onMessageEquals(Own.WAKE_OWNERS, () -> {
+                        wakeOwners(self, cache, owners);
+                        return Behaviors.same();
+                    })
                     .onMessageEquals(Own.TELL_USED, () -> {
                         reportUsed(self, cache, owners);
                         return Behaviors.same();
@@ -91,6 +101,12 @@ final class SessionAgent {
         cache.usedSinceLastCall(System.nanoTime())
                 .forEach((partition, used) -> MessageParts.of(used, SessionAgent::textBytes)
                         .forEach(part -> owners.accept(partition, new SessionMessage.Refresh(part, self))));
+    }
+
+    /** A partition that has moved starts with its next message, and lists nothing until then. */
+    private static void wakeOwners(
+            ActorRef<SessionDeskMessage> self, SessionCache cache, BiConsumer<Integer, SessionMessage> owners) {
+        cache.partitions().forEach(partition -> owners.accept(partition, new SessionMessage.Refresh(List.of(), self)));
     }
 
     private static int textBytes(Session session) {

@@ -11,6 +11,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.ObjLongConsumer;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Caches assignments, so that requests of known sessions need no remote call. Thread-safe. */
@@ -101,6 +102,11 @@ final class SessionCache {
             }
         }
         return found;
+    }
+
+    /** The partitions that have a session here. */
+    IntStream partitions() {
+        return entries.keySet().stream().mapToInt(SessionKey::partition).distinct();
     }
 
     /** @param each receives each assignment and its idle time in milliseconds */

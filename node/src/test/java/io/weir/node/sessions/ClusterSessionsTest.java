@@ -45,6 +45,13 @@ class ClusterSessionsTest {
             nodes.remove(2);
             cluster.kill(2);
             for (int i = 0; i < SESSIONS; i++) {
+                if (i == SESSIONS / 4) {
+                    Await.until(() -> "also unused sessions in the list", () -> nodes.get(0)
+                            .sessions("u", 0)
+                            .handle((view, failure) -> failure == null && view.count() == SESSIONS)
+                            .toCompletableFuture()
+                            .join());
+                }
                 assertThat(assign(nodes.get(0), "k" + i, "c:1", null))
                         .as("k%d after a node died", i)
                         .isEqualTo("a:" + i);
