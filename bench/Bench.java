@@ -1,6 +1,5 @@
 /**
- * {@code ./weir bench [plain|full|all|baseline|tls|auth|h2|websocket|cache] [--quick] [--rounds N] [--seconds N]}: Weir beside nginx and
- * HAProxy.
+ * {@code ./weir bench}: Weir beside nginx and HAProxy. {@link Options} has the usage.
  *
  * <p>{@code cluster} and {@code overload} are different: see {@link ClusterBench} and {@link OverloadBench}.
  *
@@ -15,14 +14,12 @@ final class Bench {
     public static void main(String[] args) throws Exception {
         Options options = Options.read(args);
         switch (options.kind()) {
-            case "tls" -> new TlsBench(options).run();
-            case "h2" -> new H2Bench(options).run();
             case "websocket" -> new WebSocketBench(options).run();
             case "cache" -> new CacheBench(options).run();
             case "auth" -> new AuthBench(options).run();
             case "cluster" -> new ClusterBench(options).run();
             case "overload" -> new OverloadBench(options).run();
-            default -> new PlainBench(options).run();
+            default -> new RequestBench(options).run();
         }
     }
 }

@@ -40,6 +40,11 @@ final class Lab implements AutoCloseable {
         Runtime.getRuntime().addShutdownHook(new Thread(this::close));
         remove(work);
         Files.createDirectories(work);
+        reserve(portNames);
+    }
+
+    /** Gives each name a free port. */
+    void reserve(String... portNames) throws IOException {
         List<ServerSocket> held = new ArrayList<>();
         for (String name : portNames) {
             held.add(new ServerSocket(0));
@@ -144,11 +149,16 @@ final class Lab implements AutoCloseable {
 
     /** @param javaOptions more flags of the JVM */
     Process weir(String port, String configuration, String accessLog, String javaOptions) throws IOException {
+        return weir(options.home(), port, configuration, accessLog, javaOptions);
+    }
+
+    /** @param home the folder of a distribution */
+    Process weir(Path home, String port, String configuration, String accessLog, String javaOptions) throws IOException {
         String name = "weir-" + port.toLowerCase(Locale.ROOT);
         ports.put("WEIR", ports.get(port));
         Path own = Files.move(conf(configuration), work.resolve(name + ".yaml"));
         String[] command = {
-            options.launcher(),
+            home.resolve("weir").toString(),
             "node",
             "--set",
             "weir.node.name=" + name,

@@ -1,11 +1,14 @@
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 
 /**
  * What was asked for.
  *
- * @param rows of {@link ClusterBench} or {@link OverloadBench}; empty for all
+ * @param rows the groups of {@link RequestBench}; or rows of {@link ClusterBench} or {@link OverloadBench}, where none means all
+ * @param releases the folders of the distributions to measure, by name
  */
 record Options(
         String kind,
@@ -16,17 +19,22 @@ record Options(
         boolean onlyWeir,
         String date,
         Path root,
-        Path home) {
+        Path home,
+        Map<String, Path> releases) {
     private static final String USAGE =
             """
-            usage: weir bench [plain|full|all|baseline|tls|auth|h2|websocket|cache] [--quick] [--rounds N] [--seconds N]
+            usage: weir bench [all|GROUP...|baseline] [--beside DIR]... [--quick] [--rounds N] [--seconds N]
+                   weir bench auth|websocket|cache [--quick] [--rounds N] [--seconds N]
                    weir bench cluster [ROW...] [--quick]
                    weir bench overload [ROW...] [--quick] [--only-weir]
-              plain, full, all   plain HTTP, without and with gateway policies
-              baseline           the same without Weir
-              tls                HTTPS: keep-alive connections, handshakes, memory of idle connections
+              all                Weir beside the nginx and HAProxy on the PATH, against its targets; in these groups:
+                plain, full              HTTP/1.1, without and with gateway policies
+                connections, bodies      a connection for each request; bodies of 1 MiB and 1 GiB
+                tls, idle                HTTPS and handshakes; memory of idle connections
+                h2                       HTTP/2 over TLS to HTTP/1.1, and gRPC calls
+                start                    time to ready, idle memory, the first seconds of load
+              baseline           plain without Weir
               auth               cost of authentication policies
-              h2                 HTTP/2 over TLS to HTTP/1.1, and gRPC calls
               websocket          10,000 idle WebSockets: memory and CPU
               cache              cache hits, compared with nginx and Varnish
               cluster            3, 9 and 25 nodes against their targets; the exit status is 1 if one is missed
@@ -41,7 +49,8 @@ record Options(
                 double, places           twice the capacity; a service that takes 12 requests at a time
                 one-user                 one user calls a path that fails
                 node                     one node gets three times its own capacity
-              --dist DIR         measure this distribution, and build nothing""";
+              --dist DIR         measure this distribution, and build nothing
+              --beside DIR       also measure this distribution, such as an earlier release""";
 
     /** The script that starts nodes. */
     String launcher() {
@@ -56,15 +65,25 @@ record Options(
         boolean quick = false;
         boolean onlyWeir = false;
         String date = "undated";
+        Path home = Path.of(System.getProperty("weir.home", ".")).toAbsolutePath();
+        Map<String, Path> releases = new LinkedHashMap<>(Map.of(Subject.WEIR, home));
         for (int i = 0; i < args.length; i++) {
             if (kind.equals("cluster") && ClusterBench.ROWS.contains(args[i])
                     || kind.equals("overload") && OverloadBench.ROWS.contains(args[i])) {
                 rows.add(args[i]);
                 continue;
             }
+            if (RequestBench.GROUPS.contains(args[i])) {
+                kind = rows.isEmpty() ? args[i] : kind + "-" + args[i];
+                rows.add(args[i]);
+                continue;
+            }
             switch (args[i]) {
-                case "plain", "full", "all", "baseline", "tls", "auth", "h2", "websocket", "cache", "cluster", "overload" ->
-                    kind = args[i];
+                case "all", "baseline", "auth", "websocket", "cache", "cluster", "overload" -> kind = args[i];
+                case "--beside" -> {
+                    Path other = Path.of(args[++i]).toAbsolutePath().normalize();
+                    releases.put(Subject.WEIR + " " + other.getFileName().toString().replaceFirst("^weir-", ""), other);
+                }
                 case "--only-weir" -> onlyWeir = true;
                 case "--dist" -> i++; // the launcher has set weir.home
                 case "--quick" -> quick = true;
@@ -78,16 +97,24 @@ record Options(
             }
         }
         Path root = Path.of(System.getProperty("weir.root", ".")).toAbsolutePath();
-        Path home = Path.of(System.getProperty("weir.home", ".")).toAbsolutePath();
+        if (kind.equals("all")) {
+            rows = RequestBench.GROUPS;
+        } else if (kind.equals("baseline")) {
+            rows = List.of("plain");
+            releases.clear();
+        }
+        // Many short rounds cancel more of the machine's noise than a few long ones.
+        boolean alternates = !rows.isEmpty() && RequestBench.GROUPS.containsAll(rows);
         return new Options(
                 kind,
                 rows,
-                rounds > 0 ? rounds : quick ? 2 : 3,
-                seconds > 0 ? seconds : quick ? 2 : 5,
+                rounds > 0 ? rounds : alternates ? (quick ? 3 : 9) : quick ? 2 : 3,
+                seconds > 0 ? seconds : alternates ? 1 : quick ? 2 : 5,
                 quick,
                 onlyWeir,
                 date,
                 root,
-                home);
+                home,
+                releases);
     }
 }

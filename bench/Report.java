@@ -38,6 +38,10 @@ final class Report {
 
     void write(String suffix) throws IOException {
         print();
+        save(suffix);
+    }
+
+    void save(String suffix) throws IOException {
         StringBuilder json = new StringBuilder("{\n");
         head.forEach((name, value) ->
                 json.append("  \"").append(name).append("\": ").append(value(value)).append(",\n"));

@@ -9,6 +9,9 @@ import java.util.stream.Stream;
  * and workers).
  */
 record Subject(String name, Process process, String url, List<String> headers) {
+    /** The name of the release that is judged. */
+    static final String WEIR = "weir";
+
     private static final double TICK_MICROS = tickMicros();
 
     private static double tickMicros() {
@@ -17,6 +20,10 @@ record Subject(String name, Process process, String url, List<String> headers) {
         } catch (IOException | InterruptedException e) {
             throw new IllegalStateException("getconf CLK_TCK", e);
         }
+    }
+
+    boolean isWeir() {
+        return name.startsWith(WEIR);
     }
 
     private List<ProcessHandle> family() {

@@ -17,15 +17,17 @@ import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.netty.handler.ssl.SslProvider;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import io.netty.internal.tcnative.SSL;
+import java.io.BufferedReader;
+import java.io.InputStreamReader;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Makes TLS connections, in a process of its own: {@code TlsLoad full|resumed PORT CONNECTIONS SECONDS}, each connection
- * with one request, the next one when it is closed; or {@code TlsLoad idle PORT CONNECTIONS}, which keeps them open after
- * one request until its standard input ends. One loop, BoringSSL as the client: cheaper than what any server does for the
+ * Makes TLS connections for each line of its input, and prints a line of results. {@code full|resumed PORT CONNECTIONS SECONDS}: each
+ * connection has one request, and the next one follows when it is closed. {@code idle PORT CONNECTIONS}: they stay open after one request,
+ * until {@code close}. One loop, BoringSSL as the client: cheaper than what any server does for the
  * same handshake. TLS 1.3 with X25519 alone.
  */
 final class TlsLoad {
@@ -63,11 +65,19 @@ final class TlsLoad {
     }
 
     public static void main(String[] args) throws Exception {
-        TlsLoad load = new TlsLoad(args[0], Integer.parseInt(args[1]), Integer.parseInt(args[2]));
-        if (load.idle) {
-            load.hold();
-        } else {
-            load.run(Integer.parseInt(args[3]));
+        BufferedReader input = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.US_ASCII));
+        TlsLoad load = null;
+        for (String line = input.readLine(); line != null; line = input.readLine()) {
+            String[] words = line.split(" ");
+            if (load != null) {
+                load.loop.shutdownGracefully(0, 10, TimeUnit.SECONDS).sync();
+            }
+            load = new TlsLoad(words[0], Integer.parseInt(words[1]), Integer.parseInt(words[2]));
+            switch (words[0]) {
+                case "close" -> System.out.println("closed");
+                case "idle" -> load.hold();
+                default -> load.run(Integer.parseInt(words[3]));
+            }
         }
         System.exit(0);
     }
@@ -98,7 +108,6 @@ final class TlsLoad {
         }
         awaitAnswers(connections);
         System.out.println("open " + answers + " failures " + failures);
-        System.in.read();
     }
 
     private void awaitAnswers(int count) throws InterruptedException {
@@ -122,7 +131,8 @@ final class TlsLoad {
                         channel.pipeline().addLast(new Client(slot));
                     }
                 })
-                .connect(target)
+                // One source address has too few ports for 100,000 connections.
+                .connect(target, idle ? new InetSocketAddress("127.0.0." + (1 + slot / 10_000), 0) : null)
                 .addListener(done -> {
                     if (!done.isSuccess()) {
                         next(slot, false);

@@ -1,10 +1,12 @@
-# Two routes: plain proxying as in nginx and HAProxy, and the same with gateway policies.
+# Plain proxying as in nginx and HAProxy, and the same with gateway policies.
 weir: 1
 listeners:
   - { name: public, address: "127.0.0.1:@WEIR@" }
 upstreams:
   - name: backend
     endpoints: ["127.0.0.1:@BACKEND@"]
+  - name: bodies
+    endpoints: ["127.0.0.1:@BODIES@"]
 policies:
   - name: signed-in
     authenticate: { any-of: [{ api-key: { header: X-Api-Key } }] }
@@ -13,6 +15,7 @@ policies:
 routes:
   - { name: plain, match: { path: /plain/** }, to: backend }
   - { name: full, match: { path: /full/** }, policies: [signed-in, generous], to: backend }
+  - { name: bodies, match: { path: /bodies/** }, to: bodies }
 consumers:
   - name: bench
     api-keys:
