@@ -131,10 +131,9 @@ final class ListenerBinder {
                         new ServerChannelRecvByteBufAllocator().maxMessagesPerRead(BACKLOG))
                 .option(ChannelOption.SO_REUSEADDR, true)
                 .option(ChannelOption.AUTO_READ, false)
-                .childOption(ChannelOption.TCP_NODELAY, true)
-                .childOption(ChannelOption.SO_KEEPALIVE, true)
                 .handler(new AcceptGuard(initializer.gate, initializer.limits, loop))
                 .childHandler(initializer);
+        loop.sockets().transport().configure(bootstrap);
         if (shares) {
             bootstrap.option(UnixChannelOption.SO_REUSEPORT, true);
         }

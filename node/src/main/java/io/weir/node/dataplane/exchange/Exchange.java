@@ -885,6 +885,11 @@ public final class Exchange implements CoreContext, FilterContext.Background {
         keepAlive &= bodyDelimited && body.ended() && !traffic.draining();
     }
 
+    /** Whether the connection is closed as soon as the response is written. */
+    public boolean isLast() {
+        return !keepAlive && body.ended() && phase != Phase.TUNNEL;
+    }
+
     /** Ends an exchange without a client after its response was aborted. */
     void onAbsentClientCut() {
         if (phase != Phase.DONE) {

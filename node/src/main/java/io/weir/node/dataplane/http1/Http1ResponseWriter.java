@@ -8,6 +8,7 @@ import io.weir.node.dataplane.exchange.Exchange;
 import io.weir.node.dataplane.exchange.ResponseHeadWriter;
 import io.weir.node.dataplane.loop.Chunks;
 import io.weir.node.dataplane.loop.HeadBuffer;
+import io.weir.node.dataplane.loop.IoTransport;
 import io.weir.protocol.http.Octets;
 import io.weir.protocol.http.ParsedResponse;
 import org.jspecify.annotations.Nullable;
@@ -77,6 +78,9 @@ final class Http1ResponseWriter {
         ByteBuf bytes = out.toBuffer(client.allocator(), copied ? length + Chunks.ROOM : 0);
         if (copied) {
             append(bytes, in, start, length, ended);
+            if (ended && !tunnel && exchange.isLast()) {
+                IoTransport.cork(client.channel());
+            }
             write(bytes);
         } else {
             Channel to = client.channel();

@@ -1,6 +1,8 @@
 package io.weir.node.dataplane.loop;
 
+import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelException;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.IoHandle;
 import io.netty.channel.IoHandler;
@@ -23,6 +25,7 @@ import io.netty.channel.socket.nio.NioDomainSocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.channel.unix.DomainSocketAddress;
+import io.netty.channel.unix.IntegerUnixChannelOption;
 import io.netty.channel.unix.UnixChannel;
 import io.netty.channel.uring.IoUring;
 import io.netty.channel.uring.IoUringChannelOption;
@@ -40,6 +43,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.ReadableByteChannel;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -65,14 +69,54 @@ public record IoTransport(
     /** A smaller queue overflows when thousands of connections are ready at once. */
     private static final int MAX_COMPLETIONS = 32 * 1024;
 
+    /** A full queue is submitted at once, in the middle of a turn. */
+    private static final int MAX_SUBMISSIONS = 512;
+
     private static final int MAX_UNSENT_BYTES = 64 * 1024;
     private static final int NIO_SEND_BUFFER_BYTES = 256 * 1024;
+
+    /** Socket options by their numbers on Linux. Netty has no names for them on a listening socket. */
+    private static final Map<ChannelOption<Integer>, Integer> INHERITED_OPTIONS = Map.of(
+            new IntegerUnixChannelOption("weir.TCP_NODELAY", 6, 1), 1,
+            new IntegerUnixChannelOption("weir.SO_KEEPALIVE", 1, 9), 1,
+            new IntegerUnixChannelOption("weir.TCP_NOTSENT_LOWAT", 6, 25), MAX_UNSENT_BYTES);
+
+    /** Sets the options of accepted connections. On Linux they inherit them, which saves three system calls for each. */
+    public void configure(ServerBootstrap listener) {
+        if (server == NioServerSocketChannel.class) {
+            listener.childOption(ChannelOption.TCP_NODELAY, true)
+                    .childOption(ChannelOption.SO_KEEPALIVE, true)
+                    .childOption(ChannelOption.SO_SNDBUF, NIO_SEND_BUFFER_BYTES);
+        } else {
+            INHERITED_OPTIONS.forEach(listener::option);
+        }
+    }
+
+    /** Sets the options of a TCP connection to an endpoint. */
+    static void configure(Channel channel) {
+        channel.config().setOption(ChannelOption.TCP_NODELAY, true);
+        channel.config().setOption(ChannelOption.SO_KEEPALIVE, true);
+        limitUnsent(channel);
+    }
+
+    /** Holds back the last partial packet until the connection is closed, so that it carries the FIN. At most for 200 ms. */
+    public static void cork(Channel channel) {
+        try {
+            if (channel instanceof IoUringSocketChannel) {
+                channel.config().setOption(IoUringChannelOption.TCP_CORK, true);
+            } else if (channel instanceof EpollSocketChannel) {
+                channel.config().setOption(EpollChannelOption.TCP_CORK, true);
+            }
+        } catch (ChannelException closed) {
+            // The write fails too, and reports it.
+        }
+    }
 
     /**
      * Limits what the kernel buffers for a slow peer. By default that is megabytes, and the socket only becomes writable
      * when a third is gone, so a peer that reads slowly would time out. NIO can only limit the whole send buffer.
      */
-    void limitUnsent(Channel channel) {
+    private static void limitUnsent(Channel channel) {
         if (channel instanceof IoUringSocketChannel) {
             channel.config().setOption(IoUringChannelOption.TCP_NOTSENT_LOWAT, (long) MAX_UNSENT_BYTES);
         } else if (channel instanceof EpollSocketChannel) {
@@ -167,7 +211,7 @@ public record IoTransport(
     private static IoTransport ioUring() {
         IoUringIoHandlerConfig config = new IoUringIoHandlerConfig();
         if (IoUring.isAvailable()) {
-            config.setCqSize(MAX_COMPLETIONS);
+            config.setRingSize(MAX_SUBMISSIONS).setCqSize(MAX_COMPLETIONS);
         }
         return new IoTransport(
                 "io_uring",

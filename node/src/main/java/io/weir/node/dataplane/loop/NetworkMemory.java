@@ -2,8 +2,12 @@ package io.weir.node.dataplane.loop;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
+import io.netty.util.concurrent.FastThreadLocal;
+import io.netty.util.concurrent.FastThreadLocalThread;
 import io.netty.util.internal.PlatformDependent;
 import io.weir.node.support.LogThrottle;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,6 +35,22 @@ public class NetworkMemory extends PooledByteBufAllocator {
     private final AtomicLong sampledAt = new AtomicLong(System.nanoTime() - SAMPLE_NANOS);
     private volatile Level level = Level.PLENTY;
     private final LogThrottle warnings = new LogThrottle();
+    private final int maxSmallBuffers;
+    private final List<SmallBuffers> allSmall = new CopyOnWriteArrayList<>();
+    private final FastThreadLocal<SmallBuffers> small = new FastThreadLocal<>() {
+        @Override
+        protected SmallBuffers initialValue() {
+            SmallBuffers own = new SmallBuffers(NetworkMemory.this, maxSmallBuffers);
+            allSmall.add(own);
+            return own;
+        }
+
+        @Override
+        protected void onRemoval(SmallBuffers own) {
+            own.close();
+            allSmall.remove(own);
+        }
+    };
 
     /** How much of the budget is in use. */
     public enum Level {
@@ -62,6 +82,20 @@ public class NetworkMemory extends PooledByteBufAllocator {
                 cachedBuffers(limit, loops) / 4,
                 false);
         this.limit = limit;
+        this.maxSmallBuffers = PlatformDependent.hasUnsafe() ? 4 * cachedBuffers(limit, loops) : 0;
+    }
+
+    @Override
+    protected ByteBuf newDirectBuffer(int capacity, int maxCapacity) {
+        if (capacity <= SmallBuffers.BYTES
+                && maxCapacity == Integer.MAX_VALUE
+                && Thread.currentThread() instanceof FastThreadLocalThread) {
+            ByteBuf buffer = small.get().take();
+            if (buffer != null) {
+                return toLeakAwareBuffer(buffer);
+            }
+        }
+        return super.newDirectBuffer(capacity, maxCapacity);
     }
 
     /** For each size and loop. One buffer of every cached size is about 200 KiB. */
@@ -75,7 +109,9 @@ public class NetworkMemory extends PooledByteBufAllocator {
 
     /** Bytes in buffers that are in use. Visits the whole pool. */
     public final long used() {
-        return pinnedDirectMemory() + external.get();
+        return pinnedDirectMemory()
+                + allSmall.stream().mapToLong(SmallBuffers::usedBytes).sum()
+                + external.get();
     }
 
     /** Counts bytes that the QUIC library may hold in its own memory; negative to take them back. */

@@ -12,11 +12,14 @@ public final class Pace {
     public static final int SLOW_BYTES = 8 * 1024;
     public static final int USUAL_BYTES = 16 * 1024;
     public static final int FAST_BYTES = 64 * 1024;
+    static final int MAX_READ_BYTES = 256 * 1024;
 
     /** More than the kernel's buffers take at once for a slow reader. */
     private static final int RECOVERED_AFTER_BYTES = 256 * 1024;
 
     private static final int FAST_AFTER_BYTES = RECOVERED_AFTER_BYTES + 1024 * 1024;
+
+    private static final int MAX_READS_AFTER_BYTES = RECOVERED_AFTER_BYTES + 4 * 1024 * 1024;
 
     private long sinceStall = RECOVERED_AFTER_BYTES;
 
@@ -38,6 +41,13 @@ public final class Pace {
     /** Whether it has moved a lot since the last stall. */
     public boolean isFast() {
         return sinceStall >= FAST_AFTER_BYTES;
+    }
+
+    /** As {@link #partBytes}, but larger for a long transfer, because each read from a socket pauses and resumes it. */
+    int readBytes(NetworkMemory.Level memory) {
+        return memory == NetworkMemory.Level.PLENTY && sinceStall >= MAX_READS_AFTER_BYTES
+                ? MAX_READ_BYTES
+                : partBytes(memory);
     }
 
     public int partBytes(NetworkMemory.Level memory) {

@@ -23,8 +23,9 @@ import java.io.IOException;
 @SuppressWarnings("deprecation") // Netty's transports still require Handle
 final class PacedReads extends RecvByteBufAllocator.DelegatingHandle
         implements RecvByteBufAllocator, RecvByteBufAllocator.ExtendedHandle {
-    private static final RecvByteBufAllocator BY_MESSAGE_SIZE =
-            new AdaptiveRecvByteBufAllocator().maxMessagesPerRead(16);
+    private static final RecvByteBufAllocator BY_MESSAGE_SIZE = new AdaptiveRecvByteBufAllocator(
+                    AdaptiveRecvByteBufAllocator.DEFAULT_MINIMUM, SmallBuffers.BYTES, Pace.MAX_READ_BYTES)
+            .maxMessagesPerRead(16);
     private static final ChannelHandler GATE = new Gate();
 
     private final Channel channel;
@@ -79,7 +80,7 @@ final class PacedReads extends RecvByteBufAllocator.DelegatingHandle
             pace.waited(now - lastReadNanos);
         }
         lastReadNanos = now;
-        return Math.min(guess, pace.partBytes(memory.level()));
+        return Math.min(guess, pace.readBytes(memory.level()));
     }
 
     /** The kernel forgets the peer after a reset, and after both directions have ended. */

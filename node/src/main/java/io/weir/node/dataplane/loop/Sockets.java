@@ -113,7 +113,7 @@ public final class Sockets {
     public void prepare(Channel channel) {
         open.incrementAndGet();
         channel.config().setAllocator(memory).setWriteBufferWaterMark(WATER_MARK);
-        transport.limitUnsent(channel);
+
         PacedReads.install(channel, memory);
         channel.closeFuture().addListener(closed);
     }
@@ -185,8 +185,7 @@ public final class Sockets {
             throw new NoSocketException(reason);
         }
         if (!unix) {
-            channel.config().setOption(ChannelOption.TCP_NODELAY, true);
-            channel.config().setOption(ChannelOption.SO_KEEPALIVE, true);
+            IoTransport.configure(channel);
         }
         return channel;
     }

@@ -77,6 +77,8 @@ final class ServerContextFactory {
                 .applicationProtocolConfig(alpn());
         if (engine == TlsEngine.BORINGSSL) {
             builder.option(OpenSslContextOption.GROUPS, GROUPS);
+            // Tasks would run on the loop anyway, and each makes the engine leave and reenter the handshake.
+            builder.option(OpenSslContextOption.USE_TASKS, false);
             builder.enableOcsp(material.ocsp().length > 0 && OpenSsl.isOcspSupported());
         }
         SslContext context = builder.build();

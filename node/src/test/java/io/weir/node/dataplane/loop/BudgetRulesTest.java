@@ -46,6 +46,14 @@ final class BudgetRulesTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"4095, PLENTY, 64", "4096, PLENTY, 256", "4096, NORMAL, 16"})
+    void onlyALongTransferGetsTheLargestReads(int movedKib, Level memory, int readKib) {
+        Pace pace = new Pace();
+        pace.moved(movedKib * KIB);
+        assertThat(pace.readBytes(memory)).isEqualTo(readKib * KIB);
+    }
+
+    @ParameterizedTest
     @CsvSource({
         "256, 1024, 512, 17476",
         "256, 20000, 19488, 17476",

@@ -1,0 +1,107 @@
+package io.weir.node.dataplane.loop;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.UnpooledUnsafeDirectByteBuf;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One thread's stack of buffers for small messages, of which a request needs at least four. Netty's pool passes each through three
+ * queues and hands out the one that was unused for longest. The top of a stack is still in the processor's cache.
+ */
+final class SmallBuffers {
+    static final int BYTES = 2048;
+
+    private final ByteBufAllocator allocator;
+    private final @Nullable Buffer[] spare;
+    private int spareCount;
+    private @Nullable Thread owner = Thread.currentThread();
+
+    /** Taken and not put back. Only the owner writes it. It may wrap around, like {@link #freed}. */
+    private final AtomicInteger taken = new AtomicInteger();
+
+    /** Freed instead of put back, because they had grown or were released by another thread. */
+    private final AtomicInteger freed = new AtomicInteger();
+
+    private final AtomicLong grownBytes = new AtomicLong();
+
+    /** @param max how many buffers may exist at once */
+    SmallBuffers(ByteBufAllocator allocator, int max) {
+        this.allocator = allocator;
+        this.spare = new Buffer[max];
+    }
+
+    /** An empty buffer, or null if all are in use. Only for the owner. */
+    @Nullable
+    ByteBuf take() {
+        Buffer buffer;
+        if (spareCount > 0) {
+            buffer = pop();
+            buffer.reuse();
+        } else if (taken.getPlain() - freed.get() < spare.length) {
+            buffer = new Buffer();
+        } else {
+            return null;
+        }
+        taken.setOpaque(taken.getPlain() + 1);
+        return buffer;
+    }
+
+    /** The stack keeps no reference to a buffer in use, so that the leak detector can find it. */
+    private Buffer pop() {
+        Buffer top = Objects.requireNonNull(spare[--spareCount]);
+        spare[spareCount] = null;
+        return top;
+    }
+
+    /** Any thread. */
+    long usedBytes() {
+        return (long) (taken.getOpaque() - freed.get()) * BYTES + grownBytes.get();
+    }
+
+    /** Frees the spare buffers, and the others when they are released. Only for the owner. */
+    void close() {
+        owner = null;
+        while (spareCount > 0) {
+            pop().free();
+        }
+    }
+
+    private final class Buffer extends UnpooledUnsafeDirectByteBuf {
+        Buffer() {
+            super(allocator, BYTES, Integer.MAX_VALUE);
+        }
+
+        void reuse() {
+            resetRefCnt();
+            clear().markReaderIndex().markWriterIndex();
+        }
+
+        @Override
+        public ByteBuf capacity(int newCapacity) {
+            int before = capacity();
+            super.capacity(newCapacity);
+            grownBytes.addAndGet(newCapacity - before);
+            return this;
+        }
+
+        @Override
+        protected void deallocate() {
+            if (Thread.currentThread() == owner && capacity() == BYTES) {
+                spare[spareCount++] = this;
+                taken.setOpaque(taken.getPlain() - 1);
+            } else {
+                grownBytes.addAndGet(BYTES - capacity());
+                freed.incrementAndGet();
+                free();
+            }
+        }
+
+        void free() {
+            super.deallocate();
+        }
+    }
+}
