@@ -155,6 +155,7 @@ final class SettingLayers {
                 "weir.node.document-mode",
                 "weir.node.zone",
                 "weir.node.role",
+                "weir.node.max-lag",
                 "weir.usage.max-disk",
                 "weir.dns.servers",
                 "weir.dns.min-ttl",

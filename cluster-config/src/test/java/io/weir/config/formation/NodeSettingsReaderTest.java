@@ -279,7 +279,9 @@ class NodeSettingsReaderTest {
 
     @Test
     void everySettingHasAVariableOfItsOwn() {
-        assertThat(SettingKeys.ALL.stream().map(SettingKeys::variable)).doesNotHaveDuplicates();
+        assertThat(SettingKeys.ALL.stream().map(SettingKeys::variable))
+                .doesNotHaveDuplicates()
+                .contains("WEIR_NODE_MAX_LAG");
         assertThat(SettingKeys.variable("weir.cluster.discovery.form-after"))
                 .isEqualTo("WEIR_CLUSTER_DISCOVERY_FORM_AFTER");
     }
