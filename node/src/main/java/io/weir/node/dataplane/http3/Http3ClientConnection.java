@@ -3,7 +3,6 @@ package io.weir.node.dataplane.http3;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.netty.channel.ChannelInitializer;
 import io.netty.handler.codec.http3.DefaultHttp3SettingsFrame;
 import io.netty.handler.codec.http3.Http3ErrorCode;
 import io.netty.handler.codec.http3.Http3Exception;
@@ -50,9 +49,6 @@ final class Http3ClientConnection extends ChannelInboundHandlerAdapter implement
     static final int MAX_UNIDIRECTIONAL_STREAMS = 16;
 
     private static final Logger LOG = LoggerFactory.getLogger(Http3ClientConnection.class);
-
-    /** Header lists up to this multiple of the head limit get a 431 response. Larger ones end the connection. */
-    private static final int HARD_LIMIT_FACTOR = 4;
 
     private final QuicSocket socket;
     private final QuicChannel channel;
@@ -144,25 +140,25 @@ final class Http3ClientConnection extends ChannelInboundHandlerAdapter implement
         socket.handshakeEnded();
         loop.recorder().http3Connection(true);
         // Without a dynamic table (RFC 9204 §2.1.2) no request waits for the packets of another.
-        Http3Settings settings = new Http3Settings()
-                .maxFieldSectionSize((long) HARD_LIMIT_FACTOR * settings().headBytes())
-                .enableConnectProtocol(true);
+        Http3Settings settings =
+                new Http3Settings().maxFieldSectionSize(settings().headBytes()).enableConnectProtocol(true);
+        RequestStreams requests = new RequestStreams(context);
         context.pipeline()
-                .addFirst(new Http3ServerConnectionHandler(
-                        new RequestStreams(), null, null, new DefaultHttp3SettingsFrame(settings), true));
+                .addFirst(
+                        requests,
+                        new Http3ServerConnectionHandler(
+                                requests, null, null, new DefaultHttp3SettingsFrame(settings), true));
         lifecycle.established();
     }
 
+    /** A unidirectional stream, to which Netty has added its handlers. */
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
         QuicStreamChannel stream = (QuicStreamChannel) message;
         stream.config().setAllocator(loop.memory());
-        if (stream.type() == QuicStreamType.UNIDIRECTIONAL) {
-            stream.pipeline().addLast(new UnidirectionalErrors());
-            unidirectionalStreams++;
-        }
+        stream.pipeline().addLast(new UnidirectionalErrors());
         context.fireChannelRead(stream); // registers it
-        if (unidirectionalStreams > MAX_UNIDIRECTIONAL_STREAMS) {
+        if (++unidirectionalStreams > MAX_UNIDIRECTIONAL_STREAMS) {
             close(Http3ErrorCode.H3_EXCESSIVE_LOAD, "too many unidirectional streams");
         }
     }
@@ -306,10 +302,28 @@ final class Http3ClientConnection extends ChannelInboundHandlerAdapter implement
         return tls;
     }
 
-    private final class RequestStreams extends ChannelInitializer<QuicStreamChannel> {
+    FieldSections sections() {
+        return socket.sections();
+    }
+
+    /** Takes the request streams past Netty's handler, which keeps the others. */
+    private final class RequestStreams extends ChannelInboundHandlerAdapter {
+        private final ChannelHandlerContext last;
+
+        RequestStreams(ChannelHandlerContext last) {
+            this.last = last;
+        }
+
         @Override
-        protected void initChannel(QuicStreamChannel stream) {
-            stream.pipeline().addLast(new Http3ClientStream(Http3ClientConnection.this, stream).handler());
+        public void channelRead(ChannelHandlerContext context, Object message) {
+            if (message instanceof QuicStreamChannel stream && stream.type() == QuicStreamType.BIDIRECTIONAL) {
+                stream.config().setAllocator(loop.memory());
+                stream.pipeline()
+                        .addLast("request", new Http3ClientStream(Http3ClientConnection.this, stream).handler());
+                last.fireChannelRead(stream); // registers it
+            } else {
+                context.fireChannelRead(message);
+            }
         }
     }
 

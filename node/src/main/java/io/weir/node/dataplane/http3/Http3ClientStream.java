@@ -21,6 +21,7 @@ import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.HeaderTable;
 import io.weir.protocol.http.Octets;
 import io.weir.protocol.http.ParsedResponse;
+import io.weir.protocol.http.Problem;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -66,10 +67,6 @@ final class Http3ClientStream extends TimerEntry implements ClientStream {
         return exchange;
     }
 
-    boolean isGone() {
-        return gone;
-    }
-
     void onOpened() {
         setDeadline(System.nanoTime() + settings().headNanos());
         if (!connection.streamOpened(this)) {
@@ -86,6 +83,12 @@ final class Http3ClientStream extends TimerEntry implements ClientStream {
         } finally {
             head.release();
         }
+    }
+
+    /** Responds to a request whose head was discarded. */
+    void reject(Problem problem) {
+        exchange = connection.traffic().begin(this);
+        exchange.reject(problem);
     }
 
     @Override

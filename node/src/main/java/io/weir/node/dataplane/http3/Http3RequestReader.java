@@ -5,18 +5,10 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
-import io.netty.handler.codec.DecoderException;
-import io.netty.handler.codec.http.HttpMethod;
-import io.netty.handler.codec.http3.Http3DataFrame;
 import io.netty.handler.codec.http3.Http3ErrorCode;
-import io.netty.handler.codec.http3.Http3Exception;
-import io.netty.handler.codec.http3.Http3Headers;
-import io.netty.handler.codec.http3.Http3HeadersFrame;
-import io.netty.handler.codec.http3.Http3HeadersValidationException;
 import io.netty.handler.codec.quic.QuicException;
 import io.netty.handler.codec.quic.QuicStreamChannel;
 import io.netty.handler.codec.quic.QuicStreamPriority;
-import io.netty.util.AsciiString;
 import io.netty.util.ReferenceCountUtil;
 import io.weir.node.dataplane.exchange.Exchange;
 import io.weir.node.dataplane.exchange.FramedRequestBody;
@@ -25,8 +17,8 @@ import io.weir.node.dataplane.fields.PriorityHeader;
 import io.weir.node.dataplane.loop.HeadBuffer;
 import io.weir.node.dataplane.loop.LoopContext;
 import io.weir.node.dataplane.loop.NetworkMemory;
+import io.weir.protocol.http.HeadFault;
 import java.io.IOException;
-import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -36,16 +28,21 @@ import org.slf4j.LoggerFactory;
  * Passes the frames of a request stream to its exchange, with the checks that HTTP/2 has (RFC 9114 §4.1.2). It stops reading while
  * the exchange cannot take the body, so that the stream's window closes. Confined to its loop.
  */
-final class Http3RequestReader extends ChannelInboundHandlerAdapter {
+final class Http3RequestReader extends ChannelInboundHandlerAdapter implements Http3FrameReader.Sink {
     private static final Logger LOG = LoggerFactory.getLogger(Http3RequestReader.class);
 
     /** The library's urgency for streams without one, which is also the lowest that Netty can set. */
     private static final int LOWEST_URGENCY = 127;
 
+    /** Larger header lists than this multiple of the head limit are not read. */
+    private static final int HARD_LIMIT_FACTOR = 4;
+
     private final Http3ClientStream stream;
     private final Http3ClientConnection connection;
     private final QuicStreamChannel channel;
     private final LoopContext loop;
+    private final int maxSectionBytes;
+    private final Http3FrameReader frames;
     private @Nullable FramedRequestBody body;
 
     /** Held until it is known whether a body follows. Unlike in HTTP/2, the frame does not say so. */
@@ -54,12 +51,15 @@ final class Http3RequestReader extends ChannelInboundHandlerAdapter {
     private boolean announcesBody;
     private boolean usuallyBodiless;
     private boolean paused;
+    private boolean dropped;
 
     Http3RequestReader(Http3ClientStream stream, Http3ClientConnection connection, QuicStreamChannel channel) {
         this.stream = stream;
         this.connection = connection;
         this.channel = channel;
         this.loop = connection.traffic().loop();
+        this.maxSectionBytes = HARD_LIMIT_FACTOR * connection.settings().headBytes();
+        this.frames = new Http3FrameReader(this, maxSectionBytes);
     }
 
     /** Only after the head. */
@@ -78,35 +78,45 @@ final class Http3RequestReader extends ChannelInboundHandlerAdapter {
     }
 
     @Override
-    public void channelRead(ChannelHandlerContext context, Object frame) {
+    public void channelRead(ChannelHandlerContext context, Object message) {
+        ByteBuf in = (ByteBuf) message;
         try {
-            if (stream.isGone()) {
-                return;
-            }
-            if (frame instanceof Http3DataFrame data) {
-                onData(data.content(), false);
-            } else if (frame instanceof Http3HeadersFrame headers) {
-                if (body == null) {
-                    onHead(headers.headers());
-                } else {
-                    onTrailers(headers.headers());
-                }
-            }
+            frames.read(in);
         } finally {
-            ReferenceCountUtil.release(frame);
+            in.release();
         }
     }
 
-    private HeaderListReader read(Http3Headers headers) {
-        HeaderListReader fields = connection.traffic().fieldsReader().clear();
-        for (Map.Entry<CharSequence, CharSequence> header : headers) {
-            fields.add(AsciiString.of(header.getKey()), AsciiString.of(header.getValue()));
+    @Override
+    public void onHeaders(@Nullable ByteBuf section) {
+        begin(false); // if these are trailers
+
+        FieldSections.Result result = section == null
+                ? FieldSections.Result.TOO_LARGE
+                : connection.sections().decode(section, maxSectionBytes);
+        HeaderListReader fields = connection.traffic().fieldsReader();
+        if (result == FieldSections.Result.UNDECODABLE) {
+            onError(Http3ErrorCode.QPACK_DECOMPRESSION_FAILED, "the headers cannot be decoded");
+        } else if (body != null) {
+            if (!dropped
+                    && !body.onTrailers(
+                            stream.exchange(), result == FieldSections.Result.DECODED ? fields.trailers() : null)) {
+                stream.resetAsWasted(Http3ErrorCode.H3_MESSAGE_ERROR);
+            }
+        } else if (result == FieldSections.Result.DECODED) {
+            onHead(fields);
+        } else {
+            stream.reject(HeadFault.TOO_LARGE.problem());
         }
-        return fields;
     }
 
-    private void onHead(Http3Headers headers) {
-        HeaderListReader fields = read(headers);
+    @Override
+    public void onError(Http3ErrorCode code, String reason) {
+        drop();
+        connection.close(code, reason);
+    }
+
+    private void onHead(HeaderListReader fields) {
         HeadBuffer lines = loop.headBytes();
         boolean webSocket = fields.asksForWebSocket();
         if (!(webSocket ? fields.webSocket(lines, loop) : fields.request(lines))) {
@@ -116,10 +126,7 @@ final class Http3RequestReader extends ChannelInboundHandlerAdapter {
         body = new FramedRequestBody(webSocket);
         head = lines.toBuffer(loop.memory(), 0);
         announcesBody = fields.announcesBody();
-        CharSequence method = headers.method();
-        usuallyBodiless = !announcesBody
-                && (HttpMethod.GET.asciiName().contentEquals(method)
-                        || HttpMethod.HEAD.asciiName().contentEquals(method));
+        usuallyBodiless = connection.sections().isUsuallyBodiless();
         int urgency = Math.min(LOWEST_URGENCY, LOWEST_URGENCY + fields.urgency() - PriorityHeader.DEFAULT_URGENCY);
         if (urgency != LOWEST_URGENCY || !fields.incremental()) {
             channel.updatePriority(new QuicStreamPriority(urgency, fields.incremental()));
@@ -136,11 +143,9 @@ final class Http3RequestReader extends ChannelInboundHandlerAdapter {
         }
     }
 
-    private void onTrailers(Http3Headers headers) {
-        begin(false);
-        if (!body().onTrailers(stream.exchange(), read(headers).trailers())) {
-            stream.resetAsWasted(Http3ErrorCode.H3_MESSAGE_ERROR);
-        }
+    @Override
+    public void onData(ByteBuf data) {
+        onData(data, false);
     }
 
     private void onData(ByteBuf data, boolean ended) {
@@ -186,11 +191,11 @@ final class Http3RequestReader extends ChannelInboundHandlerAdapter {
     /** A GET waits for the end of its stream, which may be in the next packet. Else it would be forwarded with a body. */
     @Override
     public void channelReadComplete(ChannelHandlerContext context) {
-        if (stream.isGone() || channel.isInputShutdown()) {
+        if (dropped || channel.isInputShutdown()) {
             return;
         }
-        if (body == null && loop.memory().level() == NetworkMemory.Level.EXHAUSTED) {
-            stream.reset(Http3ErrorCode.H3_REQUEST_REJECTED); // there is no room for the rest of the head
+        if (frames.isInHeaders() && loop.memory().level() == NetworkMemory.Level.EXHAUSTED) {
+            stream.reset(body == null ? Http3ErrorCode.H3_REQUEST_REJECTED : Http3ErrorCode.H3_EXCESSIVE_LOAD);
         } else if (!usuallyBodiless) {
             begin(false);
         }
@@ -198,11 +203,11 @@ final class Http3RequestReader extends ChannelInboundHandlerAdapter {
 
     @Override
     public void userEventTriggered(ChannelHandlerContext context, Object event) {
-        if (!(event instanceof ChannelInputShutdownEvent) || stream.isGone()) {
+        if (!(event instanceof ChannelInputShutdownEvent) || dropped) {
             return;
         }
-        if (QuicInternals.isInFrame(context.pipeline().first())) { // RFC 9114 §7.1
-            connection.close(Http3ErrorCode.H3_FRAME_ERROR, "a stream ends within a frame");
+        if (frames.isInFrame()) { // RFC 9114 §7.1
+            onError(Http3ErrorCode.H3_FRAME_ERROR, "a stream ends within a frame");
         } else if (body == null) {
             stream.resetAsWasted(Http3ErrorCode.H3_REQUEST_INCOMPLETE);
         } else if (head == null) {
@@ -218,22 +223,16 @@ final class Http3RequestReader extends ChannelInboundHandlerAdapter {
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
         if (cause instanceof QuicException || cause instanceof IOException) {
             stream.resetAsWasted(Http3ErrorCode.H3_REQUEST_CANCELLED);
-        } else if (cause instanceof Http3Exception known && known.errorCode() != Http3ErrorCode.H3_MESSAGE_ERROR) {
-            connection.close(known.errorCode(), "");
-        } else if (cause instanceof Http3Exception
-                || cause instanceof Http3HeadersValidationException
-                || cause instanceof DecoderException
-                || cause instanceof IllegalArgumentException) { // the last for an invalid Content-Length
-
-            stream.resetAsWasted(Http3ErrorCode.H3_MESSAGE_ERROR);
         } else {
             LOG.error("a connection failed and is closed", cause);
             connection.close(Http3ErrorCode.H3_INTERNAL_ERROR, "");
         }
     }
 
-    /** Discards what has not reached the exchange. */
+    /** Discards what has not reached the exchange, and all further input. */
     void drop() {
+        dropped = true;
+        frames.stop();
         endPause();
         ReferenceCountUtil.release(head);
         head = null;

@@ -1,40 +1,49 @@
 package io.weir.node.dataplane.http3;
 
+import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandler;
+import io.netty.handler.codec.http3.QpackException;
 import io.netty.handler.codec.quic.QuicChannel;
 import io.netty.handler.codec.quic.QuicStreamChannel;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
+import java.lang.reflect.Method;
+import java.util.Arrays;
+import java.util.function.BiConsumer;
 import javax.net.ssl.SSLEngine;
 
 /**
- * What Netty 4.2 knows about a QUIC connection but has no public method for. All lookups happen when the class is loaded, so
+ * What Netty 4.2 can do with QUIC and QPACK but has no public method for. All lookups happen when a socket opens, so
  * every test of HTTP/3 fails if a new version renames a member.
  */
 final class QuicInternals {
     private static final String QUIC = "io.netty.handler.codec.quic.";
+    private static final String HTTP3 = "io.netty.handler.codec.http3.";
 
     /** QUICHE_ERR_DONE, the only negative capacity that is no error. */
     private static final long DONE = -1;
 
-    private static final MethodHandle HOLD = method("QuicheQuicChannel", "markInFireChannelReadCompleteQueue");
-    private static final MethodHandle SEND = method("QuicheQuicChannel", "recvComplete");
-    private static final MethodHandle CAPACITY = method("QuicheQuicChannel", "streamCapacity", long.class);
-    private static final MethodHandle FORGET = method("QuicheQuicChannel", "streamClosed", long.class);
-    private static final MethodHandle REUSED = method("QuicheQuicSslEngine", "isSessionReused");
-    private static final MethodHandle ADDRESS = method("QuicheConfig", "nativeAddress");
+    private static final MethodHandle HOLD = method(QUIC + "QuicheQuicChannel", "markInFireChannelReadCompleteQueue");
+    private static final MethodHandle SEND = method(QUIC + "QuicheQuicChannel", "recvComplete");
+    private static final MethodHandle CAPACITY = method(QUIC + "QuicheQuicChannel", "streamCapacity");
+    private static final MethodHandle FORGET = method(QUIC + "QuicheQuicChannel", "streamClosed");
+    private static final MethodHandle REUSED = method(QUIC + "QuicheQuicSslEngine", "isSessionReused");
+    private static final MethodHandle ADDRESS = method(QUIC + "QuicheConfig", "nativeAddress");
     private static final MethodHandle SET_STREAMS =
-            method("Quiche", "quiche_config_set_initial_max_streams_bidi", long.class, long.class);
+            method(QUIC + "Quiche", "quiche_config_set_initial_max_streams_bidi");
+    private static final MethodHandle DECODE = method(HTTP3 + "QpackDecoder", "decode");
     private static final VarHandle CONFIG = field(QUIC + "QuicheQuicCodec", "config");
     private static final VarHandle FIN_SENT = field(QUIC + "QuicheQuicStreamChannel", "finSent");
-    private static final VarHandle FRAME_TYPE = field("io.netty.handler.codec.http3.Http3FrameCodec", "type");
 
     private QuicInternals() {}
 
-    private static MethodHandle method(String owner, String name, Class<?>... parameters) {
+    private static MethodHandle method(String owner, String name) {
         try {
-            java.lang.reflect.Method method = Class.forName(QUIC + owner).getDeclaredMethod(name, parameters);
+            Method method = Arrays.stream(Class.forName(owner).getDeclaredMethods())
+                    .filter(one -> one.getName().equals(name))
+                    .findFirst()
+                    .orElseThrow(NoSuchMethodException::new);
             method.setAccessible(true);
             MethodHandle handle = MethodHandles.lookup().unreflect(method);
             return handle.asType(handle.type().erase());
@@ -95,9 +104,28 @@ final class QuicInternals {
         }
     }
 
-    /** Whether the decoder of a request stream has read only a part of a frame. */
-    static boolean isInFrame(ChannelHandler decoder) {
-        return (long) FRAME_TYPE.get(decoder) != -1;
+    /** One without a dynamic table. */
+    static Object newQpackDecoder() {
+        try {
+            var constructor = Class.forName(HTTP3 + "QpackDecoder").getDeclaredConstructor(long.class, int.class);
+            constructor.setAccessible(true);
+            return constructor.newInstance(0L, 0);
+        } catch (ReflectiveOperationException e) {
+            throw new LinkageError("this version of Netty has another QpackDecoder", e);
+        }
+    }
+
+    /** Returns false if the section is not valid QPACK. Netty has no one exception for input that ends too early. */
+    static boolean decode(Object decoder, ByteBuf section, BiConsumer<CharSequence, CharSequence> sink) {
+        try {
+            return (boolean) DECODE.invokeExact(
+                    decoder, (Object) null, 0L, (Object) section, section.readableBytes(), (Object) sink, (Object)
+                            null);
+        } catch (QpackException | RuntimeException | AssertionError e) {
+            return false;
+        } catch (Throwable e) {
+            throw unchecked(e);
+        }
     }
 
     static boolean isResumed(SSLEngine engine) {
@@ -117,7 +145,6 @@ final class QuicInternals {
         }
     }
 
-    /** None of the methods declares a checked exception. */
     private static RuntimeException unchecked(Throwable e) {
         if (e instanceof Error error) {
             throw error;

@@ -12,11 +12,13 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.ChannelPromise;
 import io.netty.channel.FixedRecvByteBufAllocator;
+import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.epoll.EpollChannelOption;
 import io.netty.channel.epoll.EpollDatagramChannel;
 import io.netty.channel.socket.DatagramPacket;
 import io.netty.channel.socket.nio.NioChannelOption;
 import io.netty.channel.socket.nio.NioDatagramChannel;
+import io.netty.channel.unix.Errors;
 import io.netty.channel.unix.SegmentedDatagramPacket;
 import io.netty.channel.unix.UnixChannelOption;
 import io.netty.channel.uring.IoUringChannelOption;
@@ -87,6 +89,7 @@ final class QuicSocket extends ChannelDuplexHandler {
     private final LoopContext loop;
     private final ConnectionIds ids;
     private final RetryTokens tokens;
+    private final FieldSections sections;
     private final Set<Http3ClientConnection> connections = new HashSet<>();
     private final Queue<DatagramPacket> handedOver = PlatformDependent.newFixedMpscQueue(MAX_HANDED_OVER);
     private final AtomicBoolean handOverDue = new AtomicBoolean();
@@ -103,6 +106,7 @@ final class QuicSocket extends ChannelDuplexHandler {
         this.loop = traffic.loop();
         this.closed = loop.events().newPromise();
         this.ids = new ConnectionIds(loop.index(), loops);
+        this.sections = new FieldSections(traffic.fieldsReader());
         this.tokens = new RetryTokens(tokenKey, System::nanoTime, this::requiresRetry);
     }
 
@@ -114,6 +118,11 @@ final class QuicSocket extends ChannelDuplexHandler {
                 .option(ChannelOption.ALLOCATOR, loop.memory())
                 .option(ChannelOption.SO_RCVBUF, SOCKET_BUFFER_BYTES)
                 .option(ChannelOption.SO_SNDBUF, SOCKET_BUFFER_BYTES)
+                // Congestion control bounds the output. Netty would visit every connection at each change of
+                // writability.
+                .option(
+                        ChannelOption.WRITE_BUFFER_WATER_MARK,
+                        new WriteBufferWaterMark(Integer.MAX_VALUE, Integer.MAX_VALUE))
                 .handler(this);
         int packets = PACKETS_PER_READ;
         switch (loop.sockets().transport().name()) {
@@ -194,7 +203,7 @@ final class QuicSocket extends ChannelDuplexHandler {
         ByteBuf bytes = packet.content();
         int first = bytes.readableBytes() > ConnectionIds.LENGTH ? bytes.getUnsignedByte(bytes.readerIndex()) : -1;
         boolean initial = (first & 0xb0) == 0x80;
-        if (first < 0 || initial && bytes.readableBytes() < MIN_INITIAL_BYTES) {
+        if (first < 0 || packet.sender().getPort() == 0 || initial && bytes.readableBytes() < MIN_INITIAL_BYTES) {
             packet.release();
             return;
         }
@@ -311,12 +320,19 @@ final class QuicSocket extends ChannelDuplexHandler {
         return listener;
     }
 
+    FieldSections sections() {
+        return sections;
+    }
+
     LoopExchanges traffic() {
         return traffic;
     }
 
     /** Sends several packets in one system call (UDP_SEGMENT), unless the kernel or the network device rejects that. */
     private static final class Segments implements SegmentedDatagramPacketAllocator, ChannelFutureListener {
+        private static final int EIO = 5;
+        private static final int EINVAL = 22;
+
         private boolean usable = true;
 
         @Override
@@ -331,7 +347,9 @@ final class QuicSocket extends ChannelDuplexHandler {
 
         @Override
         public void operationComplete(ChannelFuture sent) {
-            usable &= sent.isSuccess();
+            if (sent.cause() instanceof Errors.NativeIoException failure) {
+                usable &= failure.expectedErr() != -EIO && failure.expectedErr() != -EINVAL;
+            }
         }
     }
 }

@@ -1,6 +1,6 @@
 /**
- * HTTP/3 client connections (RFC 9114), with one exchange per stream. Netty handles QUIC, the control streams, and the frames
- * and QPACK of requests. Start with {@link Http3Listener}, then {@link Http3ClientConnection} and {@link Http3ClientStream}.
+ * HTTP/3 client connections (RFC 9114), with one exchange per stream. Netty handles QUIC, the control streams, and the
+ * decoding of QPACK. Start with {@link Http3Listener}, then {@link Http3ClientConnection} and {@link Http3ClientStream}.
  * Nothing here is loaded unless a listener has {@code h3}.
  */
 @NullMarked

@@ -12,6 +12,7 @@ import io.weir.node.state.TrafficRecorder.ConnectionRefusal;
 import io.weir.node.state.TrafficRecorder.TlsHandshakeOutcome;
 import io.weir.node.testkit.Documents;
 import io.weir.node.testkit.EveryTransport;
+import io.weir.node.testkit.Logged;
 import io.weir.node.testkit.NoLeaks;
 import io.weir.node.testkit.TestBackend;
 import io.weir.node.testkit.WireClient;
@@ -19,12 +20,14 @@ import io.weir.policy.api.testkit.Await;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -196,6 +199,35 @@ class Http3ConnectionsTest {
     }
 
     @Test
+    void ignoresGarbageAndNeverRepliesToASmallInitial() throws IOException {
+        Random random = new Random(Long.getLong("weir.seed", 1));
+        try (Logged logged = Logged.of("io");
+                Http3Gateway h3 = new Http3Gateway().listener("limits: { connections: 10 }");
+                Http3Client client = h3.client();
+                DatagramSocket noisy = new DatagramSocket(new InetSocketAddress("127.0.0.1", 0));
+                java.nio.channels.DatagramChannel small =
+                        java.nio.channels.DatagramChannel.open().connect(h3.address())) {
+            byte[] initial = Http3Client.initialPacket(Http3Client.trusting(Http3Gateway.CA, null));
+            small.write(ByteBuffer.wrap(initial, 0, 1199));
+            for (int i = 0; i < 400; i++) {
+                if (i == 200) {
+                    h3.gateway.change(h3.document().toString());
+                } // no more Retry
+                byte[] packet = initial.clone();
+                packet[random.nextInt(48)] = (byte) random.nextInt();
+                packet[100] ^= 1;
+                noisy.send(new java.net.DatagramPacket(
+                        packet, i % 4 == 0 ? random.nextInt(40) : packet.length, h3.address()));
+            }
+
+            assertThat(client.get("/").status()).isEqualTo(200);
+            small.configureBlocking(false);
+            assertThat(small.read(ByteBuffer.allocate(1))).isZero();
+            assertThat(logged.lines()).isEmpty();
+        }
+    }
+
+    @Test
     void aRetryTokenIsValidUnchangedForOneAddressAndAShortTime() {
         AtomicLong now = new AtomicLong(5);
         RetryTokens tokens = new RetryTokens(RetryTokens.newKey(), now::get, () -> true);
@@ -269,7 +301,7 @@ class Http3ConnectionsTest {
         }
     }
 
-    /** ngtcp2 moves to a new address with a new connection id, and would send early data with its second connection. */
+    /** ngtcp2 moves to a new address with a new connection id, and sends early data with its second connection. */
     @Test
     void servesNgtcp2WithMigrationKeyUpdateAndNoEarlyData(@TempDir Path folder) throws Exception {
         try (Http3Gateway h3 = new Http3Gateway(Transport.AUTO, echo())) {
@@ -288,7 +320,7 @@ class Http3ConnectionsTest {
             String second = ngtcp2(h3, folder, "--no-quic-dump", "--no-http-dump");
 
             assertThat(folder.resolve("echo")).hasContent(BODY);
-            assertThat(second).contains("[:status: 200]").doesNotContain("0RTT");
+            assertThat(second).contains("[:status: 200]", "Early data was rejected by server");
             assertThat(h3.gateway.handshakes()).containsExactly(TlsHandshakeOutcome.FULL, TlsHandshakeOutcome.RESUMED);
         }
     }

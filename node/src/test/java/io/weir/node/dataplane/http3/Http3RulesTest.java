@@ -2,14 +2,20 @@ package io.weir.node.dataplane.http3;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http3.Http3ErrorCode;
 import io.weir.node.dataplane.http2.StreamBreaches;
 import io.weir.node.dataplane.http3.Http3Client.Request;
 import io.weir.node.testkit.Logged;
 import io.weir.node.testkit.NoLeaks;
+import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -64,8 +70,6 @@ class Http3RulesTest {
                         row("more DATA than Content-Length", request -> post(request, "content-length", "5")
                                 .data("123456")),
                         row("a Content-Length without any DATA", request -> post(request, "content-length", "5")),
-                        row("two lengths", request -> post(request, "content-length", "1", "content-length", "2")
-                                .data("1")),
                         row("trailers before Content-Length is reached", request -> post(request, "content-length", "5")
                                 .headers("a", "b")),
                         row("trailers with a pseudo-header", request -> post(request)
@@ -101,13 +105,65 @@ class Http3RulesTest {
         the end within DATA,             true,  000561,         H3_FRAME_ERROR
         the end within HEADERS,          false, 010500,         H3_FRAME_ERROR
         a reference to a dynamic table,  false, 0103020080,     QPACK_DECOMPRESSION_FAILED
-        a head of 1 MiB,                 false, 0180100000,     H3_EXCESSIVE_LOAD
+        a truncated literal,             false, 010400005f7f,   QPACK_DECOMPRESSION_FAILED
         """)
     void aBrokenFrameEndsTheConnection(String name, boolean afterHead, String hex, Http3ErrorCode code) {
         try (Http3Client client = h3.client()) {
             (afterHead ? post(client.open()) : client.open()).bytes(hex).end();
 
             assertThat(client.closeCode()).isEqualTo(code.code());
+        }
+    }
+
+    @Test
+    void anInvalidLengthOrAHugeHeadGetsAnErrorResponse() {
+        assertThat(post(shared.open(), "content-length", "1", "content-length", "2")
+                        .data("1")
+                        .end()
+                        .response()
+                        .status())
+                .isEqualTo(400);
+        assertThat(shared.open().bytes("0180100000").response().status()).isEqualTo(431);
+        // 8 KiB of references to the static table, which decode to a hundred times that
+        assertThat(shared.open()
+                        .bytes("0160020000" + "fa".repeat(8192))
+                        .end()
+                        .response()
+                        .status())
+                .isEqualTo(431);
+    }
+
+    @Test
+    void readsFramesThatAreSplitAnywhere() {
+        byte[] stream =
+                HexFormat.of().parseHex("01030000d1" + "c00000000000002102ffff" + "0000" + "0040026162" + "01020000");
+        for (int size = 1; size <= stream.length; size++) {
+            StringBuilder seen = new StringBuilder();
+            Http3FrameReader reader = new Http3FrameReader(
+                    new Http3FrameReader.Sink() {
+                        @Override
+                        public void onHeaders(@Nullable ByteBuf section) {
+                            seen.append('[')
+                                    .append(ByteBufUtil.hexDump(section))
+                                    .append(']');
+                        }
+
+                        @Override
+                        public void onData(ByteBuf data) {
+                            seen.append(data.toString(StandardCharsets.US_ASCII));
+                        }
+
+                        @Override
+                        public void onError(Http3ErrorCode code, String reason) {
+                            seen.append(code);
+                        }
+                    },
+                    100);
+            for (int at = 0; at < stream.length; at += size) {
+                reader.read(Unpooled.wrappedBuffer(stream, at, Math.min(size, stream.length - at)));
+            }
+            assertThat(seen).hasToString("[0000d1]ab[0000]");
+            assertThat(reader.isInFrame()).isFalse();
         }
     }
 
