@@ -35,6 +35,9 @@ public final class Sockets {
     /** For an HTTP/2 connection whose peer keeps up, so that many streams share one write. */
     public static final WriteBufferWaterMark SHARED_WATER_MARK = new WriteBufferWaterMark(32 * 1024, 128 * 1024);
 
+    /** An idle QUIC connection takes about 13 KiB of heap. */
+    private static final int QUIC_WEIGHT = 6;
+
     private final IoTransport transport;
     private final NetworkMemory memory;
     private final int limit;
@@ -103,10 +106,10 @@ public final class Sockets {
         }
     }
 
-    /** Counts a QUIC connection until it is closed. It has no descriptor, but needs memory like one that has. */
+    /** Counts a QUIC connection until it is closed. It has no descriptor, but needs the heap of several sockets. */
     public void countQuic(Channel connection) {
-        open.incrementAndGet();
-        connection.closeFuture().addListener(closed);
+        open.addAndGet(QUIC_WEIGHT);
+        connection.closeFuture().addListener(done -> open.addAndGet(-QUIC_WEIGHT));
     }
 
     /** Call for each new connection on its loop, before it is read. */
