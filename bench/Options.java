@@ -31,7 +31,7 @@ record Options(
                 plain, full              HTTP/1.1, without and with gateway policies
                 connections, bodies      a connection for each request; bodies of 1 MiB and 1 GiB
                 tls, idle                HTTPS and handshakes; memory of idle connections
-                h2                       HTTP/2 over TLS to HTTP/1.1, and gRPC calls
+                h2, h3                   HTTP/2 over TLS to HTTP/1.1, and gRPC calls; HTTP/3
                 start                    time to ready, idle memory, the first seconds of load
               baseline           plain without Weir
               auth               cost of authentication policies

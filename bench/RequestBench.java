@@ -12,7 +12,7 @@ import java.util.stream.Stream;
  * X25519, AES-128-GCM and a P-256 certificate.
  */
 final class RequestBench {
-    static final List<String> GROUPS = List.of("plain", "full", "connections", "bodies", "tls", "idle", "h2", "start");
+    static final List<String> GROUPS = List.of("plain", "full", "connections", "bodies", "tls", "idle", "h2", "h3", "start");
 
     private static final String NGINX = "nginx";
     private static final String HAPROXY = "haproxy";
@@ -71,6 +71,7 @@ final class RequestBench {
             case "tls" -> tls();
             case "idle" -> idle();
             case "h2" -> http2();
+            case "h3" -> http3();
             default -> start();
         }
     }
@@ -178,6 +179,19 @@ final class RequestBench {
                 .map(one -> at(one, CALL, "content-type: application/grpc", "te: trailers"))
                 .toList();
         table.row("gRPC call: us", HAPROXY, NONE, callers, one -> h2load(one, call));
+    }
+
+    /** One node, over both protocols. */
+    private void http3() throws IOException, InterruptedException {
+        lab.word("PROTOCOLS", "h3, h2");
+        Subject node = spawn(Map.entry(Subject.WEIR, options.home()), "https", "weir-tls.yaml", "off");
+        lab.awaitAnswer(node);
+        Subject overTcp = new Subject("weir, HTTP/2", node.process(), node.url(), List.of());
+        Http3Load load = new Http3Load(lab.port("NODE" + started + "-ADMIN"), lab.work.resolve("weir-node" + started + "/admin-token"));
+        table.row("HTTP/3: us", overTcp.name(), 1.5, List.of(node, overTcp), one -> {
+            H2Load.Round round = one == node ? load.round(one) : H2Load.round(one, seconds, List.of());
+            return counted(one, round.errors(), round.cpuMicros());
+        });
     }
 
     /** Responds to each call with a message of 20 bytes. Returns the options of h2load that make a call. */

@@ -6,6 +6,7 @@ listeners:
   - name: public
     address: "127.0.0.1:@WEIR@"
     timeouts: { idle: 300s }
+    limits: { streams: 32 }
     tls: { certificates: [own], profile: modern, protocols: [@PROTOCOLS@] }
 upstreams:
   - { name: backend, endpoints: ["127.0.0.1:@BACKEND@"] }
