@@ -1,8 +1,8 @@
 # Weir with a Java runtime that has only the modules it uses. Build the distribution first (./weir package), then, from the root:
 #   docker build -f docker/Dockerfile -t weir .
-FROM debian:bookworm-slim AS build
+FROM debian:trixie-slim AS build
 
-RUN apt-get update && apt-get install -y --no-install-recommends openjdk-17-jdk-headless binutils
+RUN apt-get update && apt-get install -y --no-install-recommends openjdk-25-jdk-headless binutils
 COPY docker/java-modules /tmp/
 RUN jlink --add-modules "$(paste -s -d , /tmp/java-modules)" --strip-debug --no-header-files --no-man-pages --output /opt/java \
     && cp --remove-destination /etc/ssl/certs/java/cacerts /opt/java/lib/security/cacerts \
@@ -10,7 +10,7 @@ RUN jlink --add-modules "$(paste -s -d , /tmp/java-modules)" --strip-debug --no-
 ADD node/target/weir-*.tar.gz /opt/
 RUN mv /opt/weir-* /opt/weir
 
-FROM debian:bookworm-slim
+FROM debian:trixie-slim
 
 RUN apt-get update && apt-get install -y --no-install-recommends curl && rm -rf /var/lib/apt/lists/*
 COPY --from=build /opt /opt
