@@ -28,15 +28,19 @@ final class Http3Scenario {
           - { name: public, address: "127.0.0.1:@PORT@" }
           - { name: secure, address: "127.0.0.1:@TLS@", tls: { certificates: [own], protocols: [h3, h2, http/1.1] } }
         upstreams: [{ name: site, endpoints: ["%2$s"] }]
-        routes: [{ name: site, match: { path: "/**" }, to: site }]
+        routes:
+          - { name: site, match: { path: "/**" }, to: site }
+          - { name: closed, match: { path: /closed }, respond: { status: 401 } }
         """;
 
     private static final String SCRIPT =
             """
-        fetch('/echo', { method: 'POST', body: 'x'.repeat(300000) }).then(response => response.text()).then(text => {
+        (async () => {
+          const text = await (await fetch('/echo', { method: 'POST', body: 'x'.repeat(300000) })).text();
+          const early = await fetch('/closed', { method: 'POST', body: new Blob([new Uint8Array(30e6)]) });
           const protocol = performance.getEntriesByType('navigation')[0].nextHopProtocol;
-          document.body.innerText = `page over ${protocol}, echo of ${text.length}`;
-        });
+          document.body.innerText = `page over ${protocol}, echo of ${text.length}, early ${early.status}`;
+        })();
         """;
 
     void run(ProcessCluster cluster, Path folder) throws IOException {
@@ -62,7 +66,7 @@ final class Http3Scenario {
             for (int node = 0; node < 3; node++) {
                 browser.open(URI.create("https://127.0.0.1:" + cluster.tlsPort(node) + "/"));
 
-                browser.awaitText("page over h3, echo of 300000");
+                browser.awaitText("page over h3, echo of 300000, early 401");
                 int asked = node;
                 Await.until(() -> "the connection in the metrics", () -> cluster.get(asked, "/metrics")
                         .contains("weir_http3_connections_opened_total 1"));

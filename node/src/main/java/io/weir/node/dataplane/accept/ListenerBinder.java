@@ -27,6 +27,7 @@ import io.weir.node.dataplane.tls.TlsConnection;
 import io.weir.node.state.TrafficRecorder.ConnectionRefusal;
 import io.weir.policy.api.StagingException;
 import java.io.IOException;
+import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -39,6 +40,7 @@ import org.jspecify.annotations.Nullable;
 /** Opens a listener's sockets without accepting yet. Blocks; never call on an event loop. */
 final class ListenerBinder {
     private static final int BACKLOG = 4096;
+    private static final int MAX_PORT_ATTEMPTS = 10;
     private static final long ACCEPT_PAUSE_MILLIS = 200;
 
     private final List<LoopExchanges> traffic;
@@ -51,7 +53,25 @@ final class ListenerBinder {
 
     /** @throws StagingException naming the port that is in use, or what else is wrong */
     BoundListener bind(Listener listener, @Nullable ListenerTlsContext tls) {
-        return bind(listener, new ListenerState(listener, tls), null);
+        for (int attempt = 1; ; attempt++) {
+            BoundListener bound = bind(listener, new ListenerState(listener, tls), null);
+            // The system chooses a port that is free for TCP. HTTP/3 needs it for UDP too.
+            if (listener.address().port() != 0
+                    || tls == null
+                    || attempt == MAX_PORT_ATTEMPTS
+                    || isFreeForUdp(bound.local())) {
+                return bound;
+            }
+            bound.close();
+        }
+    }
+
+    private static boolean isFreeForUdp(InetSocketAddress address) {
+        try (DatagramSocket probe = new DatagramSocket(address)) {
+            return probe.isBound();
+        } catch (IOException taken) {
+            return false;
+        }
     }
 
     /** @param secured TLS configured outside the gate; null for none */

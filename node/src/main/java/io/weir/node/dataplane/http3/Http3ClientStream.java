@@ -11,6 +11,7 @@ import io.weir.node.dataplane.body.BodyReader.Framing;
 import io.weir.node.dataplane.exchange.ClientPeer;
 import io.weir.node.dataplane.exchange.ClientStream;
 import io.weir.node.dataplane.exchange.Exchange;
+import io.weir.node.dataplane.exchange.LingeringClose;
 import io.weir.node.dataplane.exchange.ListenerState;
 import io.weir.node.dataplane.loop.Chunks;
 import io.weir.node.dataplane.loop.HeadBuffer;
@@ -43,6 +44,7 @@ final class Http3ClientStream extends TimerEntry implements ClientStream {
     private boolean tunnel;
     private boolean flushDue;
     private boolean gone;
+    private boolean lingering;
     private int unsentBefore;
 
     Http3ClientStream(Http3ClientConnection connection, QuicStreamChannel channel) {
@@ -157,7 +159,7 @@ final class Http3ClientStream extends TimerEntry implements ClientStream {
         }
     }
 
-    /** {@link #flush} asks the client to stop sending once the response is complete (RFC 9114 §4.1). */
+    /** The client is asked to stop sending some time after the response is complete (RFC 9114 §4.1). */
     @Override
     public void endUnread() {
         exchangeEnded(false);
@@ -194,12 +196,27 @@ final class Http3ClientStream extends TimerEntry implements ClientStream {
         } else if (!response.flush()) {
             resetAsWasted(Http3ErrorCode.H3_REQUEST_CANCELLED);
         } else if (served && response.isSent()) {
-            finish();
+            if (channel.isOpen()
+                    && !channel.isInputShutdown()
+                    && !connection.traffic().draining()) {
+                linger();
+            } else {
+                finish();
+            }
         } else {
             request.continueReading();
             if (response.hasRoomAgain() && exchange != null) {
                 exchange.onClientWritable();
             }
+        }
+    }
+
+    /** Discards the rest of the request. Chromium never delivers the response to an upload that STOP_SENDING has interrupted. */
+    private void linger() {
+        if (!lingering) {
+            lingering = true;
+            setDeadline(System.nanoTime() + LingeringClose.MAX_NANOS);
+            channel.config().setAutoRead(true);
         }
     }
 
@@ -255,6 +272,8 @@ final class Http3ClientStream extends TimerEntry implements ClientStream {
     void onDrain() {
         if (exchange != null) {
             exchange.onDrain();
+        } else if (lingering) {
+            flushSoon();
         }
     }
 
@@ -262,6 +281,8 @@ final class Http3ClientStream extends TimerEntry implements ClientStream {
     protected void onDeadline(long nowNanos) {
         if (exchange != null) {
             exchange.onDeadline();
+        } else if (lingering) {
+            finish();
         } else if (!served) {
             resetAsWasted(Http3ErrorCode.H3_REQUEST_INCOMPLETE);
         } else if (response.unsent() < unsentBefore) {

@@ -139,7 +139,11 @@ final class Http3ResponseWriter implements ChannelFutureListener {
         if (writing != null || mute || failed || collected == null && ended == endWritten) {
             return !failed;
         }
-        ByteBuf out = collected == null ? Unpooled.EMPTY_BUFFER : collected;
+        // The library forgets a stream once its bytes are acknowledged, even if an end without bytes has not been sent.
+        ByteBuf out = collected == null
+                ? Http3Frames.begin(
+                        traffic.loop().memory().directBuffer(Http3Frames.MAX_HEADER_BYTES), Http3Frames.DATA, 0)
+                : collected;
         collected = null;
         endWritten = ended;
         ChannelPromise written = channel.newPromise();

@@ -64,6 +64,7 @@ final class QuicSocket extends ChannelDuplexHandler {
     static final int STREAM_WINDOW = 64 * 1024;
 
     private static final Logger LOG = LoggerFactory.getLogger(QuicSocket.class);
+    private static final int VERSION = 1;
     private static final int CONNECTION_WINDOW = 16 * 1024 * 1024;
 
     /** Fits the smallest MTU of IPv6, so no path has to fragment. */
@@ -202,6 +203,14 @@ final class QuicSocket extends ChannelDuplexHandler {
         DatagramPacket packet = (DatagramPacket) message;
         ByteBuf bytes = packet.content();
         int first = bytes.readableBytes() > ConnectionIds.LENGTH ? bytes.getUnsignedByte(bytes.readerIndex()) : -1;
+        if (first >= 0x80
+                && bytes.getInt(bytes.readerIndex() + 1) != VERSION
+                && bytes.getInt(bytes.readerIndex() + 1) != 0) {
+            // Other versions number their packet types differently. Netty negotiates only for what is an Initial in
+            // version 1.
+            first &= ~0x30;
+            bytes.setByte(bytes.readerIndex(), first);
+        }
         boolean initial = (first & 0xb0) == 0x80;
         if (first < 0 || packet.sender().getPort() == 0 || initial && bytes.readableBytes() < MIN_INITIAL_BYTES) {
             packet.release();

@@ -325,6 +325,14 @@ class Http3ConnectionsTest {
         }
     }
 
+    @Test
+    void offersItsVersionToAClientThatStartsWithAnother(@TempDir Path folder) throws Exception {
+        try (Http3Gateway h3 = new Http3Gateway(Transport.AUTO, echo())) {
+            assertThat(ngtcp2(h3, folder, "--no-quic-dump", "-vv2draft", "--preferred-versions=v2draft,v1"))
+                    .contains("[:status: 200]");
+        }
+    }
+
     private static String ngtcp2(Http3Gateway h3, Path folder, String... options) throws Exception {
         List<String> command = new ArrayList<>(List.of(
                 "gtlsclient",

@@ -209,6 +209,25 @@ class Http3RequestsTest {
     }
 
     @Test
+    void endsResponsesWhoseEndComesWithoutDataWhileOthersAreSent() throws Exception {
+        TestBackend.Script script = connection -> {
+            int parts = Integer.parseInt(connection.request().target().substring(1));
+            connection.write("HTTP/1.1 200 OK\r\n\r\nstart" + PART.repeat(parts));
+        };
+        try (Http3Gateway h3 = new Http3Gateway(TestBackend.playing(script));
+                UdpRelay relay = new UdpRelay(h3.address(), 5, 0.05);
+                Http3Client client = Http3Gateway.client(relay.address())) {
+            List<Request> all = IntStream.range(0, 60)
+                    .mapToObj(i -> client.request("GET", "/" + i % 4 / 3).end())
+                    .toList();
+
+            for (int i = 0; i < all.size(); i++) {
+                assertThat(all.get(i).response().body()).isEqualTo("start" + PART.repeat(i % 4 / 3));
+            }
+        }
+    }
+
+    @Test
     void resetsAResponseThatTheBackendCutsOff() {
         TestBackend.Script script = connection -> {
             connection.request();
