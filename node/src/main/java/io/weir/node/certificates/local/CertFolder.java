@@ -11,6 +11,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.security.GeneralSecurityException;
 import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
+import java.security.interfaces.ECPrivateKey;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
+import org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
 import org.bouncycastle.cert.X509CertificateHolder;
 import org.bouncycastle.cert.jcajce.JcaX509CertificateConverter;
 import org.bouncycastle.openssl.PEMParser;
@@ -179,12 +181,24 @@ public final class CertFolder {
             }
             StringWriter secret = new StringWriter();
             try (PemWriter pem = new PemWriter(secret)) {
-                pem.writeObject(new PemObject("PRIVATE KEY", credential.key().getEncoded()));
+                pem.writeObject(new PemObject("PRIVATE KEY", withPublicKey(credential)));
             }
             Path newKey = beside(key, secret.toString(), OWNER_ONLY);
             Path newChain = beside(chain, certificates.toString(), FOR_ALL);
             Files.move(newKey, key, StandardCopyOption.ATOMIC_MOVE);
             Files.move(newChain, chain, StandardCopyOption.ATOMIC_MOVE);
+        }
+
+        /** PKCS #8. The JDK leaves out the optional public key, without which GnuTLS cannot read an EC key. */
+        private static byte[] withPublicKey(CertifiedKey credential) throws IOException {
+            if (!(credential.key() instanceof ECPrivateKey key)) {
+                return credential.key().getEncoded();
+            }
+            SubjectPublicKeyInfo own = SubjectPublicKeyInfo.getInstance(
+                    credential.chain().get(0).getPublicKey().getEncoded());
+            var complete = new org.bouncycastle.asn1.sec.ECPrivateKey(
+                    key.getParams().getOrder().bitLength(), key.getS(), own.getPublicKeyData(), null);
+            return new PrivateKeyInfo(own.getAlgorithm(), complete).getEncoded();
         }
 
         /** Writes a temporary sibling file, setting permissions before content. */

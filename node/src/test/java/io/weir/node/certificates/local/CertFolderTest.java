@@ -20,6 +20,9 @@ import java.time.Instant;
 import java.util.Date;
 import java.util.List;
 import java.util.Set;
+import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
+import org.bouncycastle.asn1.sec.ECPrivateKey;
+import org.bouncycastle.openssl.PEMParser;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,6 +36,16 @@ class CertFolderTest {
 
     @TempDir
     private Path folder;
+
+    @Test
+    void aKeyHasItsPublicKeyWhichGnuTlsRequires() throws Exception {
+        Leaf leaf = at(NOW).server(List.of());
+        try (PEMParser pem = new PEMParser(Files.newBufferedReader(leaf.key()))) {
+            ECPrivateKey key = ECPrivateKey.getInstance(((PrivateKeyInfo) pem.readObject()).parsePrivateKey());
+            assertThat(read(leaf.chain()).getPublicKey().getEncoded())
+                    .endsWith(key.getPublicKey().getBytes());
+        }
+    }
 
     @Test
     void aServersLeafVerifiesAgainstTheAuthorityAndNamesThisMachine() throws Exception {
