@@ -32,7 +32,14 @@ public final class LoadShedder {
     private static final long NORMAL_QUEUE = 2 * LOW_QUEUE;
     private static final long CRITICAL_QUEUE = 3 * LOW_QUEUE;
 
+    /** A second with fewer responses compiles little. */
+    private static final int MIN_SERVED_TO_WARM_UP = 20;
+
     private final long maxLag;
+
+    /** What is left of it. */
+    private long warmUp;
+
     private long lastTick;
     private long lastLag;
     /** Grows with late turns, and shrinks with the time between them. */
@@ -50,8 +57,12 @@ public final class LoadShedder {
     private long handshakeQueueEnd;
     private long lastRejection;
 
-    /** @param maxLag 0: never sheds */
-    public LoadShedder(long maxLag, long now) {
+    /**
+     * @param maxLag 0: never sheds
+     * @param warmUp the first time under load, in which it does not shed. Until its code is compiled, a loop shows a fraction of its capacity
+     */
+    public LoadShedder(long maxLag, long warmUp, long now) {
+        this.warmUp = warmUp;
         this.maxLag = maxLag;
         this.lastTick = now;
         this.windowStart = now;
@@ -92,6 +103,9 @@ public final class LoadShedder {
     }
 
     private void endWindow(long now) {
+        if (servedInWindow >= MIN_SERVED_TO_WARM_UP || maxLagInWindow >= TARGET_LAG) {
+            warmUp = Math.max(0, warmUp - (now - windowStart));
+        }
         double throughput = throughput(now);
         if (!shedding) {
             capacity = throughput;
@@ -158,7 +172,7 @@ public final class LoadShedder {
             return true;
         }
         if (++arrivalsInTurn < MIN_ARRIVALS_IN_TURN
-                || Math.max(lag, lastLag) < maxLag
+                || Math.max(lag, lastLag) < Math.max(maxLag, warmUp)
                 || debt + debtOf(Math.max(0, lag)) < maxLag * 5 / 2) {
             return false;
         }

@@ -30,6 +30,8 @@ public final class LoopContext {
     /** An idle loop still turns this often, so that {@link #stalledNanos} notices if it hangs. */
     private static final Duration MAX_SLEEP = Duration.ofSeconds(2);
 
+    private static final Duration WARM_UP = Duration.ofSeconds(8);
+
     private static final Logger LOG = LoggerFactory.getLogger(LoopContext.class);
     private static final PeriodicWork TICKS = PeriodicWork.of("event-loop-timeouts");
 
@@ -44,7 +46,7 @@ public final class LoopContext {
     private final EndpointChannels channels = new EndpointChannels();
     private final HeadBuffer headBytes = new HeadBuffer();
     private final DateLine dateLine = new DateLine();
-    private LoadShedder shedder = new LoadShedder(0, System.nanoTime());
+    private LoadShedder shedder = new LoadShedder(0, 0, System.nanoTime());
 
     private final LogThrottle overloadWarnings = new LogThrottle();
     private long random;
@@ -79,7 +81,7 @@ public final class LoopContext {
      * @param maxLag see {@link LoadShedder}
      */
     public void start(Duration maxLag) {
-        shedder = new LoadShedder(maxLag.toNanos(), System.nanoTime());
+        shedder = new LoadShedder(maxLag.toNanos(), WARM_UP.toNanos(), System.nanoTime());
         PeriodicWork.register("event-loop-timeouts", MAX_SLEEP);
         events.execute(tick);
     }

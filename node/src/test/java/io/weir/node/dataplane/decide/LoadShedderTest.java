@@ -43,7 +43,11 @@ class LoadShedderTest {
         double lowShare;
 
         Loop(long maxLag) {
-            shedder = new LoadShedder(maxLag, now);
+            this(maxLag, 0);
+        }
+
+        Loop(long maxLag, long warmUp) {
+            shedder = new LoadShedder(maxLag, warmUp, now);
         }
 
         Loop() {
@@ -105,6 +109,18 @@ class LoadShedderTest {
                 served[response.importance.ordinal()] += now - response.sentAt < 2 * SECOND ? 1 : 0;
             }
         }
+    }
+
+    @Test
+    void rejectsNothingInItsFirstSecondsUnderLoadHoweverLongItWasIdle() {
+        Loop loop = new Loop(500 * MILLI, 8 * SECOND);
+        loop.run(0.001, 60);
+
+        loop.run(2, 3);
+        assertThat(loop.rejected).isZero();
+
+        loop.run(2, 10);
+        assertThat(loop.run(2, 10)).isGreaterThan(0.85);
     }
 
     @ParameterizedTest
