@@ -123,6 +123,8 @@ class TicketsTest {
             assertThat(connect(node, "public", late, version)).isEqualTo(TlsHandshakeOutcome.FULL);
             TicketKey second = SharedTickets.key(true);
             tickets.rotate(new TicketKey(first.name(), first.hmac(), first.aes(), false), second);
+            // A client gets two tickets, and newer JDKs keep both.
+            assertThat(connect(node, "public", client, version)).isEqualTo(TlsHandshakeOutcome.RESUMED);
             assertThat(connect(node, "public", client, version)).isEqualTo(TlsHandshakeOutcome.RESUMED);
             tickets.rotate(second);
             assertThat(connect(node, "public", client, version))
