@@ -149,22 +149,15 @@ public final class ConcurrencyFilter implements UpstreamAdmission {
         long hash = 0;
         for (KeyReader key : keys) {
             byte[] array = key.array(exchange);
-            long range = key.range(exchange, array);
-            int start = range == KeyReader.NONE ? 0 : KeyReader.start(range);
-            int end = range == KeyReader.NONE ? 0 : KeyReader.end(range);
-            byte[] decoded = key.decoded(array, start, end);
-            hash = Rendezvous.mix(hash) + (decoded == null ? Rendezvous.hash(array, start, end) : hash(decoded));
+            hash = Rendezvous.mix(hash) + key.hash(array, key.range(exchange, array));
         }
         return hash;
     }
 
-    private static long hash(byte[] bytes) {
-        return Rendezvous.hash(bytes, 0, bytes.length);
-    }
-
     private static long client(FilterContext exchange) {
         ConsumerPlan consumer = exchange.consumer();
-        return hash(consumer == null ? exchange.head().clientAddress() : consumer.keyBytes());
+        byte[] bytes = consumer == null ? exchange.head().clientAddress() : consumer.keyBytes();
+        return Rendezvous.hash(bytes, 0, bytes.length);
     }
 
     private static final class Waiting extends SlotRequest {

@@ -5,6 +5,7 @@ import io.weir.policy.api.ConsumerPlan;
 import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.Identity;
 import io.weir.policy.api.support.Claims;
+import io.weir.protocol.hash.Rendezvous;
 import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.RequestHead;
 import io.weir.protocol.http.value.Cookies;
@@ -92,6 +93,14 @@ public final class KeyReader {
             }
         }
         return null;
+    }
+
+    /** The hash of the decoded key. A missing key counts as empty. */
+    public long hash(byte[] array, long range) {
+        int start = range == NONE ? 0 : start(range);
+        int end = range == NONE ? 0 : end(range);
+        byte[] decoded = decoded(array, start, end);
+        return decoded == null ? Rendezvous.hash(array, start, end) : Rendezvous.hash(decoded, 0, decoded.length);
     }
 
     /** Empty if the request is unauthenticated or the claim is not a single value. */

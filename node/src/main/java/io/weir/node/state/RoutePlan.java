@@ -101,14 +101,8 @@ public record RoutePlan(
             }
             byte[] array = key.array(exchange);
             long range = key.range(exchange, array);
-            int start = KeyReader.start(range);
-            int end = KeyReader.end(range);
-            if (range == KeyReader.NONE || start == end) {
-                return pick(random);
-            }
-            byte[] decoded = key.decoded(array, start, end);
-            return pickByKey(
-                    decoded == null ? Rendezvous.hash(array, start, end) : Rendezvous.hash(decoded, 0, decoded.length));
+            boolean missing = range == KeyReader.NONE || KeyReader.start(range) == KeyReader.end(range);
+            return missing ? pick(random) : pickByKey(key.hash(array, range));
         }
 
         /**
