@@ -19,6 +19,7 @@ final class Comparison {
 
     private final Options options;
     private final Report report;
+    private boolean warming;
 
     /** One round of one subject. Lower is better. */
     interface Load {
@@ -30,17 +31,24 @@ final class Comparison {
         this.report = report;
     }
 
-    /** Loads each JVM until its compiler has been quiet for two rounds. */
+    /** The length of the current round. Short rounds warm up the code for opening and closing connections too. */
+    int seconds() {
+        return warming ? 1 : options.seconds();
+    }
+
+    /** Loads each JVM until its compiler has been quiet for three rounds. */
     void warm(List<Subject> subjects, Load load) throws IOException, InterruptedException {
+        warming = true;
         for (Subject subject : subjects) {
             int quiet = 0;
-            for (int round = 0; quiet < 2 && round < (options.quick() ? 6 : MAX_WARM_ROUNDS); round++) {
+            for (int round = 0; quiet < 3 && round < (options.quick() ? 10 : MAX_WARM_ROUNDS); round++) {
                 double before = subject.cpuMicros("Compiler");
                 load.measure(subject);
                 boolean compiled = subject.cpuMicros("Compiler") - before > QUIET_COMPILER_MICROS;
-                quiet = !subject.isWeir() ? 2 : compiled ? 0 : quiet + 1;
+                quiet = !subject.isWeir() ? 3 : compiled ? 0 : quiet + 1;
             }
         }
+        warming = false;
     }
 
     /** Warms up, measures, and returns the median of each subject. */

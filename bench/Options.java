@@ -103,13 +103,13 @@ record Options(
             rows = List.of("plain");
             releases.clear();
         }
-        // Many short rounds cancel more of the machine's noise than a few long ones.
+
         boolean alternates = !rows.isEmpty() && RequestBench.GROUPS.containsAll(rows);
         return new Options(
                 kind,
                 rows,
-                rounds > 0 ? rounds : alternates ? (quick ? 3 : 9) : quick ? 2 : 3,
-                seconds > 0 ? seconds : alternates ? 1 : quick ? 2 : 5,
+                rounds > 0 ? rounds : alternates ? (quick ? 3 : 5) : quick ? 2 : 3,
+                seconds > 0 ? seconds : alternates ? (quick ? 1 : 3) : quick ? 2 : 5,
                 quick,
                 onlyWeir,
                 date,

@@ -31,7 +31,6 @@ final class RequestBench {
     private final Report report;
     private final Comparison table;
     private final List<Process> nodes = new ArrayList<>();
-    private final int seconds;
     private Lab lab;
     private Process nginx;
     private Process haproxy;
@@ -43,7 +42,6 @@ final class RequestBench {
         this.options = options;
         this.report = new Report(options);
         this.table = new Comparison(options, report);
-        this.seconds = options.seconds();
     }
 
     void run() throws IOException, InterruptedException {
@@ -51,7 +49,7 @@ final class RequestBench {
             lab = opened;
             startOthers();
             String versions = version("nginx", "nginx/(\\S+)") + ", " + version("haproxy", "version (\\S+)") + ", Java " + Runtime.version();
-            System.out.printf("%s; %d rounds of %d s; us is CPU time in microseconds%n", versions, options.rounds(), seconds);
+            System.out.printf("%s; %d rounds of %d s; us is CPU time in microseconds%n", versions, options.rounds(), options.seconds());
             for (String group : options.rows()) {
                 run(group);
                 nodes.forEach(lab::end);
@@ -100,12 +98,19 @@ final class RequestBench {
     }
 
     private void plain() throws IOException, InterruptedException {
-        Subject relay = new Subject("haproxy as TCP", haproxy, url("http", "HAPROXY-TCP"), List.of());
+        boolean all = options.kind().equals("all");
         List<Subject> subjects = plainSubjects();
-        table.row("plain: us", HAPROXY, 0.80, Stream.concat(subjects.stream(), Stream.of(relay)).toList(), this::wrk);
-        if (options.kind().equals("all")) {
+        List<Subject> withFloors = new ArrayList<>(subjects);
+        withFloors.add(new Subject("haproxy as TCP", haproxy, url("http", "HAPROXY-TCP"), List.of()));
+        if (all) {
+            for (Subject relay : weir("http", "weir-tcp.yaml", "off")) {
+                withFloors.add(new Subject(relay.name() + " as TCP", relay.process(), relay.url(), List.of()));
+            }
+        }
+        table.row("plain: us", HAPROXY, 0.80, withFloors, this::wrk);
+        if (all) {
             double rate = LATENCY_LOAD * Wrk.round(haproxy("http", "HAPROXY"), 3).perSecond();
-            table.row("plain: p99 at 70 % load, ms", HAPROXY, 1, subjects, one -> H2Load.p99OfHttp1At(rate, one, seconds, lab.work) / 1000);
+            table.row("plain: p99 at 70 % load, ms", HAPROXY, 1, subjects, one -> H2Load.p99OfHttp1At(rate, one, table.seconds(), lab.work) / 1000);
         }
     }
 
@@ -145,8 +150,8 @@ final class RequestBench {
         List<Subject> subjects = tlsSubjects("h2, http/1.1");
         table.row("HTTPS: us", NGINX, 0.75, subjects, this::wrk);
         try (TlsClients clients = new TlsClients(options)) {
-            table.row("full handshake: us", NGINX, 1, subjects, one -> clients.handshakes(one, false, seconds));
-            table.row("resumed handshake: us", NGINX, 1, subjects, one -> clients.handshakes(one, true, seconds));
+            table.row("full handshake: us", NGINX, 1, subjects, one -> clients.handshakes(one, false, table.seconds()));
+            table.row("resumed handshake: us", NGINX, 1, subjects, one -> clients.handshakes(one, true, table.seconds()));
             errors += clients.failures();
         }
     }
@@ -161,7 +166,7 @@ final class RequestBench {
         javaOptions = "";
         try (TlsClients clients = new TlsClients(options)) {
             for (Subject subject : subjects) {
-                table.warm(List.of(subject), one -> clients.handshakes(one, false, seconds));
+                table.warm(List.of(subject), one -> clients.handshakes(one, false, table.seconds()));
                 table.atMost(count + " idle TLS connections: KiB each", subject, clients.idleKib(subject, count), 12);
             }
         }
@@ -171,7 +176,7 @@ final class RequestBench {
         List<Subject> subjects = tlsSubjects("h2, http/1.1");
         table.row("HTTP/2: us", HAPROXY, 0.80, subjects, one -> h2load(one, List.of()));
         double rate = LATENCY_LOAD * H2Load.round(haproxy("https", "HAPROXY-TLS"), 3, List.of()).perSecond();
-        table.row("HTTP/2: p99 at 70 % load, ms", HAPROXY, 1, subjects, one -> H2Load.p99At(rate, one, seconds, lab.work, List.of()) / 1000);
+        table.row("HTTP/2: p99 at 70 % load, ms", HAPROXY, 1, subjects, one -> H2Load.p99At(rate, one, table.seconds(), lab.work, List.of()) / 1000);
 
         List<String> call = grpcBackend();
         List<Subject> callers = subjects.stream()
@@ -189,7 +194,7 @@ final class RequestBench {
         Subject overTcp = new Subject("weir, HTTP/2", node.process(), node.url(), List.of());
         Http3Load load = new Http3Load(lab.port("NODE" + started + "-ADMIN"), lab.work.resolve("weir-node" + started + "/admin-token"));
         table.row("HTTP/3: us", overTcp.name(), 1.5, List.of(node, overTcp), one -> {
-            H2Load.Round round = one == node ? load.round(one) : H2Load.round(one, seconds, List.of());
+            H2Load.Round round = one == node ? load.round(one) : H2Load.round(one, table.seconds(), List.of());
             return counted(one, round.errors(), round.cpuMicros());
         });
     }
@@ -250,12 +255,12 @@ final class RequestBench {
     }
 
     private double wrk(Subject subject) throws IOException, InterruptedException {
-        Wrk.Round round = Wrk.round(subject, seconds);
+        Wrk.Round round = Wrk.round(subject, table.seconds());
         return counted(subject, round.errors(), round.cpuMicros());
     }
 
     private double h2load(Subject subject, List<String> more) throws IOException, InterruptedException {
-        H2Load.Round round = H2Load.round(subject, seconds, more);
+        H2Load.Round round = H2Load.round(subject, table.seconds(), more);
         return counted(subject, round.errors(), round.cpuMicros());
     }
 
