@@ -39,12 +39,7 @@ final class SessionAgent {
             ActorRef<SessionDeskMessage> self = context.messageAdapter(SessionDeskMessage.class, Wire::new);
             Services.register(context.getSystem(), KEY, self);
             return Behaviors.receive(Command.class)
-                    .onMessage(Wire.class, wire -> {
-                        if (wire.message() instanceof SessionDeskMessage.ListOwned) {
-                            wakeOwners(self, cache, owners);
-                        }
-                        return onMessage(self, wire.message(), cache, owned);
-                    })
+                    .onMessage(Wire.class, wire -> onMessage(self, wire.message(), cache, owned, owners))
                     .onMessageEquals(Own.WAKE_OWNERS, () -> {
                         wakeOwners(self, cache, owners);
                         return Behaviors.same();
@@ -58,7 +53,11 @@ final class SessionAgent {
     }
 
     private static Behavior<Command> onMessage(
-            ActorRef<SessionDeskMessage> self, SessionDeskMessage message, SessionCache cache, OwnedSessions owned) {
+            ActorRef<SessionDeskMessage> self,
+            SessionDeskMessage message,
+            SessionCache cache,
+            OwnedSessions owned,
+            BiConsumer<Integer, SessionMessage> owners) {
         if (message instanceof SessionDeskMessage.Recall recall) {
             recalled(recall, cache, self);
         } else if (message instanceof SessionDeskMessage.Remember remember) {
@@ -75,6 +74,7 @@ final class SessionAgent {
                 lookup.replyTo().tell(new SessionMessage.Assigned(endpoint));
             }
         } else if (message instanceof SessionDeskMessage.ListOwned list) {
+            wakeOwners(self, cache, owners);
             SessionDeskMessage.Owned all = owned.list(list.upstream(), list.most());
             List<Session> first = MessageParts.first(all.sessions(), SessionAgent::textBytes);
             list.replyTo().tell(new SessionDeskMessage.Owned(all.count(), first));
