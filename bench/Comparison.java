@@ -51,15 +51,15 @@ final class Comparison {
         warming = false;
     }
 
-    /** Warms up, measures, and returns the median of each subject. */
-    Map<String, Double> row(String name, String reference, double target, List<Subject> subjects, Load load)
+    /** Warms up, then measures. */
+    void row(String name, String reference, double target, List<Subject> subjects, Load load)
             throws IOException, InterruptedException {
         warm(subjects, load);
-        return measure(name, reference, target, options.rounds(), subjects, load);
+        measure(name, reference, target, options.rounds(), subjects, load);
     }
 
     /** @param target the highest ratio that Weir should have */
-    Map<String, Double> measure(
+    void measure(
             String name, String reference, double target, int rounds, List<Subject> subjects, Load load)
             throws IOException, InterruptedException {
         Map<String, List<Double>> seen = new LinkedHashMap<>();
@@ -68,17 +68,14 @@ final class Comparison {
                 seen.computeIfAbsent(subject.name(), any -> new ArrayList<>()).add(load.measure(subject));
             }
         }
-        Map<String, Double> medians = new LinkedHashMap<>();
         seen.forEach((subject, values) -> {
             List<Double> ratios = IntStream.range(0, rounds)
                     .mapToObj(round -> values.get(round) / seen.get(reference).get(round))
                     .toList();
             double ratio = Lab.median(ratios);
-            medians.put(subject, Lab.median(values));
             String spread = format("%.2f x %s (%.2f to %.2f)", ratio, reference, Collections.min(ratios), Collections.max(ratios));
             add(name, subject, Lab.median(values), subject.equals(reference) ? "" : spread, verdict(subject, "<=", target, ratio <= target));
         });
-        return medians;
     }
 
     void atMost(String name, Subject subject, double value, double target) {

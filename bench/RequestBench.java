@@ -147,7 +147,7 @@ final class RequestBench {
     }
 
     private void tls() throws IOException, InterruptedException {
-        List<Subject> subjects = tlsSubjects("h2, http/1.1");
+        List<Subject> subjects = tlsSubjects();
         table.row("HTTPS: us", NGINX, 0.75, subjects, this::wrk);
         try (TlsClients clients = new TlsClients(options)) {
             table.row("full handshake: us", NGINX, 1, subjects, one -> clients.handshakes(one, false, table.seconds()));
@@ -173,7 +173,7 @@ final class RequestBench {
     }
 
     private void http2() throws IOException, InterruptedException {
-        List<Subject> subjects = tlsSubjects("h2, http/1.1");
+        List<Subject> subjects = tlsSubjects();
         table.row("HTTP/2: us", HAPROXY, 0.80, subjects, one -> h2load(one, List.of()));
         double rate = LATENCY_LOAD * H2Load.round(haproxy("https", "HAPROXY-TLS"), 3, List.of()).perSecond();
         table.row("HTTP/2: p99 at 70 % load, ms", HAPROXY, 1, subjects, one -> H2Load.p99At(rate, one, table.seconds(), lab.work, List.of()) / 1000);
@@ -276,8 +276,8 @@ final class RequestBench {
         return with(weir("http", "weir.yaml", "off"), nginx("http"), haproxy("http", "HAPROXY"));
     }
 
-    private List<Subject> tlsSubjects(String protocols) throws IOException, InterruptedException {
-        lab.word("PROTOCOLS", protocols);
+    private List<Subject> tlsSubjects() throws IOException, InterruptedException {
+        lab.word("PROTOCOLS", "h2, http/1.1");
         return with(weir("https", "weir-tls.yaml", "off"), nginx("https"), haproxy("https", "HAPROXY-TLS"));
     }
 
