@@ -14,6 +14,7 @@
     <module>policy-api</module>
     <module>policies</module>
     <module>cli</module>
+    <module>kubernetes</module>
     <module>node</module>
   </modules>
 
@@ -77,6 +78,8 @@
       <dependency><groupId>org.webjars.npm</groupId><artifactId>uplot</artifactId><version>1.6.30</version></dependency>
       <dependency><groupId>com.deque.html.axe-core</groupId><artifactId>selenium</artifactId><version>4.10.1</version>
         <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>
+      <!-- Version 8 needs Jackson 3. -->
+      <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-httpclient-jdk</artifactId><version>7.9.0</version></dependency>
       <dependency><groupId>dnsjava</groupId><artifactId>dnsjava</artifactId><version>3.6.3</version></dependency>
       <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><version>${picocli.version}</version></dependency>
       <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit-junit5</artifactId><version>${archunit.version}</version></dependency>
