@@ -69,7 +69,11 @@ public final class NodeSettingsReader {
                 reader.value("weir.health.address", ValueParsers::hostPort, "host:port, e.g. 0.0.0.0:8181"),
                 reader.duration("weir.shutdown.delay"),
                 reader.required("weir.isolated", IsolationMode::of, IsolationMode.WORDS, IsolationMode.SERVE),
-                reader.value("weir.node.zone", ValueParsers::name, ValueParsers.NAME)
+                // Kubernetes sets the variable to an empty text if the pod has no label for its zone.
+                reader.value(
+                                "weir.node.zone",
+                                zone -> zone.isEmpty() ? Optional.of(zone) : ValueParsers.name(zone),
+                                ValueParsers.NAME)
                         .orElse(""),
                 dns(reader),
                 new OtlpSettingsReader(reader, problems)

@@ -62,6 +62,12 @@ class NodeSettingsReaderTest {
     }
 
     @Test
+    void aPodWithoutALabelForItsZoneHasNone() throws Exception {
+        assertThat(read(List.of(), Map.of("WEIR_NODE_ZONE", "")).zone()).isEmpty();
+        assertThat(read(List.of(), Map.of("WEIR_NODE_ZONE", "eu-1a")).zone()).isEqualTo("eu-1a");
+    }
+
+    @Test
     void aNodeWithoutAMajorityServesUnlessItIsToldOtherwise() throws Exception {
         assertThat(read(List.of(), Map.of()).isolated()).isEqualTo(IsolationMode.SERVE);
         assertThat(read(List.of("weir.isolated=refuse-credentials"), Map.of()).isolated())
