@@ -26,6 +26,7 @@ import java.util.Set;
  * @param shutdownDelay how long listeners keep accepting after SIGTERM while the node reports not ready
  * @param isolated the behaviour while no majority is reachable
  * @param maxLag of an event loop, above which it sheds load; 0 for never
+ * @param kubernetes empty unless the controller is enabled
  */
 public record NodeSettings(
         Profile profile,
@@ -48,7 +49,8 @@ public record NodeSettings(
         long usageMaxBytes,
         DocumentMode documentMode,
         Role role,
-        Duration maxLag) {
+        Duration maxLag,
+        Optional<Kubernetes> kubernetes) {
 
     /** Without a separate health endpoint or shutdown delay. */
     public NodeSettings(
@@ -84,7 +86,8 @@ public record NodeSettings(
                 1L << 30,
                 DocumentMode.START,
                 Role.CORE,
-                Duration.ZERO);
+                Duration.ZERO,
+                Optional.empty());
     }
 
     /** A copy for a standalone node, without peer discovery. */
@@ -118,7 +121,8 @@ public record NodeSettings(
                 usageMaxBytes,
                 documentMode,
                 role,
-                maxLag);
+                maxLag,
+                kubernetes);
     }
 
     /**
@@ -319,6 +323,14 @@ public record NodeSettings(
      * @param dropAfter how long a name keeps its addresses while DNS replies that it has none
      */
     public record Dns(List<HostPort> servers, Duration minTtl, Duration maxTtl, Duration dropAfter) {}
+
+    /**
+     * @param kubeconfig empty for the pod's service account
+     * @param service {@code NAMESPACE/NAME} of the Service in front of the nodes
+     * @param addressPool an IPv4 network with an address for each Gateway
+     */
+    public record Kubernetes(
+            Optional<Path> kubeconfig, Optional<String> service, Optional<String> addressPool, String ingressClass) {}
 
     public enum Role {
         /** Votes, owns shards and keeps the cluster's data. */

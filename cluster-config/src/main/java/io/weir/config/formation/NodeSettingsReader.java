@@ -81,7 +81,12 @@ public final class NodeSettingsReader {
                 reader.bytes("weir.usage.max-disk"),
                 reader.constant("weir.node.document-mode", NodeSettings.DocumentMode.values()),
                 reader.constant("weir.node.role", NodeSettings.Role.values()),
-                reader.duration("weir.node.max-lag"));
+                reader.duration("weir.node.max-lag"),
+                kubernetes(reader));
+        if (settings.kubernetes().isPresent() && settings.cluster().secretFile().isEmpty()) {
+            problems.add(
+                    "weir.cluster.secret-file: is missing (weir.kubernetes.enabled expects it, to encrypt the keys from Secrets)");
+        }
         if (!settings.maxLag().isZero() && settings.maxLag().toMillis() < 200) {
             problems.add("weir.node.max-lag: is too short (expected 0, or a duration from 200ms)");
         }
@@ -105,6 +110,29 @@ public final class NodeSettingsReader {
         } else if (cluster.seeds().isEmpty() && cluster.discoveryService().isEmpty()) {
             problems.add("weir.cluster.seeds: is missing (weir.node.role = edge expects host:port of some core nodes)");
         }
+    }
+
+    private static Optional<NodeSettings.Kubernetes> kubernetes(SettingReader reader) {
+        if (!reader.flag("weir.kubernetes.enabled")) {
+            return Optional.empty();
+        }
+        return Optional.of(new NodeSettings.Kubernetes(
+                reader.value("weir.kubernetes.kubeconfig", NodeSettingsReader::path, "a file"),
+                reader.value(
+                        "weir.kubernetes.service",
+                        text -> Optional.of(text).filter(name -> name.matches("[a-z0-9-]+/[a-z0-9-]+")),
+                        "NAMESPACE/NAME of a Service"),
+                reader.value(
+                        "weir.kubernetes.address-pool",
+                        NodeSettingsReader::addressPool,
+                        "an IPv4 network from /8 to /30, e.g. 127.0.10.0/24"),
+                reader.required("weir.kubernetes.ingress-class", ValueParsers::name, ValueParsers.NAME, "weir")));
+    }
+
+    private static Optional<String> addressPool(String text) {
+        return Optional.of(text)
+                .filter(pool -> pool.matches("[^/]+/([89]|[12][0-9]|30)")
+                        && IpAddress.v4(pool.substring(0, pool.indexOf('/'))) != null);
     }
 
     private NodeSettings.Dns dns(SettingReader reader) {

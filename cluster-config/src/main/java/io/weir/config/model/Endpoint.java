@@ -6,7 +6,7 @@ import java.util.Optional;
 /**
  * An entry of {@code endpoints}. A name stands for all of its addresses.
  *
- * @param address with port 0 for {@link Kind#SRV} (the record's name) and {@link Kind#UNIX} (the path)
+ * @param address with port 0 for {@link Kind#SRV} and {@link Kind#SERVICE} (their names) and {@link Kind#UNIX} (the path)
  * @param weight 1 to 1000; 0 takes no new traffic
  * @param priority lower numbers are used first
  * @param zone empty if not set
@@ -18,7 +18,9 @@ public record Endpoint(Kind kind, HostPort address, int weight, int priority, St
     public enum Kind {
         HOST,
         SRV,
-        UNIX
+        UNIX,
+        /** The pods behind a port of a Kubernetes Service, {@code NAMESPACE/NAME:PORT-NAME}. */
+        SERVICE
     }
 
     public Endpoint(HostPort address, int weight) {
@@ -36,6 +38,7 @@ public record Endpoint(Kind kind, HostPort address, int weight, int priority, St
             case HOST -> address.host();
             case SRV -> address.host().replaceAll("^(_[^.]*\\.)+|\\.$", "");
             case UNIX -> "localhost";
+            case SERVICE -> address.host().replaceFirst("(.*)/(.*):.*", "$2.$1.svc");
         };
     }
 
@@ -43,6 +46,9 @@ public record Endpoint(Kind kind, HostPort address, int weight, int priority, St
     public Optional<String> dnsName() {
         if (kind == Kind.SRV) {
             return Optional.of(id());
+        }
+        if (kind == Kind.SERVICE) {
+            return Optional.empty();
         }
         return Optional.of(host()).filter(host -> !host.equals("localhost") && IpAddress.parse(host) == null);
     }

@@ -13,12 +13,14 @@ public record SecretRef(Kind kind, String name, boolean base64) {
 
     public enum Kind {
         ENV,
-        FILE
+        FILE,
+        /** {@code secret:ID}: stored in the cluster by the Kubernetes controller. Its content never changes. */
+        SECRET
     }
 
     /** In configuration syntax. */
     @Override
     public String toString() {
-        return (kind == Kind.ENV ? "env:" : "file:") + name;
+        return EnumNames.of(kind) + ":" + name;
     }
 }

@@ -81,7 +81,7 @@ final class CredentialReader {
         String realm = fields.value("realm", CredentialReader::realm, "printable ASCII text without \" and \\")
                 .orElse(Credential.Basic.REALM);
         Optional<String> users =
-                fields.value("users", ValueParsers::fileReference, "file:PATH of a file of htpasswd -B");
+                fields.value("users", ValueParsers::fileOrSecret, "file:PATH of a file of htpasswd -B");
         fields.end();
         return Optional.of(new Credential.Basic(realm, users));
     }

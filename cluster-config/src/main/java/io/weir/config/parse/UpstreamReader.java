@@ -45,6 +45,8 @@ final class UpstreamReader {
     private static final Pattern SOCKET = Pattern.compile("unix:/[!-~]{1,102}");
 
     private static final Pattern SRV = Pattern.compile("srv:(?=.{1,253}$)([\\w-]{1,63}\\.)*[a-zA-Z][\\w-]{0,62}\\.?");
+    private static final Pattern SERVICE = Pattern.compile("service:[a-z0-9-]{1,63}/[a-z0-9-]{1,63}:[a-z0-9-]{0,63}");
+
     private static final Duration MIN = Duration.ofMillis(1);
     /** Without {@code hash}, which has a key. */
     private static final Balance.Kind[] WORDS = Arrays.stream(Balance.Kind.values())
@@ -142,6 +144,9 @@ final class UpstreamReader {
         String rest = text.substring(text.indexOf(':') + 1);
         if (SOCKET.matcher(text).matches()) {
             return Optional.of(new Endpoint(Endpoint.Kind.UNIX, new HostPort(rest, 0), 1, 0, ""));
+        }
+        if (SERVICE.matcher(text).matches()) {
+            return Optional.of(new Endpoint(Endpoint.Kind.SERVICE, new HostPort(rest, 0), 1, 0, ""));
         }
         if (SRV.matcher(text).matches()) {
             return Optional.of(

@@ -40,6 +40,8 @@ public final class ValueParsers {
     public static final String SECRET = "file:PATH or env:NAME";
     public static final String TRUTH = "true or false";
 
+    private static final Pattern SECRET_ID = Pattern.compile("[A-Za-z0-9._/@:-]{1,700}");
+
     private static final Pattern NAMES = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,99}");
     /** RFC 6749 §3.3. */
     private static final Pattern SCOPES = Pattern.compile("[\\x21\\x23-\\x5b\\x5d-\\x7e]{1,200}");
@@ -143,6 +145,9 @@ public final class ValueParsers {
     public static Optional<SecretRef> secretRef(String text) {
         if (text.startsWith("file:") && text.length() > 5 && text.indexOf('\0') < 0) {
             return Optional.of(new SecretRef(SecretRef.Kind.FILE, text.substring(5)));
+        }
+        if (text.startsWith("secret:")) {
+            return matching(SECRET_ID, text.substring(7)).map(id -> new SecretRef(SecretRef.Kind.SECRET, id));
         }
         return matching(VARIABLE, text).map(found -> new SecretRef(SecretRef.Kind.ENV, found.substring(4)));
     }
@@ -265,6 +270,11 @@ public final class ValueParsers {
             case "claim" -> claim(name).map(claim -> new RequestKey(RequestKey.Kind.CLAIM, claim));
             default -> Optional.empty();
         };
+    }
+
+    /** {@code file:PATH} or {@code secret:ID} */
+    static Optional<String> fileOrSecret(String text) {
+        return secretRef(text).filter(ref -> ref.kind() != SecretRef.Kind.ENV).map(ref -> text);
     }
 
     /** {@code file:PATH} */

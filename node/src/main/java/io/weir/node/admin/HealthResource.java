@@ -1,5 +1,6 @@
 package io.weir.node.admin;
 
+import io.weir.config.controller.Controller;
 import io.weir.protocol.admin.ProblemReport;
 import io.weir.protocol.admin.ReadyReport;
 import io.weir.protocol.http.Problem;
@@ -146,7 +147,13 @@ final class HealthResource {
         long revision = config.live().revision();
         if (config.ready() && revision > 0) {
             // A node that cannot apply a newer revision keeps serving this one.
-            if (config.live().document().listeners().isEmpty()) {
+            // In Kubernetes the pods must be ready before there is a Gateway.
+            if (config.live().document().listeners().isEmpty()
+                    && config.live()
+                            .configuration()
+                            .parts()
+                            .text(Controller.PART)
+                            .isEmpty()) {
                 missing.add("a listener: revision " + revision + " has none");
             }
         } else if (!config.failure().isEmpty()) {

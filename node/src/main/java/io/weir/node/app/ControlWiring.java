@@ -27,6 +27,7 @@ import io.weir.node.discovery.ClusterDns;
 import io.weir.node.discovery.ClusterRegistrations;
 import io.weir.node.discovery.HostResolver;
 import io.weir.node.health.ClusterHealth;
+import io.weir.node.kubernetes.KubernetesWiring;
 import io.weir.node.limits.ClusterLimits;
 import io.weir.node.maintenance.ClusterMaintenance;
 import io.weir.node.membership.Membership;
@@ -34,7 +35,10 @@ import io.weir.node.membership.PauseDetector;
 import io.weir.node.outbound.OutboundCalls;
 import io.weir.node.rollouts.ClusterRollouts;
 import io.weir.node.rollouts.RolloutCounters;
+import io.weir.node.secrets.LocalSecrets;
+import io.weir.node.secrets.Sealer;
 import io.weir.node.sessions.ClusterSessions;
+import io.weir.node.state.Secrets;
 import io.weir.node.state.Snapshots;
 import io.weir.node.state.UpstreamPlan;
 import io.weir.node.status.DiagnosticsResource;
@@ -44,14 +48,17 @@ import io.weir.node.telemetry.Telemetry;
 import io.weir.node.tokens.ClusterTokens;
 import io.weir.node.usage.ClusterUsage;
 import io.weir.node.versions.ClusterTraffic;
+import io.weir.policy.api.StagingException;
 import io.weir.protocol.admin.NodeReport;
 import java.io.IOException;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The list of features that work across nodes. Created before the node joins, because existing members wait for the replicators and shard
@@ -80,7 +87,11 @@ final class ControlWiring {
     final ClusterRegistrations registrations;
     final ClusterUsage usage;
 
-    ControlWiring(NodeSettings settings, Membership membership, Snapshots snapshots, Telemetry telemetry)
+    /** Null unless it is enabled, so that none of its classes is loaded. */
+    private final @Nullable KubernetesWiring kubernetes;
+
+    ControlWiring(
+            NodeSettings settings, Membership membership, Snapshots snapshots, Telemetry telemetry, Sealer sealing)
             throws IOException {
         this.settings = settings;
         this.membership = membership;
@@ -97,6 +108,8 @@ final class ControlWiring {
         membership.afterDraining("version-callers", () -> traffic.handOver().thenApply(missing -> Done.getInstance()));
         dns = ClusterDns.start(system, settings.dns(), snapshots);
         registrations = new ClusterRegistrations(system, snapshots, InstantSource.system());
+        kubernetes =
+                settings.kubernetes().isPresent() ? new KubernetesWiring(system, settings, snapshots, sealing) : null;
         tokens = ClusterTokens.start(system);
         maintenance = ClusterMaintenance.start(system, snapshots.maintenance());
         audit = ClusterAudit.start(system, settings.name(), settings.dataDir());
@@ -125,7 +138,23 @@ final class ControlWiring {
     }
 
     HostResolver endpoints() {
-        return registrations.beside(dns);
+        return registrations.beside(dns, service -> {
+            if (kubernetes == null) {
+                throw new StagingException("service:" + service + " requires weir.kubernetes.enabled on this node");
+            }
+            return kubernetes.pods(service);
+        });
+    }
+
+    /** Reads {@code secret:ID}. */
+    Secrets secrets() {
+        return kubernetes == null ? LocalSecrets.NO_CLUSTER : kubernetes.secrets();
+    }
+
+    /** Completes when this node has the endpoints and secrets that a revision refers to. */
+    CompletionStage<Void> whenSourcesCaughtUp() {
+        CompletionStage<Void> registered = registrations.whenCaughtUp();
+        return kubernetes == null ? registered : kubernetes.whenCaughtUp().thenCompose(done -> registered);
     }
 
     /**
@@ -217,6 +246,9 @@ final class ControlWiring {
                         && concurrency.entries().caughtUp(),
                 telemetry::metricsText,
                 resources);
+        if (kubernetes != null) {
+            kubernetes.open(config, telemetry);
+        }
         admin.open(ports);
         telemetry.watchAdmin(admin::wrongCredentials);
     }
@@ -264,6 +296,9 @@ final class ControlWiring {
             maintenance.entries().wasAway();
             concurrency.entries().wasAway();
             registrations.wasAway();
+            if (kubernetes != null) {
+                kubernetes.wasAway();
+            }
         }
 
         /** Also requires replies from a majority, because this node may be a configuration writer that has been replaced. */

@@ -214,7 +214,7 @@ final class WeirNode implements RejoinLoop.Node {
                         DataDirectory.putDurableAside(settings.dataDir()));
             }
         }
-        ControlWiring control = new ControlWiring(settings, own, snapshots, telemetry);
+        ControlWiring control = new ControlWiring(settings, own, snapshots, telemetry, sealing);
         if (!joinsFirst) {
             join(own, ended);
         }
@@ -288,7 +288,7 @@ final class WeirNode implements RejoinLoop.Node {
 
     private DataPlane open(Membership own, ControlWiring control, Telemetry telemetry, AdminServer admin)
             throws IOException {
-        CertificateWiring keys = CertificateWiring.start(settings, sealing, own.system());
+        CertificateWiring keys = CertificateWiring.start(settings, sealing, control.secrets(), own.system());
         NodeCertificates certificates = keys.certificates();
         Secrets secrets = keys.secrets();
         TlsResources tls = new TlsResources(TlsEngine::best, certificates, keys.tickets(), secrets);
@@ -419,7 +419,7 @@ final class WeirNode implements RejoinLoop.Node {
         CompletableFuture<?> known = CompletableFuture.anyOf(
                 control.revocations
                         .whenCaughtUp()
-                        .thenCompose(done -> control.registrations.whenCaughtUp())
+                        .thenCompose(done -> control.whenSourcesCaughtUp())
                         .toCompletableFuture(),
                 own.whenEnded().toCompletableFuture());
         known.completeOnTimeout(null, REVOCATIONS_BOUND_SECONDS, TimeUnit.SECONDS)

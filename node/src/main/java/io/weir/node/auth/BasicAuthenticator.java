@@ -5,6 +5,9 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import io.weir.config.model.Consumer;
 import io.weir.config.model.Credential;
 import io.weir.config.model.PasswordHash;
+import io.weir.config.model.SecretRef;
+import io.weir.config.parse.NamedFiles;
+import io.weir.config.parse.ValueParsers;
 import io.weir.node.auth.Authenticator.AuthenticatorContext;
 import io.weir.node.auth.Authenticator.CredentialStripper;
 import io.weir.node.auth.FailedLoginLimiter.FailedLogin;
@@ -17,6 +20,7 @@ import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.Problem;
 import io.weir.protocol.http.RequestHead;
 import io.weir.protocol.http.value.Unicode;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
@@ -27,6 +31,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -79,9 +84,21 @@ final class BasicAuthenticator implements Authenticator {
         return logins.putIfAbsent(username, login) == null;
     }
 
+    private static String read(String reference, AuthenticatorContext parts) {
+        Optional<SecretRef> secret =
+                ValueParsers.secretRef(reference).filter(ref -> ref.kind() == SecretRef.Kind.SECRET);
+        try {
+            return secret.isPresent()
+                    ? NamedFiles.decodeAny(parts.ports().secrets().read(secret.get()))
+                    : parts.ports().files().text(reference, MAX_BYTES);
+        } catch (IOException e) {
+            throw new StagingException(String.valueOf(e.getMessage()));
+        }
+    }
+
     /** Reads an htpasswd file. A user with a consumer's name is that consumer. */
     private void addAll(String file, AuthenticatorContext parts) {
-        String text = parts.ports().files().text(file, MAX_BYTES);
+        String text = read(file, parts);
         int number = 0;
         for (String line : text.split("\\R", -1)) {
             number++;

@@ -7,6 +7,7 @@ import io.weir.node.secrets.ClusterVault;
 import io.weir.node.secrets.LocalSecrets;
 import io.weir.node.secrets.Sealer;
 import io.weir.node.secrets.Vault;
+import io.weir.node.state.Secrets;
 import io.weir.node.state.Snapshots;
 import io.weir.node.state.TicketKeys;
 import io.weir.node.support.Metrics;
@@ -36,9 +37,10 @@ public record CertificateWiring(
         NodeCertificates certificates,
         TicketKeys tickets) {
     /** Call once the node is a member. */
-    public static CertificateWiring start(NodeSettings settings, Sealer sealing, ActorSystem<?> system) {
+    public static CertificateWiring start(
+            NodeSettings settings, Sealer sealing, Secrets ofCluster, ActorSystem<?> system) {
         InstantSource clock = InstantSource.system();
-        LocalSecrets secrets = new LocalSecrets(documentFolder(settings), System.getenv());
+        LocalSecrets secrets = new LocalSecrets(documentFolder(settings), System.getenv(), ofCluster);
         Vault vault = ClusterVault.start(system, sealing);
         ClusterCertificateStore kept = new ClusterCertificateStore(vault, clock);
         AcmeChallenges challenges = ClusterChallenges.start(system, sealing, clock);

@@ -2,6 +2,7 @@ package io.weir.node.certificates;
 
 import io.weir.config.model.Certificate;
 import io.weir.config.model.GatewayConfig;
+import io.weir.config.model.SecretRef;
 import io.weir.node.certificates.ActiveCertificates.CertificateSet;
 import io.weir.node.certificates.CertificateTexts.OcspResponse;
 import io.weir.node.certificates.ClusterCertificateStore.Origin;
@@ -103,7 +104,17 @@ public final class NodeCertificates implements Certificates, AutoCloseable {
         if (!all.isEmpty()) {
             timer.wakeAfter(EXPIRY_INTERVAL);
         }
-        return all.stream().anyMatch(held -> held.declared().source() instanceof Certificate.Source.Pem);
+        return all.stream()
+                .anyMatch(held ->
+                        held.declared().source() instanceof Certificate.Source.Pem && !isConstant(held.declared()));
+    }
+
+    /** Whether it comes from references whose content never changes. */
+    private static boolean isConstant(Certificate certificate) {
+        return certificate.source() instanceof Certificate.Source.Pem pem
+                && pem.chain().kind() == SecretRef.Kind.SECRET
+                && pem.key().kind() == SecretRef.Kind.SECRET
+                && pem.ocsp().isEmpty();
     }
 
     /** The certificates of a staged revision. Exactly one of the two methods is called. */
@@ -124,10 +135,15 @@ public final class NodeCertificates implements Certificates, AutoCloseable {
     public Staged stage(GatewayConfig document, boolean decided) {
         Map<String, LoadedCertificate> loaded = new LinkedHashMap<>();
         Optional<String> failure = Optional.empty();
+        Map<Certificate, LoadedCertificate> unchanged = new HashMap<>();
+        active.live().all().stream()
+                .filter(held -> isConstant(held.declared()))
+                .forEach(held -> unchanged.put(held.declared(), held));
         for (Certificate certificate : document.certificates()) {
             String name = certificate.name();
             try {
-                loaded.put(name, sources.load(certificate, decided));
+                LoadedCertificate held = unchanged.get(certificate);
+                loaded.put(name, held == null ? sources.load(certificate, decided) : held);
             } catch (UnusableCertificateException e) {
                 loaded.put(name, LoadedCertificate.kept(certificate, Optional.empty(), Instant.EPOCH, e.reason()));
                 failure = failure.or(() -> Optional.of("certificate " + name + ": " + e.reason()));

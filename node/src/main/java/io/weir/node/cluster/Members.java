@@ -47,6 +47,9 @@ public final class Members {
     /** The member sends on change and expects the same. Nodes of release 0.2.0 lack it, and need messages at a fixed rate. */
     public static final String QUIET_ROLE = "quiet";
 
+    /** The member has {@code weir.kubernetes.enabled}. */
+    public static final String KUBERNETES_ROLE = "kubernetes";
+
     /** Nodes of release 0.2.0 have no such role and are core nodes. */
     public static final String EDGE_ROLE = "edge";
 
@@ -201,8 +204,14 @@ public final class Members {
 
     /** It changes only when that node leaves or is lost, so the next one has seen its work. */
     public Optional<Member> oldestActiveCore() {
+        return oldestActiveCore(member -> true);
+    }
+
+    /** The same among those that can do a job. */
+    public Optional<Member> oldestActiveCore(Predicate<Member> able) {
         return active().stream()
                 .filter(Members::isCore)
+                .filter(able)
                 .min(Comparator.comparingInt(Member::upNumber).thenComparing(Members::id));
     }
 

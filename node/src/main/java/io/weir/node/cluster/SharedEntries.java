@@ -102,6 +102,32 @@ public final class SharedEntries {
         update(id, Quorum.ALL, entries -> entries.put(self, id, text));
     }
 
+    /** As {@link #publish}, with one write for each shard. An empty text removes its entry. Completes when the core nodes have replied or timed out. */
+    public CompletionStage<Void> publishAll(Map<String, String> texts) {
+        Map<Integer, Map<String, String>> byShard = new HashMap<>();
+        texts.forEach((id, text) ->
+                byShard.computeIfAbsent(shards.of(id), shard -> new HashMap<>()).put(id, text));
+        return CompletableFuture.allOf(byShard.entrySet().stream()
+                .map(shard -> replica.write(
+                                shards.key(shard.getKey()),
+                                LWWMap.create(),
+                                Quorum.ALL,
+                                confirmWithin,
+                                entries -> with(entries, shard.getValue()))
+                        .toCompletableFuture())
+                .toArray(CompletableFuture<?>[]::new));
+    }
+
+    private LWWMap<String, String> with(LWWMap<String, String> entries, Map<String, String> texts) {
+        LWWMap<String, String> next = entries;
+        for (Map.Entry<String, String> one : texts.entrySet()) {
+            next = one.getValue().isEmpty()
+                    ? next.remove(self, one.getKey())
+                    : next.put(self, one.getKey(), one.getValue());
+        }
+        return next;
+    }
+
     /** A best-effort local write that spreads by gossip. */
     public void putLocal(String id, String text) {
         update(id, Quorum.ONE, entries -> entries.put(self, id, text));

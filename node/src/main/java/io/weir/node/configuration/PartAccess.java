@@ -23,7 +23,7 @@ import java.util.stream.Stream;
 /** What a caller may change in a part, and see of it. */
 public final class PartAccess {
     /** Prefixes of values that reach into a node, where its admin token and the secrets of other parts are. */
-    private static final List<String> REFERENCES = List.of("file:", "env:", "unix:");
+    private static final List<String> REFERENCES = List.of("file:", "env:", "secret:", "unix:");
 
     private PartAccess() {}
 

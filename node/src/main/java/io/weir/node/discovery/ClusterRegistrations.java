@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.BinaryOperator;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -169,8 +170,8 @@ public final class ClusterRegistrations implements RegistrationService {
         return entries.remove(id(registration));
     }
 
-    /** The resolver with these registrations as a further source of endpoints. */
-    public HostResolver beside(HostResolver names) {
+    /** The resolver with these registrations and the pods of Services as further sources of endpoints. */
+    public HostResolver beside(HostResolver names, Function<String, List<Endpoint>> pods) {
         return new HostResolver() {
             @Override
             public List<Address> addresses(String name) {
@@ -185,6 +186,11 @@ public final class ClusterRegistrations implements RegistrationService {
             @Override
             public List<Endpoint> registered(String upstream) {
                 return of(upstream);
+            }
+
+            @Override
+            public List<Endpoint> pods(String service) {
+                return pods.apply(service);
             }
         };
     }

@@ -19,6 +19,15 @@ public interface HostResolver {
         return List.of();
     }
 
+    /**
+     * The pods of a {@code service:NAME}. Does not block.
+     *
+     * @throws io.weir.policy.api.StagingException if this node does not follow Kubernetes
+     */
+    default List<Endpoint> pods(String service) {
+        return List.of();
+    }
+
     /** Starts to follow the names, and waits briefly for those that are new. */
     default void prefetch(Collection<String> names) {}
 

@@ -162,6 +162,9 @@ public final class Membership {
         roles.add(Members.NAME_ROLE + settings.name());
         roles.add(Members.ZONE_ROLE + settings.zone());
         roles.addAll(CAPABILITIES);
+        if (settings.kubernetes().isPresent()) {
+            roles.add(Members.KUBERNETES_ROLE);
+        }
         roles.add(settings.role() == NodeSettings.Role.CORE ? durable.role() : Members.EDGE_ROLE);
         Duration drainBound = settings.shutdownGrace().plusSeconds(1);
         return ConfigFactory.parseMap(

@@ -34,6 +34,7 @@ final class EndpointTable implements Supplier<EndpointPlan[]> {
     private List<List<Address>> addresses = List.of();
     private EndpointPlan[] endpoints = {};
     private List<Endpoint> registered = List.of();
+    private List<List<Endpoint>> pods = List.of();
 
     private record Entry(
             Endpoint endpoint, Optional<String> dnsName, @Nullable BackendTls tls, @Nullable BackendTls probeTls) {}
@@ -69,12 +70,14 @@ final class EndpointTable implements Supplier<EndpointPlan[]> {
                 .map(entry -> entry.dnsName.map(ports.resolver()::addresses).orElse(List.of()))
                 .toList();
         List<Endpoint> added = ports.resolver().registered(upstream.name());
-        if (!now.equals(addresses) || !added.equals(registered)) {
+        List<List<Endpoint>> podsNow = entries.stream().map(this::pods).toList();
+        if (!now.equals(addresses) || !added.equals(registered) || !podsNow.equals(pods)) {
+            pods = podsNow;
             registered = added;
             addresses = now;
             Map<String, EndpointPlan> byId = new LinkedHashMap<>();
             for (int i = 0; i < entries.size(); i++) {
-                expand(entries.get(i), now.get(i)).forEach(plan -> byId.putIfAbsent(plan.id(), plan));
+                expand(entries.get(i), now.get(i), podsNow.get(i)).forEach(plan -> byId.putIfAbsent(plan.id(), plan));
             }
             added.forEach(endpoint -> register(endpoint, byId));
             for (EndpointPlan before : endpoints) {
@@ -101,7 +104,39 @@ final class EndpointTable implements Supplier<EndpointPlan[]> {
         }
     }
 
-    private List<EndpointPlan> expand(Entry entry, List<Address> found) {
+    private List<Endpoint> pods(Entry entry) {
+        return entry.endpoint.kind() == Endpoint.Kind.SERVICE
+                ? ports.resolver().pods(entry.endpoint.address().host())
+                : List.of();
+    }
+
+    /** A terminating pod has the weight 0, so it keeps only its sessions. */
+    private EndpointPlan ofPod(Entry entry, Endpoint pod, int count) {
+        Endpoint service = entry.endpoint;
+        String id = pod.id();
+        int port = pod.address().port();
+        return plan(
+                entry,
+                id,
+                new InetSocketAddress(pod.address().host(), port),
+                service.weight() * pod.weight(),
+                new EndpointPlan.Origin(
+                        service.id(),
+                        id,
+                        authority(service, port),
+                        upstream.replacesHost(),
+                        service.priority(),
+                        pod.zone(),
+                        count,
+                        null));
+    }
+
+    private List<EndpointPlan> expand(Entry entry, List<Address> found, List<Endpoint> ofService) {
+        if (entry.endpoint.kind() == Endpoint.Kind.SERVICE) {
+            return ofService.stream()
+                    .map(pod -> ofPod(entry, pod, ofService.size()))
+                    .toList();
+        }
         return found.isEmpty()
                 ? List.of(asWritten(entry))
                 : found.stream()

@@ -11,20 +11,36 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.Map;
 
-/** Secrets of this machine: files and the environment of this process. */
+/** Secrets of this machine: files, the environment of this process, and its copies of Kubernetes Secrets. */
 public final class LocalSecrets implements Secrets {
+    /** For a node that does not follow Kubernetes. */
+    public static final Secrets NO_CLUSTER = ref -> {
+        throw new IOException(ref + " requires weir.kubernetes.enabled on this node");
+    };
+
     private final Path folder;
     private final Map<String, String> environment;
+    private final Secrets cluster;
 
     /** @param folder the base for relative paths */
     public LocalSecrets(Path folder, Map<String, String> environment) {
+        this(folder, environment, NO_CLUSTER);
+    }
+
+    /** @param cluster reads {@code secret:ID} */
+    public LocalSecrets(Path folder, Map<String, String> environment, Secrets cluster) {
+        this.cluster = cluster;
         this.folder = folder.toAbsolutePath();
         this.environment = Map.copyOf(environment);
     }
 
     @Override
     public byte[] read(SecretRef ref) throws IOException {
-        return ref.kind() == SecretRef.Kind.ENV ? variable(ref) : file(ref);
+        return switch (ref.kind()) {
+            case ENV -> variable(ref);
+            case FILE -> file(ref);
+            case SECRET -> cluster.read(ref);
+        };
     }
 
     /** The path of a file reference. */

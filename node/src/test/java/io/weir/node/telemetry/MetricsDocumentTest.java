@@ -16,6 +16,7 @@ import io.weir.node.discovery.ClusterDns;
 import io.weir.node.limits.ClusterLimits;
 import io.weir.node.membership.Membership;
 import io.weir.node.outbound.OutboundCalls;
+import io.weir.node.secrets.LocalSecrets;
 import io.weir.node.secrets.Sealer;
 import io.weir.node.sessions.ClusterSessions;
 import io.weir.node.state.EndpointStatus.EndpointStatuses;
@@ -78,7 +79,8 @@ class MetricsDocumentTest {
             ClusterRevocations.start(system).registerMetrics(metrics);
             ClusterReplays.start(system).registerMetrics(metrics);
             ClusterDns.start(system, settings.dns(), snapshots).registerMetrics(metrics);
-            CertificateWiring.start(settings, Sealer.UNAVAILABLE, system).open(system, snapshots, metrics);
+            CertificateWiring.start(settings, Sealer.UNAVAILABLE, LocalSecrets.NO_CLUSTER, system)
+                    .open(system, snapshots, metrics);
             new IdentityProviders(
                             new OutboundCalls(),
                             ref -> new byte[0],

@@ -1,0 +1,140 @@
+package io.weir.node.kubernetes;
+
+import io.weir.config.controller.Controller;
+import io.weir.config.controller.ControllerHost;
+import io.weir.config.model.Endpoint;
+import io.weir.config.parse.Configuration;
+import io.weir.config.parse.ParseResult;
+import io.weir.config.parse.Parts;
+import io.weir.config.size.HeapGuard;
+import io.weir.node.admin.ConfigService;
+import io.weir.node.admin.ConfigService.Outcome;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+
+/** The host of the controller while this node runs it. It changes nothing after {@link #end}. */
+final class ControllerRun implements ControllerHost {
+    private final ConfigService config;
+    private final ChunkedEntries pods;
+    private final ClusterSecrets secrets;
+    private final boolean awaitsDocument;
+    private volatile Runnable onRevision = () -> {};
+    private boolean ended;
+
+    /** Used only by the thread that calls {@link #apply}. */
+    private Set<String> storedSecrets = Set.of();
+
+    /** @param awaitsDocument the first revision is {@code weir.node.document}, which a cluster with a revision would ignore */
+    ControllerRun(ConfigService config, ChunkedEntries pods, ClusterSecrets secrets, boolean awaitsDocument) {
+        this.config = config;
+        this.pods = pods;
+        this.secrets = secrets;
+        this.awaitsDocument = awaitsDocument;
+    }
+
+    void activated() {
+        onRevision.run();
+    }
+
+    synchronized void end() {
+        ended = true;
+        pods.resign();
+        secrets.chunks().resign();
+    }
+
+    @Override
+    public String part() {
+        return config.newest().configuration().parts().text(Controller.PART);
+    }
+
+    @Override
+    public void onRevision(Runnable listener) {
+        onRevision = listener;
+    }
+
+    @Override
+    public Result apply(String part, Map<String, byte[]> contents, String message) throws InterruptedException {
+        try {
+            Map<String, byte[]> added = new HashMap<>(contents);
+            added.keySet().removeAll(storedSecrets);
+            CompletionStage<Void> stored;
+            synchronized (this) {
+                if (ended) {
+                    return new Result.Failed("another node runs the controller");
+                }
+                stored = secrets.store(added);
+            }
+            stored.toCompletableFuture().get();
+            Result result = propose(part, message);
+            synchronized (this) {
+                if (result instanceof Result.Applied && !ended) {
+                    storedSecrets = Set.copyOf(contents.keySet());
+                    secrets.chunks().retain(storedSecrets);
+                }
+            }
+            return result;
+        } catch (ExecutionException e) {
+            return new Result.Failed(String.valueOf(e.getCause()));
+        } catch (HeapGuard.HeapFullException e) {
+            return new Result.Failed(e.reason());
+        }
+    }
+
+    private Result propose(String part, String message) throws InterruptedException, ExecutionException {
+        ConfigService.Live base = config.newest();
+        if (base.revision() == 0 && awaitsDocument) {
+            return new Result.Failed("weir.node.document is not live yet");
+        }
+        Parts parts = base.configuration().parts();
+        if (parts.text(Controller.PART).equals(part)) {
+            return new Result.Applied();
+        }
+        String text = parts.with(Controller.PART, part).stored();
+        ParseResult read = config.read(text, Parts.MAIN);
+        if (read.document().isEmpty()) {
+            return new Result.Invalid(read.mistakes());
+        }
+        Outcome outcome = config.put(
+                        new Configuration(text, read.orThrow()),
+                        OptionalLong.of(base.revision()),
+                        false,
+                        new ConfigService.Origin(Controller.PART, message, false))
+                .toCompletableFuture()
+                .get();
+        if (outcome instanceof Outcome.Refused refused) {
+            return refused.reason().contains(ClusterSecrets.NOT_HERE)
+                    ? new Result.Failed(refused.node() + ": " + refused.reason())
+                    : new Result.Rejected(refused.node(), refused.reason());
+        }
+        if (outcome instanceof Outcome.Unavailable unavailable) {
+            return new Result.Failed(unavailable.reason());
+        }
+        if (outcome instanceof Outcome.Unknown unknown) {
+            return new Result.Failed(unknown.reason());
+        }
+        return outcome instanceof Outcome.Accepted
+                ? new Result.Applied()
+                : new Result.Failed("another change was first");
+    }
+
+    @Override
+    public synchronized void setEndpoints(Map<String, List<Endpoint>> byName) {
+        if (!ended) {
+            Map<String, Map<Integer, String>> values = new HashMap<>();
+            byName.forEach((name, endpoints) -> values.put(name, PodLists.encode(endpoints, pods.latest(name))));
+            pods.set(values);
+        }
+    }
+
+    @Override
+    public synchronized void retainEndpoints(Set<String> names) {
+        if (!ended) {
+            pods.retain(names);
+        }
+    }
+}

@@ -1,0 +1,147 @@
+package io.weir.node.kubernetes;
+
+import io.weir.config.controller.Controller;
+import io.weir.config.formation.NodeSettings;
+import io.weir.config.model.Endpoint;
+import io.weir.node.cluster.Members;
+import io.weir.node.cluster.Periodic;
+import io.weir.node.configuration.ConfigControl;
+import io.weir.node.secrets.Sealer;
+import io.weir.node.state.Secrets;
+import io.weir.node.state.Snapshots;
+import io.weir.node.support.Metrics;
+import io.weir.node.support.OnDemandTask;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.ServiceLoader;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps this node's copies of endpoints and secrets, and runs the controller while this is the oldest core node of a majority. Two
+ * controllers may overlap briefly: revisions and status are conditional writes, and the survivor repairs the entries.
+ */
+public final class KubernetesWiring {
+    private static final Logger LOG = LoggerFactory.getLogger(KubernetesWiring.class);
+    private static final int POD_SHARDS = 256;
+    private static final Duration RETRY = Duration.ofMillis(250);
+
+    private final Map<String, List<Endpoint>> byService = new ConcurrentHashMap<>();
+    private final ActorSystem<?> system;
+    private final NodeSettings settings;
+    private final ChunkedEntries pods;
+    private final ClusterSecrets secrets;
+    private volatile @Nullable ControllerRun run;
+    private Runnable stop = () -> {};
+    private boolean terminated;
+    private String failure = "";
+
+    /** Call before the node joins. */
+    public KubernetesWiring(ActorSystem<?> system, NodeSettings settings, Snapshots snapshots, Sealer sealing) {
+        this.system = system;
+        this.settings = settings;
+        secrets = new ClusterSecrets(system, sealing);
+        pods = new ChunkedEntries(system, "kubernetes-pods", POD_SHARDS, changed -> {
+            changed.forEach((name, chunks) ->
+                    byService.compute(name, (same, before) -> chunks.isEmpty() ? null : PodLists.decode(chunks)));
+            snapshots.refreshEndpoints();
+        });
+    }
+
+    public List<Endpoint> pods(String service) {
+        return byService.getOrDefault(service, List.of());
+    }
+
+    public Secrets secrets() {
+        return secrets;
+    }
+
+    public CompletionStage<Void> whenCaughtUp() {
+        return pods.entries()
+                .whenCaughtUp()
+                .thenCompose(done -> secrets.chunks().entries().whenCaughtUp());
+    }
+
+    public void wasAway() {
+        pods.entries().wasAway();
+        secrets.chunks().entries().wasAway();
+    }
+
+    /** Call once the node is a member. */
+    public void open(ConfigControl config, Metrics metrics) {
+        metrics.gauge(
+                "weir.kubernetes.controller", "1: this node runs the Kubernetes controller", () -> run == null ? 0 : 1);
+        if (settings.role() == NodeSettings.Role.EDGE) {
+            return;
+        }
+        OnDemandTask election = Periodic.onDemandBlocking(system, "kubernetes-election", RETRY, () -> elect(config));
+        Members.onChange(system, () -> election.wakeAfter(Duration.ZERO));
+        config.onActivate(() -> {
+            ControllerRun current = run;
+            if (current != null) {
+                current.activated();
+            }
+        });
+        system.getWhenTerminated().whenComplete((done, error) -> terminate());
+    }
+
+    /** Returns whether this node is elected and cannot start yet. */
+    private synchronized boolean elect(ConfigControl config) {
+        Members members = Members.of(system);
+        boolean elected = !terminated
+                && members.isUp()
+                && !members.isIsolated()
+                && members.oldestActiveCore(member -> member.hasRole(Members.KUBERNETES_ROLE)
+                                && !members.ended().contains(Members.id(member)))
+                        .filter(members::isSelf)
+                        .isPresent();
+        if (!elected) {
+            resign();
+        } else if (run == null) {
+            if (!pods.entries().caughtUp() || !secrets.chunks().entries().caughtUp()) {
+                return true;
+            }
+            ControllerRun next =
+                    new ControllerRun(config, pods, secrets, settings.document().isPresent());
+            try {
+                stop = controller().start(settings.kubernetes().orElseThrow(), next);
+                run = next;
+                LOG.info("this node runs the Kubernetes controller");
+            } catch (IOException e) {
+                if (!e.toString().equals(failure)) {
+                    LOG.error("the Kubernetes controller cannot start: {}", e.getMessage());
+                }
+                failure = e.toString();
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static Controller controller() throws IOException {
+        return ServiceLoader.load(Controller.class, Controller.class.getClassLoader())
+                .findFirst()
+                .orElseThrow(() -> new IOException("weir-kubernetes is missing in lib/"));
+    }
+
+    private synchronized void terminate() {
+        terminated = true;
+        resign();
+    }
+
+    private void resign() {
+        ControllerRun current = run;
+        if (current != null) {
+            run = null;
+            current.end();
+            stop.run();
+            LOG.info("this node no longer runs the Kubernetes controller");
+        }
+    }
+}
