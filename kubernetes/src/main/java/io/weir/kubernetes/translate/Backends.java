@@ -1,0 +1,83 @@
+package io.weir.kubernetes.translate;
+
+import static io.weir.kubernetes.translate.Json.items;
+import static io.weir.kubernetes.translate.Json.mapping;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.List;
+import java.util.Optional;
+
+/** Turns ports of Services into upstreams. */
+final class Backends {
+    static final String NOT_FOUND = "BackendNotFound";
+    static final String INVALID_KIND = "InvalidKind";
+
+    /** @param spec the entry in the Service's {@code ports} */
+    record Port(Resource service, JsonNode spec) {
+        String name() {
+            return spec.path("name").asText("");
+        }
+
+        int number() {
+            return spec.path("port").asInt();
+        }
+    }
+
+    private Backends() {}
+
+    /** The port that a {@code backendRef} of Gateway API names. */
+    static Port resolve(Inputs inputs, ObjectKey route, JsonNode reference) {
+        if (!Kind.of(reference, Kind.SERVICE).equals(Optional.of(Kind.SERVICE))) {
+            throw Problem.failure(INVALID_KIND, "the backend " + reference.path("name").asText() + " must be a Service of the core group");
+        }
+        ObjectKey key = route.resolve(Kind.SERVICE, reference);
+        Permissions.require(inputs, route, key);
+        Resource service = service(inputs, key);
+        if (externalName(service).isPresent()) {
+            // It could name a Service of another namespace without a ReferenceGrant (CVE-2021-25740).
+            throw Problem.failure(INVALID_KIND, key + " has the type ExternalName, which Gateway API advises against");
+        }
+        return port(service, "port", reference.path("port").asText());
+    }
+
+    static Resource service(Inputs inputs, ObjectKey key) {
+        return inputs.find(key).orElseThrow(() -> Problem.failure(NOT_FOUND, key + " does not exist"));
+    }
+
+    static Optional<String> externalName(Resource service) {
+        return service.spec().path("type").asText().equals("ExternalName")
+                ? Optional.of(service.spec().path("externalName").asText("").replaceFirst("\\.$", ""))
+                : Optional.empty();
+    }
+
+    /** @param field {@code port} or {@code name} */
+    static Port port(Resource service, String field, String value) {
+        return items(service.spec().path("ports")).stream()
+                .filter(port -> port.path(field).asText().equals(value) && port.path("protocol").asText("TCP").equals("TCP"))
+                .findFirst()
+                .map(port -> new Port(service, port))
+                .orElseThrow(() -> Problem.failure(NOT_FOUND, service.key() + " has no TCP port " + value));
+    }
+
+    /** The settings of every upstream that gets HTTP. Kubernetes matches paths exactly. */
+    static ObjectNode http() {
+        return mapping("paths", mapping("case", "sensitive", "trailing-slash", "significant"));
+    }
+
+    /**
+     * Returns the name. Routes with equal settings share the upstream.
+     *
+     * @param settings fields of the upstream; without {@code endpoints}, it has those of the Service
+     */
+    static String upstream(Port port, ObjectNode settings, Fragment target) {
+        ObjectKey service = port.service.key();
+        String name = settings.equals(http())
+                ? service.itemName(port.number())
+                : service.itemName(port.number(), Json.digest(settings.toString()));
+        ObjectNode fields = settings.has("endpoints")
+                ? settings
+                : mapping("endpoints", List.of(target.addEndpoints(new ServicePort(service.namespace(), service.name(), port.name())))).setAll(settings);
+        return target.add(Item.UPSTREAMS, name, service, fields);
+    }
+}

@@ -1,0 +1,69 @@
+package io.weir.kubernetes.translate;
+
+import static io.weir.kubernetes.translate.Json.mapping;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * One entry of a rule's {@code matches}.
+ *
+ * @param conditions of a route's {@code match}, without hosts
+ * @param prefix the path without a trailing slash, if it is matched as a prefix
+ * @param rank orders the routes of one host and path as Gateway API does: by method, then the number of headers, then
+ *     of query parameters. Among equals the order of the part decides, so no number changes when a route is added
+ */
+record HttpMatch(ObjectNode conditions, Optional<String> prefix, int rank) {
+    private static final String REGEX = "RegularExpression";
+
+    static HttpMatch read(Kind kind, JsonNode match) {
+        Optional<String> prefix = Optional.empty();
+        JsonNode path;
+        if (kind == Kind.GRPC_ROUTE) {
+            path = grpcPath(match.path("method"));
+        } else {
+            String value = match.path("path").path("value").asText("/");
+            String type = match.path("path").path("type").asText("PathPrefix");
+            prefix = type.equals("PathPrefix") ? Optional.of(Literals.prefix(value)) : prefix;
+            path = prefix.isPresent() ? Json.node(prefix.get() + "/**") : value(type, value, Literals.path(value));
+        }
+        Map<String, JsonNode> headers = fields(match.path("headers"), new TreeMap<>(String.CASE_INSENSITIVE_ORDER));
+        Map<String, JsonNode> query = fields(match.path("queryParams"), new TreeMap<>());
+        Optional<String> method = kind == Kind.GRPC_ROUTE ? Optional.empty() : Json.text(match.path("method"));
+        return new HttpMatch(
+                mapping("path", path, "methods", method.map(List::of), "strict-methods", method.map(any -> true), "headers", headers, "query", query),
+                prefix,
+                (path.isObject() ? 100_000 : 0) + (method.isPresent() ? 10_000 : 0) + headers.size() * 100 + query.size() + 1);
+    }
+
+    private static JsonNode grpcPath(JsonNode match) {
+        Optional<String> service = Json.text(match.path("service"));
+        Optional<String> method = Json.text(match.path("method"));
+        String exact = method.isEmpty()
+                ? service.map(name -> Literals.path("/" + name)).orElse("") + "/**"
+                : service.map(name -> Literals.path("/" + name)).orElse("/{service}") + Literals.path("/" + method.get());
+        String regex = "/(?:" + service.orElse("[^/]+") + ")/(?:" + method.orElse("[^/]+") + ")";
+        return value(match.path("type").asText("Exact"), regex, exact);
+    }
+
+    /** Of two conditions for one name, the first counts. */
+    private static Map<String, JsonNode> fields(JsonNode conditions, Map<String, JsonNode> byName) {
+        for (JsonNode one : conditions) {
+            String text = one.path("value").asText();
+            byName.putIfAbsent(one.path("name").asText(), value(one.path("type").asText("Exact"), text, text));
+        }
+        return byName;
+    }
+
+    private static JsonNode value(String type, String regex, String exact) {
+        return switch (type) {
+            case "Exact" -> Json.node(exact);
+            case REGEX -> Literals.wholeMatch(regex);
+            default -> throw Problem.unsupported("the match type " + type + " is not supported");
+        };
+    }
+}

@@ -1,0 +1,104 @@
+package io.weir.kubernetes.translate;
+
+import static io.weir.kubernetes.translate.Json.items;
+import static io.weir.kubernetes.translate.Json.mapping;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+
+/**
+ * Translates the rules of an HTTPRoute or GRPCRoute. Each match becomes one route, which the listeners share where
+ * nothing differs between them. A rule that cannot be translated responds with an error, because its requests must not
+ * reach a less specific rule with fewer policies.
+ */
+final class HttpRules {
+    /** A route of the configuration, without its name and sites. */
+    private record Variant(int rule, int match, ObjectNode fields) {}
+
+    private final Route.Draft draft;
+    private final ObjectKey key;
+    private final Map<Variant, List<String>> sites = new LinkedHashMap<>();
+    private final Map<Variant, String> names = new HashMap<>();
+
+    HttpRules(Route.Draft draft) {
+        this.draft = draft;
+        key = draft.route.key();
+    }
+
+    Route.Findings attach(Route.Attachment attachment) {
+        Route.Findings findings = new Route.Findings();
+        List<JsonNode> rules = draft.rules();
+        for (int rule = 0; rule < rules.size(); rule++) {
+            List<JsonNode> matches = items(rules.get(rule).path("matches"));
+            for (int match = 0; match < Math.max(1, matches.size()); match++) {
+                try {
+                    attach(attachment, rule, match, findings);
+                } catch (Problem.Failure e) {
+                    findings.invalidRules.putIfAbsent(rule, e.problem());
+                }
+            }
+        }
+        return findings;
+    }
+
+    private void attach(Route.Attachment attachment, int index, int matchIndex, Route.Findings findings) {
+        JsonNode rule = draft.rules().get(index);
+        HttpMatch match = HttpMatch.read(key.kind(), rule.path("matches").path(matchIndex));
+        List<String> hosts = attachment.hosts().contains(Hosts.ANY) ? List.of() : attachment.hosts();
+        ObjectNode head = mapping("match", mapping("hosts", hosts).setAll(match.conditions()), "rank", match.rank());
+        HttpAction action = new HttpAction(draft, attachment, match, findings.unresolved);
+        try {
+            ObjectNode fields = action.read(rule, index);
+            add(new Variant(index, matchIndex, head.deepCopy().setAll(fields)), action.fragment(), attachment.listener());
+        } catch (Problem.Failure e) {
+            findings.invalidRules.putIfAbsent(index, e.problem());
+            add(new Variant(index, matchIndex, head.setAll(action.closed())), new Fragment(), attachment.listener());
+        }
+    }
+
+    private void add(Variant variant, Fragment needs, Listener listener) {
+        if (!names.containsKey(variant)) {
+            String name = key.itemName(variant.rule, variant.match);
+            for (int i = 2; names.containsValue(name); i++) {
+                name = key.itemName(variant.rule, variant.match, i);
+            }
+            Fragment trial = new Fragment();
+            trial.addAll(needs);
+            // A rejected route is closed under another name, which tells the two apart if the node rejects it again.
+            name = variant.fields.has("respond") && draft.inputs.rejected().containsKey(new Item(Item.ROUTES, name)) ? name + "_closed" : name;
+            trial.add(Item.ROUTES, name, key, variant.fields);
+            listener.tls().clientTrust().ifPresent(trust -> addClientValidation(listener, trust, trial));
+            trial.check(draft.inputs);
+            names.put(variant, name);
+        }
+        if (listener.serves()) {
+            draft.fragment.addAll(needs);
+            sites.computeIfAbsent(variant, any -> new ArrayList<>()).add(listener.site());
+        }
+    }
+
+    /** The parser accepts rules about client certificates only if a listener requests them. */
+    private static void addClientValidation(Listener listener, Secrets.Named trust, Fragment trial) {
+        trial.add(Item.CERTIFICATES, "trial", listener.owner(), mapping("uploaded", true));
+        ObjectNode tls = mapping("certificates", List.of("trial"), "client", mapping("trust", trust.name(), "mode", "required"));
+        trial.add(Item.LISTENERS, "trial", listener.owner(), mapping("address", "127.0.0.1:0", "tls", tls));
+    }
+
+    /** In the order of the rules, which decides ties. */
+    void write() {
+        List<Variant> variants = new ArrayList<>(sites.keySet());
+        variants.sort(Comparator.comparingInt(Variant::rule));
+        for (Variant variant : variants) {
+            ObjectNode fields = variant.fields.deepCopy();
+            Json.with(fields.withObjectProperty("match"), "sites", Objects.requireNonNull(sites.get(variant)));
+            draft.fragment.add(Item.ROUTES, Objects.requireNonNull(names.get(variant)), key, fields);
+        }
+    }
+}

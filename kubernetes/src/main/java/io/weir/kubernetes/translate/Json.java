@@ -1,0 +1,85 @@
+package io.weir.kubernetes.translate;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.Collection;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Reads and builds JSON trees. */
+final class Json {
+    private Json() {}
+
+    /** From names and values in turn. Empty optionals, lists and maps are left out. */
+    static ObjectNode mapping(Object... pairs) {
+        return with(JsonNodeFactory.instance.objectNode(), pairs);
+    }
+
+    /** Adds to a mapping, as {@link #mapping} does. */
+    static ObjectNode with(ObjectNode target, Object... pairs) {
+        for (int i = 0; i < pairs.length; i += 2) {
+            Object value = pairs[i + 1] instanceof Optional<?> optional ? optional.orElse(null) : pairs[i + 1];
+            if (value != null
+                    && !(value instanceof Collection<?> list && list.isEmpty())
+                    && !(value instanceof Map<?, ?> map && map.isEmpty())) {
+                target.set((String) pairs[i], node(value));
+            }
+        }
+        return target;
+    }
+
+    static JsonNode node(Object value) {
+        JsonNodeFactory nodes = JsonNodeFactory.instance;
+        if (value instanceof JsonNode tree) {
+            return tree;
+        } else if (value instanceof Collection<?> list) {
+            ArrayNode array = nodes.arrayNode();
+            list.forEach(item -> array.add(node(item)));
+            return array;
+        } else if (value instanceof Map<?, ?> map) {
+            ObjectNode object = nodes.objectNode();
+            map.forEach((name, item) -> object.set(name.toString(), node(item)));
+            return object;
+        } else if (value instanceof Integer number) {
+            return nodes.numberNode(number);
+        } else if (value instanceof Long number) {
+            return nodes.numberNode(number);
+        }
+        return value instanceof Boolean flag ? nodes.booleanNode(flag) : nodes.textNode(value.toString());
+    }
+
+    /** The items of a list; none if it is missing. */
+    static List<JsonNode> items(JsonNode list) {
+        return list.isArray() ? list.valueStream().toList() : List.of();
+    }
+
+    static List<String> texts(JsonNode list) {
+        return items(list).stream().map(JsonNode::asText).toList();
+    }
+
+    /** Empty if the value is missing or the empty text. */
+    static Optional<String> text(JsonNode value) {
+        return Optional.of(value.asText("")).filter(text -> !text.isEmpty());
+    }
+
+    static Optional<JsonNode> unlessEmpty(JsonNode value) {
+        return value.isEmpty() ? Optional.empty() : Optional.of(value);
+    }
+
+    /** 64 bits of SHA-256, for names. */
+    static String digest(String text) {
+        try {
+            byte[] hash = MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8));
+            return HexFormat.of().formatHex(hash, 0, 8);
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every JDK has SHA-256", e);
+        }
+    }
+}

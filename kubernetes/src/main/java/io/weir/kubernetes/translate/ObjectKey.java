@@ -1,0 +1,55 @@
+package io.weir.kubernetes.translate;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.Comparator;
+import java.util.Locale;
+
+/**
+ * Identifies a Kubernetes object.
+ *
+ * @param namespace empty for kinds without one
+ */
+public record ObjectKey(Kind kind, String namespace, String name) implements Comparable<ObjectKey> {
+    private static final Comparator<ObjectKey> ORDER =
+            Comparator.comparing(ObjectKey::path).thenComparing(ObjectKey::kind);
+
+    public static ObjectKey of(Kind kind, JsonNode object) {
+        JsonNode metadata = object.path("metadata");
+        return new ObjectKey(
+                kind, metadata.path("namespace").asText(""), metadata.path("name").asText(""));
+    }
+
+    /** The target of a reference in this object, by default in the same namespace. */
+    ObjectKey resolve(Kind target, JsonNode reference) {
+        return new ObjectKey(
+                target, reference.path("namespace").asText(namespace), reference.path("name").asText(""));
+    }
+
+    ObjectKey sibling(Kind other, String otherName) {
+        return new ObjectKey(other, namespace, otherName);
+    }
+
+    /** A name for an item of the configuration. Kubernetes names have no underscore, so objects cannot collide. */
+    String itemName(Object... suffixes) {
+        StringBuilder text = new StringBuilder(kind.kind().toLowerCase(Locale.ROOT));
+        text.append('_').append(namespace).append('_').append(name);
+        for (Object suffix : suffixes) {
+            text.append('_').append(suffix);
+        }
+        return text.toString();
+    }
+
+    private String path() {
+        return namespace.isEmpty() ? name : namespace + "/" + name;
+    }
+
+    @Override
+    public int compareTo(ObjectKey other) {
+        return ORDER.compare(this, other);
+    }
+
+    @Override
+    public String toString() {
+        return kind.kind() + " " + path();
+    }
+}

@@ -1,0 +1,65 @@
+package io.weir.kubernetes.translate;
+
+import static io.weir.kubernetes.translate.Json.items;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * What a policy applies to.
+ *
+ * @param section a listener, rule or port; empty for the whole object
+ */
+record PolicyTarget(ObjectKey object, String section) {
+    /** Targets are always in the policy's namespace. Empty for an unknown kind. */
+    static Optional<PolicyTarget> of(ObjectKey policy, JsonNode reference) {
+        // A policy with a forgotten group must not leave its target unprotected.
+        return Arrays.stream(Kind.values())
+                .filter(kind -> kind.kind().equals(reference.path("kind").asText())
+                        && Set.of(kind.group(), "-").contains(Json.text(reference.path("group")).orElse("-")))
+                .findFirst()
+                .map(kind -> new PolicyTarget(policy.sibling(kind, reference.path("name").asText()), reference.path("sectionName").asText("")));
+    }
+
+    /** The policies of a kind that name this target, the oldest first. */
+    List<ObjectKey> policies(Inputs inputs, Kind kind) {
+        return inputs.read(() -> index(inputs, kind).getOrDefault(this, List.of()));
+    }
+
+    private static Map<PolicyTarget, List<ObjectKey>> index(Inputs inputs, Kind kind) {
+        return inputs.derived(kind, () -> {
+            Map<PolicyTarget, List<ObjectKey>> index = new HashMap<>();
+            for (Resource policy : inputs.all(kind)) {
+                all(policy).forEach(target -> index.computeIfAbsent(target, any -> new ArrayList<>()).add(policy.key()));
+            }
+            return index;
+        });
+    }
+
+    static List<PolicyTarget> all(Resource policy) {
+        return items(policy.spec().path("targetRefs")).stream()
+                .flatMap(reference -> of(policy.key(), reference).stream())
+                .distinct()
+                .toList();
+    }
+
+    /** Why a policy cannot attach. */
+    Optional<Problem> missing(Inputs inputs) {
+        Optional<JsonNode> spec = inputs.find(object).map(Resource::spec);
+        if (spec.isEmpty()) {
+            return Optional.of(new Problem("TargetNotFound", object + " does not exist"));
+        }
+        boolean found = section.isEmpty()
+                || Stream.of("listeners", "rules", "ports")
+                        .flatMap(list -> items(spec.get().path(list)).stream())
+                        .anyMatch(one -> one.path("name").asText().equals(section));
+        return found ? Optional.empty() : Optional.of(new Problem("TargetNotFound", object + " has no section " + section));
+    }
+}

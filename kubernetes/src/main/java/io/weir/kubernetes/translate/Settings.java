@@ -1,0 +1,18 @@
+package io.weir.kubernetes.translate;
+
+import java.util.Optional;
+
+/**
+ * The node settings that the translation depends on.
+ *
+ * @param addressPool an IPv4 network whose addresses are given to Gateways
+ * @param service the Service in front of the nodes, which has the public addresses and ports
+ * @param bindAddress where listeners listen without a pool
+ */
+public record Settings(
+        Optional<String> addressPool, Optional<ObjectKey> service, String bindAddress, String ingressClass) {
+    /** @throws IllegalArgumentException if the pool is not a network */
+    public Settings {
+        addressPool.ifPresent(AddressPool::check);
+    }
+}

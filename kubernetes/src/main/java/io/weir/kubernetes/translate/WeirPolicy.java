@@ -1,0 +1,157 @@
+package io.weir.kubernetes.translate;
+
+import static io.weir.kubernetes.translate.Json.items;
+import static io.weir.kubernetes.translate.Json.mapping;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.weir.config.parse.PolicyKind;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * A translated WeirPolicy. Its author controls one namespace, so it gets a name of that namespace, and can refer to
+ * nothing but the Secrets there.
+ *
+ * @param kind such as {@code rate-limit}
+ * @param problem why routes with it are closed
+ */
+record WeirPolicy(ObjectKey key, String kind, Fragment fragment, Optional<Problem> problem) {
+    /** A new kind is added here once it is known to reach nothing outside of its routes. */
+    private static final List<String> KINDS = List.of(
+            "address", "authenticate", "authorize", "cache", "compress", "concurrency", "cors", "csrf", "decompress", "errors", "fault",
+            "graphql", "grpc-web", "headers", "hsts", "https-redirect", "maintenance", "rate-limit", "request-id", "request-limits",
+            "rewrite", "security-headers", "transform", "validate", "websocket");
+
+    private static final Set<Kind> TARGETS = Set.of(Kind.GATEWAY, Kind.LISTENER_SET, Kind.HTTP_ROUTE, Kind.GRPC_ROUTE, Kind.INGRESS);
+    private static final Pattern REFERENCE = Pattern.compile("(?is)\\s*(file|env|unix|service|secret):.*");
+    private static final Pattern SECRET = Pattern.compile("secret:([a-z0-9.-]+)/([\\w.-]+)");
+    private static final Set<String> SECRET_FIELDS = Set.of("secret", "client-secret", "trust", "jwks", "users", "from");
+    private static final Set<String> URL_FIELDS = Set.of("url", "endpoint", "jwks", "discovery", "issuer");
+
+    /** The disk and the memory of nodes are not a namespace's to spend. */
+    private static final Set<String> FORBIDDEN = Set.of("cache.disk", "cache.memory");
+
+    /** With its own discovery, a namespace could issue sessions in the name of another's provider. */
+    private static final String OIDC_DISCOVERY = ".oidc.discovery";
+
+    static WeirPolicy of(Inputs inputs, ObjectKey key) {
+        return inputs.derived(key, () -> {
+            try {
+                return read(inputs, inputs.find(key).orElseThrow(() -> Problem.unsupported("it does not exist")));
+            } catch (Problem.Failure e) {
+                return new WeirPolicy(key, "", new Fragment(), Optional.of(new Problem("Invalid", e.problem().message())));
+            }
+        });
+    }
+
+    private static WeirPolicy read(Inputs inputs, Resource policy) {
+        List<String> kinds = policy.spec().propertyStream().map(Map.Entry::getKey).filter(name -> !name.equals("targetRefs")).toList();
+        if (kinds.size() != 1 || !KINDS.contains(kinds.get(0))) {
+            throw Problem.unsupported("spec has " + kinds + "; expected exactly one of " + String.join(", ", KINDS));
+        }
+        String kind = kinds.get(0);
+        Fragment fragment = new Fragment();
+        JsonNode fields = confined(policy.spec().path(kind), kind, secret -> Secrets.reference(
+                inputs, policy.key().sibling(Kind.SECRET, secret.group(1)), secret.group(2), fragment));
+        fragment.add(Item.POLICIES, policy.key().itemName(), policy.key(), mapping(kind, fields));
+        fragment.check(inputs);
+        return new WeirPolicy(policy.key(), kind, fragment, Optional.empty());
+    }
+
+    /** A copy in which references to Secrets are resolved. */
+    private static JsonNode confined(JsonNode value, String path, Function<Matcher, String> secrets) {
+        if (FORBIDDEN.contains(path) || path.endsWith(OIDC_DISCOVERY)) {
+            throw Problem.unsupported(path + " is not available in a WeirPolicy; remove it");
+        }
+        if (value.isArray()) {
+            return Json.node(items(value).stream().map(item -> confined(item, path, secrets)).toList());
+        }
+        if (value.isObject()) {
+            ObjectNode copy = mapping();
+            value.forEachEntry((name, item) -> copy.set(name, confined(item, path + "." + name, secrets)));
+            return copy;
+        }
+        String field = path.substring(path.lastIndexOf('.') + 1);
+        Matcher secret = SECRET.matcher(value.asText());
+        if (secret.matches() && takesSecret(path, field)) {
+            return Json.node(secrets.apply(secret));
+        }
+        if (REFERENCE.matcher(value.asText()).matches()) {
+            throw Problem.unsupported(path + " refers to something outside of the namespace; expected a value, or secret:NAME/KEY in a field for secrets");
+        }
+        if (path.startsWith("authenticate.") && URL_FIELDS.contains(field) && value.asText().contains("://")) {
+            Hosts.remoteUrl(value.asText().replace('*', 'x'));
+        }
+        return value;
+    }
+
+    private static boolean takesSecret(String path, String field) {
+        return SECRET_FIELDS.contains(field) && (path.startsWith("authenticate.") || field.equals("from"));
+    }
+
+    /** Those with {@code targetRefs} for the object, and for this section of it. */
+    static List<WeirPolicy> attachedTo(Inputs inputs, ObjectKey object, String section) {
+        return Stream.of("", section)
+                .distinct()
+                .flatMap(name -> new PolicyTarget(object, name).policies(inputs, Kind.WEIR_POLICY).stream())
+                .map(key -> of(inputs, key))
+                .toList();
+    }
+
+    /** Returns its name. The message has no details, as the route may be in another namespace. */
+    String addTo(Fragment target) {
+        if (problem.isPresent()) {
+            throw Problem.failure("InvalidPolicy", key + " is missing or invalid; see its status");
+        }
+        target.addAll(fragment);
+        return key.itemName();
+    }
+
+    /** Whether a route's own policy of this kind replaces this one of its Gateway. Restrictions are never replaced. */
+    boolean isDefault() {
+        return has(PolicyKind.Rule.ONCE_PER_ROUTE) && !has(PolicyKind.Rule.GUARDS);
+    }
+
+    boolean needsUpstream() {
+        return has(PolicyKind.Rule.NEEDS_UPSTREAM);
+    }
+
+    private boolean has(PolicyKind.Rule rule) {
+        return PolicyKind.all().stream().anyMatch(one -> one.word().equals(kind) && one.has(rule));
+    }
+
+    /** @param users the routes that name it in a filter */
+    static Optional<JsonNode> status(Inputs inputs, Resource policy, Set<ObjectKey> users) {
+        Optional<Problem> invalid = of(inputs, policy.key()).problem;
+        Map<JsonNode, Optional<Problem>> problems = new LinkedHashMap<>();
+        for (JsonNode reference : policy.spec().path("targetRefs")) {
+            Optional<PolicyTarget> target = PolicyTarget.of(policy.key(), reference);
+            ObjectNode ancestor = mapping(
+                    "group", target.map(one -> one.object().kind().group()).orElse(reference.path("group").asText("")),
+                    "kind", reference.path("kind").asText(),
+                    "namespace", policy.key().namespace(),
+                    "name", reference.path("name").asText(),
+                    "sectionName", Json.text(reference.path("sectionName")));
+            problems.put(ancestor, invalid.or(() -> target.filter(one -> TARGETS.contains(one.object().kind()))
+                    .map(one -> one.missing(inputs))
+                    .orElse(Optional.of(new Problem("Invalid", "the target must be a Gateway, ListenerSet, HTTPRoute, GRPCRoute or Ingress")))));
+        }
+        new TreeSet<>(users).forEach(route -> problems.putIfAbsent(Statuses.reference(route), invalid));
+        if (problems.isEmpty()) {
+            // Its author learns of mistakes before a route uses it.
+            problems.put(Statuses.reference(policy.key()), invalid);
+        }
+        Map<JsonNode, List<Statuses.Condition>> ancestors = new LinkedHashMap<>();
+        problems.forEach((ancestor, problem) -> ancestors.put(ancestor, List.of(Statuses.Condition.unless(Statuses.ACCEPTED, problem))));
+        return new Statuses(policy, inputs.now()).withAncestors(ancestors);
+    }
+}
