@@ -75,7 +75,8 @@ final class Addresses {
         AddressPool pool = new AddressPool(settings.addressPool().get());
         // A Gateway keeps the address in its status, also against one that requests this address.
         for (Resource gateway : gateways) {
-            String present = gateway.status().path("addresses").path(0).path("value").asText("");
+            String present =
+                    gateway.status().path("addresses").path(0).path("value").asText("");
             List<String> requested = requested(gateway);
             if ((requested.isEmpty() || requested.equals(List.of(present))) && pool.take(present)) {
                 assigned.put(gateway.key(), own(present));
@@ -84,15 +85,21 @@ final class Addresses {
         for (Resource gateway : gateways) {
             List<String> requested = requested(gateway);
             if (!requested.isEmpty()) {
-                assigned.computeIfAbsent(gateway.key(), any -> requested.size() == 1 && pool.take(requested.get(0))
-                        ? own(requested.get(0))
-                        : Assignment.none(NOT_USABLE, "cannot use " + requested + "; expected one free address of " + settings.addressPool().get()));
+                assigned.computeIfAbsent(
+                        gateway.key(),
+                        any -> requested.size() == 1 && pool.take(requested.get(0))
+                                ? own(requested.get(0))
+                                : Assignment.none(
+                                        NOT_USABLE,
+                                        "cannot use " + requested + "; expected one free address of "
+                                                + settings.addressPool().get()));
             }
         }
         for (Resource gateway : gateways) {
             assigned.computeIfAbsent(gateway.key(), any -> pool.takeNext()
                     .map(Addresses::own)
-                    .orElseGet(() -> Assignment.none(NOT_ASSIGNED, "weir.kubernetes.address-pool has no free address")));
+                    .orElseGet(
+                            () -> Assignment.none(NOT_ASSIGNED, "weir.kubernetes.address-pool has no free address")));
         }
         return assigned;
     }
@@ -110,20 +117,30 @@ final class Addresses {
     private Assignment shared(List<String> requested) {
         List<String> published = ofService();
         if (!published.containsAll(requested)) {
-            return Assignment.none(NOT_USABLE, "cannot use " + requested + "; expected addresses of Weir's Service: " + published);
+            return Assignment.none(
+                    NOT_USABLE, "cannot use " + requested + "; expected addresses of Weir's Service: " + published);
         }
         Optional<Problem> problem = published.isEmpty()
-                ? Optional.of(new Problem(NOT_ASSIGNED, "the Service of weir.kubernetes.service is missing or has no address; the listeners are open on each node"))
+                ? Optional.of(
+                        new Problem(
+                                NOT_ASSIGNED,
+                                "the Service of weir.kubernetes.service is missing or has no address; the listeners are open on each node"))
                 : Optional.empty();
         return new Assignment(Optional.of(settings.bindAddress()), published, problem);
     }
 
     private List<String> ofService() {
-        List<String> balancers = items(service.path("status").path("loadBalancer").path("ingress")).stream()
+        List<String> balancers = items(
+                        service.path("status").path("loadBalancer").path("ingress"))
+                .stream()
                 .flatMap(one -> Json.text(one.path("ip")).or(() -> Json.text(one.path("hostname"))).stream())
                 .toList();
         JsonNode spec = service.path("spec");
-        return Stream.of(balancers, texts(spec.path("externalIPs")), texts(spec.path("clusterIPs")), Json.text(spec.path("clusterIP")).stream().toList())
+        return Stream.of(
+                        balancers,
+                        texts(spec.path("externalIPs")),
+                        texts(spec.path("clusterIPs")),
+                        Json.text(spec.path("clusterIP")).stream().toList())
                 .filter(list -> !list.isEmpty() && !list.contains("None"))
                 .findFirst()
                 .orElse(List.of());

@@ -25,7 +25,8 @@ record BackendTls(ObjectNode fields, Fragment fragment, Optional<Problem> refuse
     /** The policy for a port. One that names the port wins over one for the whole Service. */
     static Optional<ObjectKey> policyFor(Inputs inputs, Backends.Port port) {
         return Stream.of(port.name(), "")
-                .flatMap(section -> new PolicyTarget(port.service().key(), section).policies(inputs, Kind.BACKEND_TLS_POLICY).stream())
+                .flatMap(section -> new PolicyTarget(port.service().key(), section)
+                        .policies(inputs, Kind.BACKEND_TLS_POLICY).stream())
                 .findFirst();
     }
 
@@ -34,22 +35,36 @@ record BackendTls(ObjectNode fields, Fragment fragment, Optional<Problem> refuse
     }
 
     private static BackendTls read(Inputs inputs, ObjectKey policy) {
-        JsonNode validation = inputs.find(policy).map(one -> one.spec().path("validation")).orElse(MissingNode.getInstance());
-        Secrets.Authorities authorities = Secrets.authorities(inputs, policy, validation.path("caCertificateRefs"), Backends.INVALID_KIND);
+        JsonNode validation =
+                inputs.find(policy).map(one -> one.spec().path("validation")).orElse(MissingNode.getInstance());
+        Secrets.Authorities authorities =
+                Secrets.authorities(inputs, policy, validation.path("caCertificateRefs"), Backends.INVALID_KIND);
         Fragment fragment = new Fragment();
         ObjectNode fields = mapping(
                 "server-name", validation.path("hostname").asText(),
                 "trust", authorities.trust().map(trust -> trust.addTo(fragment)),
-                "verify-names", Json.unlessEmpty(mapping("dns", names(validation, "Hostname", "hostname"), "uri", names(validation, "URI", "uri"))));
+                "verify-names",
+                        Json.unlessEmpty(mapping(
+                                "dns",
+                                names(validation, "Hostname", "hostname"),
+                                "uri",
+                                names(validation, "URI", "uri"))));
         Optional<Problem> refused = Optional.empty();
         if (authorities.trust().isEmpty() && authorities.problem().isPresent()) {
-            refused = Optional.of(new Problem(Secrets.NO_AUTHORITY, authorities.problem().get().message()));
-        } else if (authorities.trust().isEmpty() && !validation.path("wellKnownCACertificates").asText().equals("System")) {
-            refused = Optional.of(new Problem("Invalid", "expected caCertificateRefs, or wellKnownCACertificates: System"));
+            refused = Optional.of(new Problem(
+                    Secrets.NO_AUTHORITY, authorities.problem().get().message()));
+        } else if (authorities.trust().isEmpty()
+                && !validation.path("wellKnownCACertificates").asText().equals("System")) {
+            refused = Optional.of(
+                    new Problem("Invalid", "expected caCertificateRefs, or wellKnownCACertificates: System"));
         } else {
             try {
                 Fragment trial = new Fragment();
-                trial.add(Item.UPSTREAMS, policy.itemName(), policy, mapping("endpoints", List.of("192.0.2.1:443"), "tls", fields));
+                trial.add(
+                        Item.UPSTREAMS,
+                        policy.itemName(),
+                        policy,
+                        mapping("endpoints", List.of("192.0.2.1:443"), "tls", fields));
                 trial.check(inputs);
             } catch (Problem.Failure e) {
                 refused = Optional.of(new Problem("Invalid", e.problem().message()));
@@ -73,11 +88,14 @@ record BackendTls(ObjectNode fields, Fragment fragment, Optional<Problem> refuse
             ObjectKey winner = target.policies(inputs, Kind.BACKEND_TLS_POLICY).get(0);
             Optional<Problem> refused = winner.equals(policy.key())
                     ? tls.refused.or(() -> target.missing(inputs))
-                    : Optional.of(new Problem(Statuses.CONFLICTED, winner + " has the same target and takes precedence"));
+                    : Optional.of(
+                            new Problem(Statuses.CONFLICTED, winner + " has the same target and takes precedence"));
             for (ObjectKey gateway : new TreeSet<>(gateways.getOrDefault(target.object(), Set.of()))) {
                 ancestors.merge(
                         Statuses.reference(gateway),
-                        List.of(Statuses.Condition.unless(Statuses.ACCEPTED, refused), Statuses.Condition.unless(Statuses.RESOLVED_REFS, tls.unresolved)),
+                        List.of(
+                                Statuses.Condition.unless(Statuses.ACCEPTED, refused),
+                                Statuses.Condition.unless(Statuses.RESOLVED_REFS, tls.unresolved)),
                         (first, second) -> first.get(0).holds() ? second : first);
             }
         }

@@ -29,7 +29,9 @@ final class Backends {
     /** The port that a {@code backendRef} of Gateway API names. */
     static Port resolve(Inputs inputs, ObjectKey route, JsonNode reference) {
         if (!Kind.of(reference, Kind.SERVICE).equals(Optional.of(Kind.SERVICE))) {
-            throw Problem.failure(INVALID_KIND, "the backend " + reference.path("name").asText() + " must be a Service of the core group");
+            throw Problem.failure(
+                    INVALID_KIND,
+                    "the backend " + reference.path("name").asText() + " must be a Service of the core group");
         }
         ObjectKey key = route.resolve(Kind.SERVICE, reference);
         Permissions.require(inputs, route, key);
@@ -54,7 +56,8 @@ final class Backends {
     /** @param field {@code port} or {@code name} */
     static Port port(Resource service, String field, String value) {
         return items(service.spec().path("ports")).stream()
-                .filter(port -> port.path(field).asText().equals(value) && port.path("protocol").asText("TCP").equals("TCP"))
+                .filter(port -> port.path(field).asText().equals(value)
+                        && port.path("protocol").asText("TCP").equals("TCP"))
                 .findFirst()
                 .map(port -> new Port(service, port))
                 .orElseThrow(() -> Problem.failure(NOT_FOUND, service.key() + " has no TCP port " + value));
@@ -77,7 +80,11 @@ final class Backends {
                 : service.itemName(port.number(), Json.digest(settings.toString()));
         ObjectNode fields = settings.has("endpoints")
                 ? settings
-                : mapping("endpoints", List.of(target.addEndpoints(new ServicePort(service.namespace(), service.name(), port.name())))).setAll(settings);
+                : mapping(
+                                "endpoints",
+                                List.of(target.addEndpoints(
+                                        new ServicePort(service.namespace(), service.name(), port.name()))))
+                        .setAll(settings);
         return target.add(Item.UPSTREAMS, name, service, fields);
     }
 }

@@ -32,7 +32,8 @@ public final class EndpointSlices {
                         && port.path("protocol").asText("TCP").equals("TCP")
                         && port.path("port").isNumber()
                         && !slice.path("addressType").asText().equals("FQDN")) {
-                    slice.path("endpoints").forEach(one -> add(one, port.path("port").asInt(), byAddress));
+                    slice.path("endpoints")
+                            .forEach(one -> add(one, port.path("port").asInt(), byAddress));
                 }
             }
         }

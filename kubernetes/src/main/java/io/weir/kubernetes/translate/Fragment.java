@@ -34,7 +34,8 @@ final class Fragment {
     /** Returns the name. Of two items with one name, the first stays. */
     String add(String section, String name, ObjectKey origin, ObjectNode fields) {
         entries.putIfAbsent(
-                new Item(section, name), new Entry(mapping("name", name).setAll(fields).toString(), origin));
+                new Item(section, name),
+                new Entry(mapping("name", name).setAll(fields).toString(), origin));
         return name;
     }
 
@@ -64,10 +65,14 @@ final class Fragment {
                 throw Problem.unsupported(rejected.get(item));
             }
         }
-        List<ParseResult.Mistake> mistakes = ConfigReader.read(text(), "part.json").mistakes();
+        List<ParseResult.Mistake> mistakes =
+                ConfigReader.read(text(), "part.json").mistakes();
         if (!mistakes.isEmpty()) {
-            throw Problem.unsupported(
-                    mistakes.stream().limit(3).map(Fragment::describe).distinct().collect(Collectors.joining("; ")));
+            throw Problem.unsupported(mistakes.stream()
+                    .limit(3)
+                    .map(Fragment::describe)
+                    .distinct()
+                    .collect(Collectors.joining("; ")));
         }
     }
 

@@ -61,7 +61,8 @@ final class HttpAction {
             throw Problem.unsupported("sessionPersistence is not supported");
         }
         ObjectNode fields = mapping();
-        List<WeirPolicy> policies = new ArrayList<>(WeirPolicy.attachedTo(inputs, key, rule.path("name").asText("")));
+        List<WeirPolicy> policies = new ArrayList<>(
+                WeirPolicy.attachedTo(inputs, key, rule.path("name").asText("")));
         Map<String, ObjectNode> mirrors = new LinkedHashMap<>();
         for (JsonNode filter : rule.path("filters")) {
             JsonNode path = filter.path("urlRewrite").path("path");
@@ -77,7 +78,8 @@ final class HttpAction {
                 }
                 default -> {
                     if (path.path("type").asText().equals(HttpFilters.FULL_PATH)) {
-                        policies.add(own(index, "rewrite", mapping("request", mapping("path", HttpFilters.fullPath(path)))));
+                        policies.add(
+                                own(index, "rewrite", mapping("request", mapping("path", HttpFilters.fullPath(path)))));
                         filter = filter.deepCopy();
                         filter.withObjectProperty("urlRewrite").remove("path");
                     }
@@ -92,9 +94,13 @@ final class HttpAction {
             if (targets.stream().allMatch(target -> target.has("respond"))) {
                 return closed();
             }
-            boolean plain = targets.size() == 1 && targets.get(0).size() == 2 && targets.get(0).has("upstream");
+            boolean plain = targets.size() == 1
+                    && targets.get(0).size() == 2
+                    && targets.get(0).has("upstream");
             Json.with(fields, "to", plain ? targets.get(0).path("upstream") : targets, "mirror", mirrors.values());
-            if (fields.has("host") || fields.has("path-rewrite") || policies.stream().anyMatch(one -> one.kind().equals("rewrite"))
+            if (fields.has("host")
+                    || fields.has("path-rewrite")
+                    || policies.stream().anyMatch(one -> one.kind().equals("rewrite"))
                     || targets.stream().anyMatch(target -> target.has("host") || target.has("path-rewrite"))) {
                 fields.put("redirects", "keep");
             }
@@ -118,7 +124,8 @@ final class HttpAction {
 
     private Optional<WeirPolicy> extension(JsonNode reference) {
         if (!Kind.of(reference, Kind.WEIR_POLICY).equals(Optional.of(Kind.WEIR_POLICY))) {
-            unresolved.add(new Problem(Backends.INVALID_KIND, "extensionRef must be a WeirPolicy of the group weir.io"));
+            unresolved.add(
+                    new Problem(Backends.INVALID_KIND, "extensionRef must be a WeirPolicy of the group weir.io"));
             return Optional.empty();
         }
         ObjectKey policy = key.sibling(Kind.WEIR_POLICY, reference.path("name").asText());
@@ -131,7 +138,8 @@ final class HttpAction {
         Listener listener = attachment.listener();
         List<WeirPolicy> inherited = new ArrayList<>(WeirPolicy.attachedTo(inputs, listener.owner(), listener.name()));
         inherited.addAll(WeirPolicy.attachedTo(inputs, listener.gateway(), ""));
-        inherited.removeIf(one -> one.isDefault() && ofRoute.stream().anyMatch(own -> own.kind().equals(one.kind())));
+        inherited.removeIf(one ->
+                one.isDefault() && ofRoute.stream().anyMatch(own -> own.kind().equals(one.kind())));
         return Stream.concat(inherited.stream(), ofRoute.stream())
                 .filter(policy -> forwards || !policy.needsUpstream())
                 .map(policy -> policy.addTo(fragment))
@@ -162,10 +170,20 @@ final class HttpAction {
         JsonNode fraction = mirror.path("fraction");
         BigDecimal percent = fraction.isObject()
                 ? BigDecimal.valueOf(fraction.path("numerator").asLong() * 100)
-                        .divide(BigDecimal.valueOf(Math.max(1, fraction.path("denominator").asLong(100))), 3, RoundingMode.HALF_UP)
+                        .divide(
+                                BigDecimal.valueOf(
+                                        Math.max(1, fraction.path("denominator").asLong(100))),
+                                3,
+                                RoundingMode.HALF_UP)
                 : BigDecimal.valueOf(mirror.path("percent").asLong(100));
-        upstream(mirror.path("backendRef")).ifPresent(name -> mirrors.putIfAbsent(
-                name, mapping("to", name, "share", percent.stripTrailingZeros().toPlainString() + "%")));
+        upstream(mirror.path("backendRef"))
+                .ifPresent(name -> mirrors.putIfAbsent(
+                        name,
+                        mapping(
+                                "to",
+                                name,
+                                "share",
+                                percent.stripTrailingZeros().toPlainString() + "%")));
     }
 
     /** Empty if the backend cannot be used. */
@@ -173,14 +191,17 @@ final class HttpAction {
         try {
             Backends.Port port = draft.backend(reference);
             ObjectNode settings = Backends.http();
-            if (key.kind() == Kind.GRPC_ROUTE || Set.of("kubernetes.io/h2c", "grpc").contains(port.spec().path("appProtocol").asText())) {
+            if (key.kind() == Kind.GRPC_ROUTE
+                    || Set.of("kubernetes.io/h2c", "grpc")
+                            .contains(port.spec().path("appProtocol").asText())) {
                 settings.put("protocol", "h2");
             }
             Optional<ObjectKey> policy = BackendTls.policyFor(inputs, port);
             if (policy.isPresent()) {
                 settings.set("tls", tls(policy.get()));
             } else if (port.spec().path("appProtocol").asText().equals("kubernetes.io/wss")) {
-                throw Problem.failure("UnsupportedProtocol", port.service().key() + " requires TLS, but has no BackendTLSPolicy");
+                throw Problem.failure(
+                        "UnsupportedProtocol", port.service().key() + " requires TLS, but has no BackendTLSPolicy");
             }
             return Optional.of(Backends.upstream(port, settings, fragment));
         } catch (Problem.Failure e) {
@@ -198,7 +219,10 @@ final class HttpAction {
             throw Problem.failure("InvalidClientCertificateRef", "the Gateway's certificate for backends is invalid");
         }
         fragment.addAll(tls.fragment());
-        return Json.with(tls.fields().deepCopy(), "certificate", attachment.parent().clientCertificate().map(one -> one.addTo(fragment)));
+        return Json.with(
+                tls.fields().deepCopy(),
+                "certificate",
+                attachment.parent().clientCertificate().map(one -> one.addTo(fragment)));
     }
 
     private void timeouts(JsonNode rule, ObjectNode fields) {
@@ -209,14 +233,23 @@ final class HttpAction {
             Set<String> on = new LinkedHashSet<>(List.of("connect-failure", "reset", "timeout"));
             on.addAll(texts(retry.path("codes")));
             // Weir waits for 50 to 100% of its backoff, and Gateway API states a minimum.
-            fields.set("retry", mapping(
-                    "attempts", Math.min(MAX_ATTEMPTS, retry.path("attempts").asInt(2)),
-                    "on", on,
-                    "per-try", backend.map(HttpAction::millis),
-                    "backoff", duration(retry.path("backoff")).filter(one -> !one.isZero()).map(one -> millis(one.multipliedBy(2)))));
+            fields.set(
+                    "retry",
+                    mapping(
+                            "attempts",
+                                    Math.min(
+                                            MAX_ATTEMPTS, retry.path("attempts").asInt(2)),
+                            "on", on,
+                            "per-try", backend.map(HttpAction::millis),
+                            "backoff",
+                                    duration(retry.path("backoff"))
+                                            .filter(one -> !one.isZero())
+                                            .map(one -> millis(one.multipliedBy(2)))));
         }
         if (request.isPresent() || backend.isPresent()) {
-            Duration total = backend.filter(one -> !retry.isObject() && !one.isZero()).or(() -> request).orElse(Duration.ZERO);
+            Duration total = backend.filter(one -> !retry.isObject() && !one.isZero())
+                    .or(() -> request)
+                    .orElse(Duration.ZERO);
             Duration idle = total.isZero() ? Duration.ofDays(1) : Collections.max(List.of(total, DEFAULT_IDLE));
             fields.set("timeouts", mapping("response", 0, "total", millis(total), "idle", millis(idle)));
         } else if (key.kind() == Kind.GRPC_ROUTE) {
@@ -235,13 +268,16 @@ final class HttpAction {
             if (!DURATION.matcher(text).replaceAll("").isEmpty()) {
                 throw Problem.unsupported("\"" + text + "\" is not a duration such as 1m30s");
             }
-            return DURATION.matcher(text).results()
-                    .map(part -> Duration.of(Long.parseLong(part.group(1)), switch (part.group(2)) {
-                        case "h" -> ChronoUnit.HOURS;
-                        case "m" -> ChronoUnit.MINUTES;
-                        case "s" -> ChronoUnit.SECONDS;
-                        default -> ChronoUnit.MILLIS;
-                    }))
+            return DURATION.matcher(text)
+                    .results()
+                    .map(part -> Duration.of(
+                            Long.parseLong(part.group(1)),
+                            switch (part.group(2)) {
+                                case "h" -> ChronoUnit.HOURS;
+                                case "m" -> ChronoUnit.MINUTES;
+                                case "s" -> ChronoUnit.SECONDS;
+                                default -> ChronoUnit.MILLIS;
+                            }))
                     .reduce(Duration.ZERO, Duration::plus);
         });
     }

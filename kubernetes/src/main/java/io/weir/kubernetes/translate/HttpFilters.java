@@ -25,7 +25,12 @@ final class HttpFilters {
             case "RequestHeaderModifier" -> {
                 JsonNode modifier = filter.path("requestHeaderModifier");
                 Map<String, String> set = byName(modifier.path("set"));
-                Json.with(fields, "host", Optional.ofNullable(set.remove("Host")), "request-headers", edits(modifier, set));
+                Json.with(
+                        fields,
+                        "host",
+                        Optional.ofNullable(set.remove("Host")),
+                        "request-headers",
+                        edits(modifier, set));
             }
             case "ResponseHeaderModifier" -> {
                 JsonNode modifier = filter.path("responseHeaderModifier");
@@ -34,20 +39,27 @@ final class HttpFilters {
             case "RequestRedirect" -> fields.set("redirect", redirect(filter.path("requestRedirect"), match, listener));
             case "URLRewrite" -> {
                 JsonNode rewrite = filter.path("urlRewrite");
-                Json.with(fields, "host", Json.text(rewrite.path("hostname")), "path-rewrite", Json.unlessEmpty(rewrite.path("path")).map(path -> newPrefix(path, match)));
+                Json.with(
+                        fields,
+                        "host",
+                        Json.text(rewrite.path("hostname")),
+                        "path-rewrite",
+                        Json.unlessEmpty(rewrite.path("path")).map(path -> newPrefix(path, match)));
             }
             default -> throw Problem.unsupported("the filter " + type + " is not supported at this place");
         }
     }
 
     private static Optional<JsonNode> edits(JsonNode modifier, Map<String, String> set) {
-        return Json.unlessEmpty(mapping("set", set, "add", byName(modifier.path("add")), "remove", texts(modifier.path("remove"))));
+        return Json.unlessEmpty(
+                mapping("set", set, "add", byName(modifier.path("add")), "remove", texts(modifier.path("remove"))));
     }
 
     /** Of two entries for one header, the first counts. */
     private static Map<String, String> byName(JsonNode headers) {
         Map<String, String> values = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
-        headers.forEach(header -> values.putIfAbsent(header.path("name").asText(), header.path("value").asText()));
+        headers.forEach(header -> values.putIfAbsent(
+                header.path("name").asText(), header.path("value").asText()));
         return values;
     }
 
@@ -75,10 +87,16 @@ final class HttpFilters {
 
     private static ObjectNode newPrefix(JsonNode modifier, HttpMatch match) {
         if (!modifier.path("type").asText().equals("ReplacePrefixMatch")) {
-            throw Problem.unsupported("the path modifier " + modifier.path("type").asText() + " is not supported at this place");
+            throw Problem.unsupported(
+                    "the path modifier " + modifier.path("type").asText() + " is not supported at this place");
         }
-        String prefix = match.prefix().orElseThrow(() -> Problem.unsupported("ReplacePrefixMatch needs a match of the type PathPrefix"));
-        return mapping("prefix", absolute(prefix), "replacement", absolute(Literals.prefix(modifier.path("replacePrefixMatch").asText())));
+        String prefix = match.prefix()
+                .orElseThrow(() -> Problem.unsupported("ReplacePrefixMatch needs a match of the type PathPrefix"));
+        return mapping(
+                "prefix",
+                absolute(prefix),
+                "replacement",
+                absolute(Literals.prefix(modifier.path("replacePrefixMatch").asText())));
     }
 
     private static String absolute(String path) {
@@ -86,25 +104,51 @@ final class HttpFilters {
     }
 
     static ObjectNode cors(JsonNode cors) {
-        List<String> origins = texts(cors.path("allowOrigins")).stream().map(origin -> origin.replace("://*.", "://**.")).toList();
+        List<String> origins = texts(cors.path("allowOrigins")).stream()
+                .map(origin -> origin.replace("://*.", "://**."))
+                .toList();
         boolean credentials = cors.path("allowCredentials").asBoolean(false);
         if (origins.isEmpty()) {
             throw Problem.unsupported("the filter CORS has no allowOrigins");
         }
-        return cors(origins, texts(cors.path("allowMethods")), texts(cors.path("allowHeaders")), texts(cors.path("exposeHeaders")), cors.path("maxAge").asLong(5), credentials);
+        return cors(
+                origins,
+                texts(cors.path("allowMethods")),
+                texts(cors.path("allowHeaders")),
+                texts(cors.path("exposeHeaders")),
+                cors.path("maxAge").asLong(5),
+                credentials);
     }
 
     /** The fields of the policy. Browsers read {@code *} among exposed headers as a name if there are credentials. */
-    static ObjectNode cors(List<String> origins, List<String> methods, List<String> headers, List<String> exposed, long maxAgeSeconds, boolean credentials) {
+    static ObjectNode cors(
+            List<String> origins,
+            List<String> methods,
+            List<String> headers,
+            List<String> exposed,
+            long maxAgeSeconds,
+            boolean credentials) {
         return mapping(
-                "origins", anyOr(origins.stream().map(origin -> origin.replaceFirst("^(https://.*):443$|^(http://.*):80$", "$1$2")).toList()),
-                "methods", anyOr(methods),
-                "headers", anyOr(headers),
-                "expose", anyOr(exposed.stream().filter(name -> !credentials || !name.equals("*")).toList()),
-                "max-age", Math.min(maxAgeSeconds, MAX_AGE_SECONDS) + "s",
-                "credentials", credentials,
-                "unsafe-any-origin", credentials && origins.contains("*") ? Optional.of(true) : Optional.empty(),
-                "refused-preflight", "no-headers");
+                "origins",
+                anyOr(origins.stream()
+                        .map(origin -> origin.replaceFirst("^(https://.*):443$|^(http://.*):80$", "$1$2"))
+                        .toList()),
+                "methods",
+                anyOr(methods),
+                "headers",
+                anyOr(headers),
+                "expose",
+                anyOr(exposed.stream()
+                        .filter(name -> !credentials || !name.equals("*"))
+                        .toList()),
+                "max-age",
+                Math.min(maxAgeSeconds, MAX_AGE_SECONDS) + "s",
+                "credentials",
+                credentials,
+                "unsafe-any-origin",
+                credentials && origins.contains("*") ? Optional.of(true) : Optional.empty(),
+                "refused-preflight",
+                "no-headers");
     }
 
     private static List<String> anyOr(List<String> values) {

@@ -29,15 +29,31 @@ record HttpMatch(ObjectNode conditions, Optional<String> prefix, int rank) {
             String value = match.path("path").path("value").asText("/");
             String type = match.path("path").path("type").asText("PathPrefix");
             prefix = type.equals("PathPrefix") ? Optional.of(Literals.prefix(value)) : prefix;
-            path = prefix.isPresent() ? Json.node(prefix.get() + "/**") : value(type, value, Literals.path(value));
+            path = prefix.isPresent()
+                    ? Literals.below(prefix.get())
+                    : value(type, value, Literals.exactly(Literals.path(value)));
         }
         Map<String, JsonNode> headers = fields(match.path("headers"), new TreeMap<>(String.CASE_INSENSITIVE_ORDER));
         Map<String, JsonNode> query = fields(match.path("queryParams"), new TreeMap<>());
         Optional<String> method = kind == Kind.GRPC_ROUTE ? Optional.empty() : Json.text(match.path("method"));
         return new HttpMatch(
-                mapping("path", path, "methods", method.map(List::of), "strict-methods", method.map(any -> true), "headers", headers, "query", query),
+                mapping(
+                        "path",
+                        path,
+                        "methods",
+                        method.map(List::of),
+                        "strict-methods",
+                        method.map(any -> true),
+                        "headers",
+                        headers,
+                        "query",
+                        query),
                 prefix,
-                (path.isObject() ? 100_000 : 0) + (method.isPresent() ? 10_000 : 0) + headers.size() * 100 + query.size() + 1);
+                (path.has("regex") ? 100_000 : 0)
+                        + (method.isPresent() ? 10_000 : 0)
+                        + headers.size() * 100
+                        + query.size()
+                        + 1);
     }
 
     private static JsonNode grpcPath(JsonNode match) {
@@ -45,23 +61,25 @@ record HttpMatch(ObjectNode conditions, Optional<String> prefix, int rank) {
         Optional<String> method = Json.text(match.path("method"));
         String exact = method.isEmpty()
                 ? service.map(name -> Literals.path("/" + name)).orElse("") + "/**"
-                : service.map(name -> Literals.path("/" + name)).orElse("/{service}") + Literals.path("/" + method.get());
+                : service.map(name -> Literals.path("/" + name)).orElse("/{service}")
+                        + Literals.path("/" + method.get());
         String regex = "/(?:" + service.orElse("[^/]+") + ")/(?:" + method.orElse("[^/]+") + ")";
-        return value(match.path("type").asText("Exact"), regex, exact);
+        return value(match.path("type").asText("Exact"), regex, Json.node(exact));
     }
 
     /** Of two conditions for one name, the first counts. */
     private static Map<String, JsonNode> fields(JsonNode conditions, Map<String, JsonNode> byName) {
         for (JsonNode one : conditions) {
             String text = one.path("value").asText();
-            byName.putIfAbsent(one.path("name").asText(), value(one.path("type").asText("Exact"), text, text));
+            byName.putIfAbsent(
+                    one.path("name").asText(), value(one.path("type").asText("Exact"), text, Json.node(text)));
         }
         return byName;
     }
 
-    private static JsonNode value(String type, String regex, String exact) {
+    private static JsonNode value(String type, String regex, JsonNode exact) {
         return switch (type) {
-            case "Exact" -> Json.node(exact);
+            case "Exact" -> exact;
             case REGEX -> Literals.wholeMatch(regex);
             default -> throw Problem.unsupported("the match type " + type + " is not supported");
         };

@@ -56,7 +56,10 @@ final class HttpRules {
         HttpAction action = new HttpAction(draft, attachment, match, findings.unresolved);
         try {
             ObjectNode fields = action.read(rule, index);
-            add(new Variant(index, matchIndex, head.deepCopy().setAll(fields)), action.fragment(), attachment.listener());
+            add(
+                    new Variant(index, matchIndex, head.deepCopy().setAll(fields)),
+                    action.fragment(),
+                    attachment.listener());
         } catch (Problem.Failure e) {
             findings.invalidRules.putIfAbsent(index, e.problem());
             add(new Variant(index, matchIndex, head.setAll(action.closed())), new Fragment(), attachment.listener());
@@ -72,7 +75,9 @@ final class HttpRules {
             Fragment trial = new Fragment();
             trial.addAll(needs);
             // A rejected route is closed under another name, which tells the two apart if the node rejects it again.
-            name = variant.fields.has("respond") && draft.inputs.rejected().containsKey(new Item(Item.ROUTES, name)) ? name + "_closed" : name;
+            name = variant.fields.has("respond") && draft.inputs.rejected().containsKey(new Item(Item.ROUTES, name))
+                    ? name + "_closed"
+                    : name;
             trial.add(Item.ROUTES, name, key, variant.fields);
             listener.tls().clientTrust().ifPresent(trust -> addClientValidation(listener, trust, trial));
             trial.check(draft.inputs);
@@ -87,7 +92,8 @@ final class HttpRules {
     /** The parser accepts rules about client certificates only if a listener requests them. */
     private static void addClientValidation(Listener listener, Secrets.Named trust, Fragment trial) {
         trial.add(Item.CERTIFICATES, "trial", listener.owner(), mapping("uploaded", true));
-        ObjectNode tls = mapping("certificates", List.of("trial"), "client", mapping("trust", trust.name(), "mode", "required"));
+        ObjectNode tls =
+                mapping("certificates", List.of("trial"), "client", mapping("trust", trust.name(), "mode", "required"));
         trial.add(Item.LISTENERS, "trial", listener.owner(), mapping("address", "127.0.0.1:0", "tls", tls));
     }
 

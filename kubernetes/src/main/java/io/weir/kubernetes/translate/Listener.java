@@ -85,14 +85,19 @@ record Listener(
                 .findFirst()
                 .orElse(Protocol.UNSUPPORTED);
         int port = spec.path("port").asInt();
-        String hostname = protocol == Protocol.TCP ? Hosts.ANY : spec.path("hostname").asText(Hosts.ANY);
+        String hostname =
+                protocol == Protocol.TCP ? Hosts.ANY : spec.path("hostname").asText(Hosts.ANY);
         List<Problem> refused = new ArrayList<>();
         List<Problem> unresolved = new ArrayList<>();
         List<Kind> supported = protocol.routeKinds();
         if (protocol == Protocol.UNSUPPORTED) {
-            refused.add(new Problem("UnsupportedProtocol", "the protocol " + word + " is not supported; expected HTTP, HTTPS, TLS or TCP"));
-        } else if (protocol == Protocol.TLS && !spec.path("tls").path("mode").asText().equals("Passthrough")) {
-            refused.add(new Problem(Problem.UNSUPPORTED, "the protocol TLS needs tls.mode Passthrough; use HTTPS to terminate TLS"));
+            refused.add(new Problem(
+                    "UnsupportedProtocol",
+                    "the protocol " + word + " is not supported; expected HTTP, HTTPS, TLS or TCP"));
+        } else if (protocol == Protocol.TLS
+                && !spec.path("tls").path("mode").asText().equals("Passthrough")) {
+            refused.add(new Problem(
+                    Problem.UNSUPPORTED, "the protocol TLS needs tls.mode Passthrough; use HTTPS to terminate TLS"));
             supported = List.of();
         } else if (!Hosts.isValid(hostname) || port < 1 || port > 65_535) {
             refused.add(new Problem(Problem.UNSUPPORTED, "the hostname or the port is invalid"));
@@ -119,13 +124,22 @@ record Listener(
         for (JsonNode one : allowed) {
             Kind.of(one, Kind.HTTP_ROUTE)
                     .filter(supported::contains)
-                    .ifPresentOrElse(kinds::add, () -> unresolved.add(new Problem("InvalidRouteKinds", "the kind " + one.path("kind").asText() + " is not supported with this protocol")));
+                    .ifPresentOrElse(
+                            kinds::add,
+                            () -> unresolved.add(new Problem(
+                                    "InvalidRouteKinds",
+                                    "the kind " + one.path("kind").asText() + " is not supported with this protocol")));
         }
         return allowed.isEmpty() ? supported : List.copyOf(kinds);
     }
 
     private static Tls tls(
-            Inputs inputs, Resource gateway, ObjectKey owner, JsonNode spec, List<Problem> refused, List<Problem> unresolved) {
+            Inputs inputs,
+            Resource gateway,
+            ObjectKey owner,
+            JsonNode spec,
+            List<Problem> refused,
+            List<Problem> unresolved) {
         List<Secrets.Named> certificates = new ArrayList<>();
         JsonNode references = spec.path("tls").path("certificateRefs");
         if (references.isEmpty()) {
@@ -148,22 +162,38 @@ record Listener(
         if (!validation.isObject()) {
             return new Tls(certificates, Optional.empty(), false);
         }
-        Secrets.Authorities authorities =
-                Secrets.authorities(inputs, gateway.key(), validation.path("caCertificateRefs"), "InvalidCACertificateKind");
+        Secrets.Authorities authorities = Secrets.authorities(
+                inputs, gateway.key(), validation.path("caCertificateRefs"), "InvalidCACertificateKind");
         authorities.problem().ifPresent(unresolved::add);
         if (authorities.trust().isEmpty()) {
             refused.add(new Problem(Secrets.NO_AUTHORITY, "there is no valid authority for client certificates"));
         }
-        return new Tls(certificates, authorities.trust(), validation.path("mode").asText().equals("AllowInsecureFallback"));
+        return new Tls(
+                certificates,
+                authorities.trust(),
+                validation.path("mode").asText().equals("AllowInsecureFallback"));
     }
 
     Listener refuse(String reason, String message) {
-        return new Listener(gateway, owner, name, protocol, port, hostname, kinds, namespaces, tls, socket, Optional.of(new Problem(reason, message)), unresolved);
+        return new Listener(
+                gateway,
+                owner,
+                name,
+                protocol,
+                port,
+                hostname,
+                kinds,
+                namespaces,
+                tls,
+                socket,
+                Optional.of(new Problem(reason, message)),
+                unresolved);
     }
 
     /** Why its own specification keeps it from serving. */
     Optional<Problem> invalid() {
-        return refused.or(() -> protocol == Protocol.HTTPS && tls.certificates.isEmpty() ? unresolved : Optional.empty());
+        return refused.or(
+                () -> protocol == Protocol.HTTPS && tls.certificates.isEmpty() ? unresolved : Optional.empty());
     }
 
     boolean serves() {

@@ -2,6 +2,7 @@ package io.weir.kubernetes.translate;
 
 import static io.weir.kubernetes.translate.Json.mapping;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
@@ -15,15 +16,17 @@ final class Literals {
 
     private Literals() {}
 
-    /** In the normal form in which requests are matched (RFC 3986 §6.2.2). It has no braces and no wildcards. */
+    /** In the normal form in which requests are matched (RFC 3986 §6.2.2). It has no braces and no segment {@code **}. */
     static String path(String text) {
-        return ESCAPE.matcher(text).replaceAll(Literals::normal).replaceAll("(?<=/)\\*(?=/|$)", "%2A")
-                .replaceAll("(?<=/)\\*\\*(?=/|$)", "%2A%2A");
+        return ESCAPE.matcher(text).replaceAll(Literals::normal).replaceAll("(?<=/)\\*\\*(?=/|$)", "%2A%2A");
     }
 
     private static String normal(MatchResult found) {
         if (found.group(1) == null) {
-            return HexFormat.of().withPrefix("%").withUpperCase().formatHex(found.group().getBytes(StandardCharsets.UTF_8));
+            return HexFormat.of()
+                    .withPrefix("%")
+                    .withUpperCase()
+                    .formatHex(found.group().getBytes(StandardCharsets.UTF_8));
         }
         String decoded = Character.toString(Integer.parseInt(found.group(1), 16));
         return decoded.matches("[A-Za-z0-9._~-]") ? decoded : found.group().toUpperCase(Locale.ROOT);
@@ -37,6 +40,16 @@ final class Literals {
             end--;
         }
         return path.substring(0, end);
+    }
+
+    /** For {@code match.path}: this path alone. */
+    static JsonNode exactly(String path) {
+        return path.contains("*") ? mapping("exact", path) : Json.node(path);
+    }
+
+    /** For {@code match.path}: a {@link #prefix} and all paths below it. */
+    static JsonNode below(String prefix) {
+        return prefix.contains("*") ? mapping("prefix", prefix) : Json.node(prefix + "/**");
     }
 
     static String regex(String text) {

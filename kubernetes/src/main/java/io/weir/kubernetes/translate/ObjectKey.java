@@ -16,13 +16,17 @@ public record ObjectKey(Kind kind, String namespace, String name) implements Com
     public static ObjectKey of(Kind kind, JsonNode object) {
         JsonNode metadata = object.path("metadata");
         return new ObjectKey(
-                kind, metadata.path("namespace").asText(""), metadata.path("name").asText(""));
+                kind,
+                metadata.path("namespace").asText(""),
+                metadata.path("name").asText(""));
     }
 
     /** The target of a reference in this object, by default in the same namespace. */
     ObjectKey resolve(Kind target, JsonNode reference) {
         return new ObjectKey(
-                target, reference.path("namespace").asText(namespace), reference.path("name").asText(""));
+                target,
+                reference.path("namespace").asText(namespace),
+                reference.path("name").asText(""));
     }
 
     ObjectKey sibling(Kind other, String otherName) {

@@ -20,8 +20,8 @@ final class Permissions {
                         .noneMatch(grant -> allows(grant.spec(), from, to))) {
             throw Problem.failure(
                     NOT_PERMITTED,
-                    "no ReferenceGrant in " + to.namespace() + " allows a " + from.kind().kind() + " of "
-                            + from.namespace() + " to refer to " + to);
+                    "no ReferenceGrant in " + to.namespace() + " allows a "
+                            + from.kind().kind() + " of " + from.namespace() + " to refer to " + to);
         }
     }
 
@@ -32,13 +32,16 @@ final class Permissions {
 
     private static boolean allows(JsonNode grant, ObjectKey from, ObjectKey to) {
         return items(grant.path("from")).stream()
-                        .anyMatch(one -> isKind(one, from.kind()) && one.path("namespace").asText().equals(from.namespace()))
+                        .anyMatch(one -> isKind(one, from.kind())
+                                && one.path("namespace").asText().equals(from.namespace()))
                 && items(grant.path("to")).stream()
-                        .anyMatch(one -> isKind(one, to.kind()) && one.path("name").asText(to.name()).equals(to.name()));
+                        .anyMatch(one -> isKind(one, to.kind())
+                                && one.path("name").asText(to.name()).equals(to.name()));
     }
 
     private static boolean isKind(JsonNode entry, Kind kind) {
-        return entry.path("group").asText("").equals(kind.group()) && entry.path("kind").asText().equals(kind.kind());
+        return entry.path("group").asText("").equals(kind.group())
+                && entry.path("kind").asText().equals(kind.kind());
     }
 
     /**
@@ -52,14 +55,17 @@ final class Permissions {
             case "Selector" ->
                 namespaces.hasNonNull("selector")
                         && inputs.find(new ObjectKey(Kind.NAMESPACE, "", namespace))
-                                .filter(found -> selects(namespaces.path("selector"), found.metadata().path("labels")))
+                                .filter(found -> selects(
+                                        namespaces.path("selector"),
+                                        found.metadata().path("labels")))
                                 .isPresent();
             default -> false;
         };
     }
 
     private static boolean selects(JsonNode selector, JsonNode labels) {
-        return selector.path("matchLabels").propertyStream().allMatch(one -> one.getValue().equals(labels.path(one.getKey())))
+        return selector.path("matchLabels").propertyStream().allMatch(one -> one.getValue()
+                        .equals(labels.path(one.getKey())))
                 && items(selector.path("matchExpressions")).stream().allMatch(one -> holds(one, labels));
     }
 

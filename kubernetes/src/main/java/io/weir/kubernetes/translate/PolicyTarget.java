@@ -23,9 +23,12 @@ record PolicyTarget(ObjectKey object, String section) {
         // A policy with a forgotten group must not leave its target unprotected.
         return Arrays.stream(Kind.values())
                 .filter(kind -> kind.kind().equals(reference.path("kind").asText())
-                        && Set.of(kind.group(), "-").contains(Json.text(reference.path("group")).orElse("-")))
+                        && Set.of(kind.group(), "-")
+                                .contains(Json.text(reference.path("group")).orElse("-")))
                 .findFirst()
-                .map(kind -> new PolicyTarget(policy.sibling(kind, reference.path("name").asText()), reference.path("sectionName").asText("")));
+                .map(kind -> new PolicyTarget(
+                        policy.sibling(kind, reference.path("name").asText()),
+                        reference.path("sectionName").asText("")));
     }
 
     /** The policies of a kind that name this target, the oldest first. */
@@ -37,7 +40,8 @@ record PolicyTarget(ObjectKey object, String section) {
         return inputs.derived(kind, () -> {
             Map<PolicyTarget, List<ObjectKey>> index = new HashMap<>();
             for (Resource policy : inputs.all(kind)) {
-                all(policy).forEach(target -> index.computeIfAbsent(target, any -> new ArrayList<>()).add(policy.key()));
+                all(policy).forEach(target -> index.computeIfAbsent(target, any -> new ArrayList<>())
+                        .add(policy.key()));
             }
             return index;
         });
@@ -60,6 +64,8 @@ record PolicyTarget(ObjectKey object, String section) {
                 || Stream.of("listeners", "rules", "ports")
                         .flatMap(list -> items(spec.get().path(list)).stream())
                         .anyMatch(one -> one.path("name").asText().equals(section));
-        return found ? Optional.empty() : Optional.of(new Problem("TargetNotFound", object + " has no section " + section));
+        return found
+                ? Optional.empty()
+                : Optional.of(new Problem("TargetNotFound", object + " has no section " + section));
     }
 }

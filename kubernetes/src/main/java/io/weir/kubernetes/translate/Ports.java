@@ -37,7 +37,9 @@ final class Ports {
      * conflicting listeners of one object win.
      */
     List<Listener> claim(List<Listener> listeners) {
-        return listeners.stream().map(one -> claim(amongSiblings(one, listeners))).toList();
+        return listeners.stream()
+                .map(one -> claim(amongSiblings(one, listeners)))
+                .toList();
     }
 
     private static Listener amongSiblings(Listener listener, List<Listener> siblings) {
@@ -49,11 +51,15 @@ final class Ports {
                 continue;
             }
             if (!canShare(listener, other)) {
-                return listener.refuse(Listener.PROTOCOL_CONFLICT, "the listener " + other.name() + " uses the port for " + other.protocol());
+                return listener.refuse(
+                        Listener.PROTOCOL_CONFLICT,
+                        "the listener " + other.name() + " uses the port for " + other.protocol());
             }
             if (other.hostname().equals(listener.hostname())) {
                 return listener.refuse(
-                        other.protocol() == listener.protocol() ? Listener.HOSTNAME_CONFLICT : Listener.PROTOCOL_CONFLICT,
+                        other.protocol() == listener.protocol()
+                                ? Listener.HOSTNAME_CONFLICT
+                                : Listener.PROTOCOL_CONFLICT,
                         "the listener " + other.name() + " has the same port and hostname");
             }
         }
@@ -79,10 +85,13 @@ final class Ports {
         if (!port.hostnames.isEmpty() && !canShare(listener, port.first)) {
             return listener.refuse(
                     foreign ? Listener.PORT_UNAVAILABLE : Listener.PROTOCOL_CONFLICT,
-                    "an earlier listener uses the node's port " + listener.socket().get().port() + " for " + port.first.protocol() + " on port " + port.first.port());
+                    "an earlier listener uses the node's port "
+                            + listener.socket().get().port() + " for " + port.first.protocol() + " on port "
+                            + port.first.port());
         }
         if (port.byGateway.entrySet().stream()
-                .anyMatch(other -> !other.getKey().equals(listener.gateway()) && other.getValue().overlaps(listener.hostname()))) {
+                .anyMatch(other -> !other.getKey().equals(listener.gateway())
+                        && other.getValue().overlaps(listener.hostname()))) {
             return listener.refuse(
                     Listener.HOSTNAME_CONFLICT,
                     "an older Gateway has some of these hosts on the same address and port; use another port, or hostnames that do not overlap");
@@ -92,7 +101,9 @@ final class Ports {
         }
         if (listener.protocol() == Listener.Protocol.HTTPS) {
             if (port.https.isPresent() && !port.https.get().validatesClientsAs(listener.tls())) {
-                return listener.refuse(Listener.PORT_UNAVAILABLE, "an older Gateway validates client certificates differently on this port");
+                return listener.refuse(
+                        Listener.PORT_UNAVAILABLE,
+                        "an older Gateway validates client certificates differently on this port");
             }
             port.https = Optional.of(listener.tls());
         }

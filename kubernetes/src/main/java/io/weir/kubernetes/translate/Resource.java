@@ -14,7 +14,8 @@ record Resource(ObjectKey key, JsonNode node, String created) {
             Comparator.comparing(Resource::created).thenComparing(Resource::key);
 
     static Resource of(ObjectKey key, JsonNode node) {
-        return new Resource(key, node, node.path("metadata").path("creationTimestamp").asText(""));
+        return new Resource(
+                key, node, node.path("metadata").path("creationTimestamp").asText(""));
     }
 
     JsonNode metadata() {

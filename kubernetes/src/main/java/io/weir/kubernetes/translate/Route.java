@@ -69,7 +69,8 @@ record Route(
     }
 
     static Route of(Inputs inputs, ObjectKey key) {
-        return inputs.derived(key, () -> translate(new Draft(inputs, inputs.find(key).orElseThrow())));
+        return inputs.derived(
+                key, () -> translate(new Draft(inputs, inputs.find(key).orElseThrow())));
     }
 
     private static Route translate(Draft draft) {
@@ -90,8 +91,11 @@ record Route(
             try {
                 boolean accepted = false;
                 for (Attachment attachment : attachments(draft, parent.get(), reference)) {
-                    Findings found = bySite.computeIfAbsent(attachment.listener.site(), any ->
-                            attachment.listener.protocol().isHttp() ? http.attach(attachment) : relay(draft, attachment));
+                    Findings found = bySite.computeIfAbsent(
+                            attachment.listener.site(),
+                            any -> attachment.listener.protocol().isHttp()
+                                    ? http.attach(attachment)
+                                    : relay(draft, attachment));
                     all.unresolved.addAll(found.unresolved);
                     all.invalidRules.putAll(found.invalidRules);
                     gateways.add(parent.get().gateway());
@@ -101,7 +105,8 @@ record Route(
                     }
                 }
                 if (!accepted) {
-                    refused = Optional.of(new Problem(all.invalidRules.values().iterator().next().reason(), describe(all.invalidRules)));
+                    refused = Optional.of(new Problem(
+                            all.invalidRules.values().iterator().next().reason(), describe(all.invalidRules)));
                 }
             } catch (Problem.Failure e) {
                 refused = Optional.of(e.problem());
@@ -127,18 +132,25 @@ record Route(
                         && reference.path("port").asInt(one.port()) == one.port())
                 .toList();
         if (named.isEmpty()) {
-            throw Problem.failure("NoMatchingParent", parent.refused().isPresent() ? "the parent is not accepted" : "the parent has no listener with this sectionName and port");
+            throw Problem.failure(
+                    "NoMatchingParent",
+                    parent.refused().isPresent()
+                            ? "the parent is not accepted"
+                            : "the parent has no listener with this sectionName and port");
         }
         List<Listener> allowing = named.stream()
                 .filter(one -> one.kinds().contains(key.kind())
                         && Permissions.admits(draft.inputs, one.namespaces(), "Same", one.owner(), key.namespace()))
                 .toList();
         if (allowing.isEmpty()) {
-            throw Problem.failure("NotAllowedByListeners", "no listener allows a " + key.kind().kind() + " of the namespace " + key.namespace());
+            throw Problem.failure(
+                    "NotAllowedByListeners",
+                    "no listener allows a " + key.kind().kind() + " of the namespace " + key.namespace());
         }
         List<String> hostnames = texts(draft.route.spec().path("hostnames"));
         if (!hostnames.stream().allMatch(Hosts::isValid)) {
-            throw Problem.unsupported("hostnames has an invalid name; expected DNS names, or wildcards such as *.example.com");
+            throw Problem.unsupported(
+                    "hostnames has an invalid name; expected DNS names, or wildcards such as *.example.com");
         }
         List<Attachment> attachments = allowing.stream()
                 .map(one -> new Attachment(parent, one, Hosts.intersection(one.hostname(), hostnames)))
@@ -179,14 +191,21 @@ record Route(
                     findings.unresolved.add(e.problem());
                     upstream = Sockets.reject(key, upstreams);
                 }
-                weights.merge(upstream, backend.path("weight").asInt(1), (one, other) -> Math.min(1_000_000, one + other));
+                weights.merge(
+                        upstream, backend.path("weight").asInt(1), (one, other) -> Math.min(1_000_000, one + other));
             }
         }
         weights.values().removeIf(weight -> weight <= 0);
         try {
             upstreams.check(draft.inputs);
-            if (!WeirPolicy.attachedTo(draft.inputs, key, draft.rules().get(0).path("name").asText("")).isEmpty()
-                    || !new PolicyTarget(listener.owner(), listener.name()).policies(draft.inputs, Kind.WEIR_POLICY).isEmpty()) {
+            if (!WeirPolicy.attachedTo(
+                                    draft.inputs,
+                                    key,
+                                    draft.rules().get(0).path("name").asText(""))
+                            .isEmpty()
+                    || !new PolicyTarget(listener.owner(), listener.name())
+                            .policies(draft.inputs, Kind.WEIR_POLICY)
+                            .isEmpty()) {
                 throw Problem.unsupported("a WeirPolicy targets this route or its listener, but policies need HTTP");
             }
         } catch (Problem.Failure e) {
@@ -199,9 +218,12 @@ record Route(
             } else {
                 draft.fragment.addAll(upstreams);
             }
-            JsonNode to = Json.node(weights.size() == 1
-                    ? weights.keySet().iterator().next()
-                    : weights.entrySet().stream().map(one -> mapping("upstream", one.getKey(), "weight", one.getValue())).toList());
+            JsonNode to = Json.node(
+                    weights.size() == 1
+                            ? weights.keySet().iterator().next()
+                            : weights.entrySet().stream()
+                                    .map(one -> mapping("upstream", one.getKey(), "weight", one.getValue()))
+                                    .toList());
             attachment.hosts.forEach(host -> draft.relays.add(new Sockets.Relay(listener.site(), host, to)));
         }
         return findings;
@@ -210,10 +232,15 @@ record Route(
     private static List<Statuses.Condition> conditions(Optional<Problem> refused, Findings findings) {
         List<Statuses.Condition> conditions = new ArrayList<>(List.of(
                 Statuses.Condition.unless(Statuses.ACCEPTED, refused),
-                Statuses.Condition.unless(Statuses.RESOLVED_REFS, findings.unresolved.stream().findFirst())));
+                Statuses.Condition.unless(
+                        Statuses.RESOLVED_REFS, findings.unresolved.stream().findFirst())));
         if (refused.isEmpty() && !findings.invalidRules.isEmpty()) {
             // Gateway API prescribes the start of the message.
-            conditions.add(new Statuses.Condition(Statuses.PARTIALLY_INVALID, true, Problem.UNSUPPORTED, "Dropped Rule: " + describe(findings.invalidRules)));
+            conditions.add(new Statuses.Condition(
+                    Statuses.PARTIALLY_INVALID,
+                    true,
+                    Problem.UNSUPPORTED,
+                    "Dropped Rule: " + describe(findings.invalidRules)));
         }
         return conditions;
     }

@@ -73,7 +73,9 @@ final class Secrets {
      */
     static Named certificate(Inputs inputs, ObjectKey from, JsonNode reference, String invalid) {
         if (!Kind.of(reference, Kind.SECRET).equals(Optional.of(Kind.SECRET))) {
-            throw Problem.failure(invalid, "the reference to " + reference.path("name").asText() + " must be to a Secret of the core group");
+            throw Problem.failure(
+                    invalid,
+                    "the reference to " + reference.path("name").asText() + " must be to a Secret of the core group");
         }
         ObjectKey secret = from.resolve(Kind.SECRET, reference);
         Permissions.require(inputs, from, secret);
@@ -95,7 +97,11 @@ final class Secrets {
             throw Problem.failure(INVALID, secret + ": " + rejected);
         }
         Fragment fragment = new Fragment();
-        ObjectNode fields = mapping("chain", reference(inputs, secret, "tls.crt", fragment), "key", reference(inputs, secret, "tls.key", fragment));
+        ObjectNode fields = mapping(
+                "chain",
+                reference(inputs, secret, "tls.crt", fragment),
+                "key",
+                reference(inputs, secret, "tls.key", fragment));
         return new Named(fragment.add(Item.CERTIFICATES, secret.itemName(), secret, fields), fragment);
     }
 
@@ -107,13 +113,18 @@ final class Secrets {
             try {
                 Kind kind = Kind.of(reference, Kind.CONFIG_MAP)
                         .filter(one -> one == Kind.CONFIG_MAP || one == Kind.SECRET)
-                        .orElseThrow(() -> Problem.failure(invalidKind, "the kind " + reference.path("kind").asText() + " of " + reference.path("name").asText() + " is not supported; expected ConfigMap or Secret"));
+                        .orElseThrow(() -> Problem.failure(
+                                invalidKind,
+                                "the kind " + reference.path("kind").asText() + " of "
+                                        + reference.path("name").asText()
+                                        + " is not supported; expected ConfigMap or Secret"));
                 ObjectKey source = from.resolve(kind, reference);
                 Permissions.require(inputs, from, source);
                 bundles.add(requireCertificates(inputs, source, "ca.crt"));
             } catch (Problem.Failure e) {
                 Problem problem = e.problem();
-                problems.add(problem.reason().equals(INVALID) ? new Problem(INVALID_AUTHORITY, problem.message()) : problem);
+                problems.add(
+                        problem.reason().equals(INVALID) ? new Problem(INVALID_AUTHORITY, problem.message()) : problem);
             }
         }
         return new Authorities(

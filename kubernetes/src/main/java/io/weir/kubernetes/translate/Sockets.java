@@ -38,13 +38,16 @@ final class Sockets {
         Map<String, List<Relay>> bySite = relays.stream().collect(Collectors.groupingBy(Relay::site));
         listeners.stream()
                 .filter(Listener::serves)
-                .collect(Collectors.groupingBy(one -> one.socket().orElseThrow(), LinkedHashMap::new, Collectors.toList()))
+                .collect(Collectors.groupingBy(
+                        one -> one.socket().orElseThrow(), LinkedHashMap::new, Collectors.toList()))
                 .forEach((socket, sharing) -> {
                     Listener first = sharing.get(0);
                     ObjectNode fields = mapping("address", socket);
                     Map<String, JsonNode> targets = targets(sharing, bySite, part);
                     Optional<JsonNode> others = Optional.ofNullable(targets.remove(Hosts.ANY));
-                    List<Listener> sites = sharing.stream().filter(one -> one.protocol().isHttp()).toList();
+                    List<Listener> sites = sharing.stream()
+                            .filter(one -> one.protocol().isHttp())
+                            .toList();
                     if (sites.isEmpty()) {
                         fields.set("tcp", mapping("to", others, "sni", targets));
                     } else {
@@ -54,7 +57,8 @@ final class Sockets {
                 });
     }
 
-    private static Map<String, JsonNode> targets(List<Listener> sharing, Map<String, List<Relay>> bySite, Fragment part) {
+    private static Map<String, JsonNode> targets(
+            List<Listener> sharing, Map<String, List<Relay>> bySite, Fragment part) {
         Hosts hostnames = new Hosts();
         sharing.forEach(one -> hostnames.add(one.hostname()));
         Map<String, JsonNode> targets = new TreeMap<>();
@@ -76,21 +80,32 @@ final class Sockets {
         Set<String> all = new LinkedHashSet<>();
         List<ObjectNode> sites = new ArrayList<>();
         for (Listener listener : listeners) {
-            List<String> certificates = listener.tls().certificates().stream().map(one -> one.addTo(part)).distinct().toList();
+            List<String> certificates = listener.tls().certificates().stream()
+                    .map(one -> one.addTo(part))
+                    .distinct()
+                    .toList();
             all.addAll(certificates);
             sites.add(mapping(
-                    "name", listener.site(),
-                    "hosts", listener.hostname().equals(Hosts.ANY) ? List.of() : List.of(listener.hostname()),
-                    "certificates", certificates));
+                    "name",
+                    listener.site(),
+                    "hosts",
+                    listener.hostname().equals(Hosts.ANY) ? List.of() : List.of(listener.hostname()),
+                    "certificates",
+                    certificates));
         }
         Listener first = listeners.get(0);
         if (first.protocol() == Listener.Protocol.HTTP) {
             return mapping("protocols", List.of("http/1.1", "h2c"), "sites", sites);
         }
-        Optional<ObjectNode> client = first.tls().clientTrust().map(trust -> mapping(
-                "trust", trust.addTo(part),
-                "mode", first.tls().insecureFallback() ? "optional-unverified" : "required",
-                "forward", true));
+        Optional<ObjectNode> client = first.tls()
+                .clientTrust()
+                .map(trust -> mapping(
+                        "trust",
+                        trust.addTo(part),
+                        "mode",
+                        first.tls().insecureFallback() ? "optional-unverified" : "required",
+                        "forward",
+                        true));
         return mapping("tls", mapping("certificates", all, "client", client), "sites", sites);
     }
 }

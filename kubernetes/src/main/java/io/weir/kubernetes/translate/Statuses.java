@@ -58,8 +58,7 @@ final class Statuses {
     List<JsonNode> conditions(JsonNode holder, List<Condition> wanted) {
         Map<String, JsonNode> byType = new LinkedHashMap<>();
         holder.path("conditions").forEach(old -> byType.put(old.path("type").asText(), old));
-        byType.keySet()
-                .removeIf(type -> OWN.contains(type) && wanted.stream().noneMatch(one -> one.type.equals(type)));
+        byType.keySet().removeIf(type -> OWN.contains(type) && wanted.stream().noneMatch(one -> one.type.equals(type)));
         for (Condition condition : wanted) {
             JsonNode old = byType.getOrDefault(condition.type, MissingNode.getInstance());
             String status = condition.holds ? "True" : "False";
@@ -67,12 +66,20 @@ final class Statuses {
             byType.put(
                     condition.type,
                     mapping(
-                            "type", condition.type,
-                            "status", status,
-                            "reason", condition.reason,
-                            "message", condition.message.substring(0, Math.min(MAX_MESSAGE, condition.message.length())),
-                            "observedGeneration", object.metadata().path("generation").asLong(),
-                            "lastTransitionTime", old.path("status").asText().equals(status) ? old.path("lastTransitionTime").asText(time) : time));
+                            "type",
+                            condition.type,
+                            "status",
+                            status,
+                            "reason",
+                            condition.reason,
+                            "message",
+                            condition.message.substring(0, Math.min(MAX_MESSAGE, condition.message.length())),
+                            "observedGeneration",
+                            object.metadata().path("generation").asLong(),
+                            "lastTransitionTime",
+                            old.path("status").asText().equals(status)
+                                    ? old.path("lastTransitionTime").asText(time)
+                                    : time));
         }
         return List.copyOf(byType.values());
     }
@@ -88,7 +95,15 @@ final class Statuses {
     }
 
     static JsonNode reference(ObjectKey key) {
-        return mapping("group", key.kind().group(), "kind", key.kind().kind(), "namespace", key.namespace(), "name", key.name());
+        return mapping(
+                "group",
+                key.kind().group(),
+                "kind",
+                key.kind().kind(),
+                "namespace",
+                key.namespace(),
+                "name",
+                key.name());
     }
 
     /** Entries keep their places, so that two controllers do not reorder each other's. */
@@ -99,7 +114,8 @@ final class Statuses {
             if (!old.path("controllerName").asText().equals(CONTROLLER)) {
                 entries.add(old);
             } else if (missing.containsKey(old.path(field))) {
-                entries.add(entry(field, old.path(field), old, Objects.requireNonNull(missing.remove(old.path(field)))));
+                entries.add(
+                        entry(field, old.path(field), old, Objects.requireNonNull(missing.remove(old.path(field)))));
             }
         }
         missing.forEach((reference, conditions) -> {
@@ -116,7 +132,8 @@ final class Statuses {
 
     /** The status with these fields, if it changes. */
     Optional<JsonNode> with(ObjectNode fields) {
-        if (fields.propertyStream().allMatch(field -> same(field.getValue(), object.status().path(field.getKey())))) {
+        if (fields.propertyStream()
+                .allMatch(field -> same(field.getValue(), object.status().path(field.getKey())))) {
             return Optional.empty();
         }
         ObjectNode status = mapping();

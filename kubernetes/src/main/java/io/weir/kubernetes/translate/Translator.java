@@ -48,7 +48,7 @@ public final class Translator {
         gateways.report(attached, statuses);
         reportPolicies(routes, statuses);
         List<Listener> listeners = new ArrayList<>(gateways.listeners());
-        //INGRESS
+
         Sockets.write(inputs.settings(), listeners, relays, part);
         return part.translation(inputs.end(), statuses, events);
     }
@@ -71,7 +71,8 @@ public final class Translator {
         for (Resource policy : inputs.all(Kind.WEIR_POLICY)) {
             ObjectKey key = policy.key();
             Set<ObjectKey> ofPolicy = users.getOrDefault(key, Set.of());
-            inputs.derived(List.of(key, ofPolicy), () -> inputs.find(key).flatMap(one -> WeirPolicy.status(inputs, one, ofPolicy)))
+            inputs.derived(List.of(key, ofPolicy), () -> inputs.find(key)
+                            .flatMap(one -> WeirPolicy.status(inputs, one, ofPolicy)))
                     .ifPresent(status -> statuses.put(key, status));
         }
     }

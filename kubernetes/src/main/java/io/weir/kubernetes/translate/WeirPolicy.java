@@ -27,14 +27,38 @@ import java.util.stream.Stream;
 record WeirPolicy(ObjectKey key, String kind, Fragment fragment, Optional<Problem> problem) {
     /** A new kind is added here once it is known to reach nothing outside of its routes. */
     private static final List<String> KINDS = List.of(
-            "address", "authenticate", "authorize", "cache", "compress", "concurrency", "cors", "csrf", "decompress", "errors", "fault",
-            "graphql", "grpc-web", "headers", "hsts", "https-redirect", "maintenance", "rate-limit", "request-id", "request-limits",
-            "rewrite", "security-headers", "transform", "validate", "websocket");
+            "address",
+            "authenticate",
+            "authorize",
+            "cache",
+            "compress",
+            "concurrency",
+            "cors",
+            "csrf",
+            "decompress",
+            "errors",
+            "fault",
+            "graphql",
+            "grpc-web",
+            "headers",
+            "hsts",
+            "https-redirect",
+            "maintenance",
+            "rate-limit",
+            "request-id",
+            "request-limits",
+            "rewrite",
+            "security-headers",
+            "transform",
+            "validate",
+            "websocket");
 
-    private static final Set<Kind> TARGETS = Set.of(Kind.GATEWAY, Kind.LISTENER_SET, Kind.HTTP_ROUTE, Kind.GRPC_ROUTE, Kind.INGRESS);
+    private static final Set<Kind> TARGETS =
+            Set.of(Kind.GATEWAY, Kind.LISTENER_SET, Kind.HTTP_ROUTE, Kind.GRPC_ROUTE, Kind.INGRESS);
     private static final Pattern REFERENCE = Pattern.compile("(?is)\\s*(file|env|unix|service|secret):.*");
     private static final Pattern SECRET = Pattern.compile("secret:([a-z0-9.-]+)/([\\w.-]+)");
-    private static final Set<String> SECRET_FIELDS = Set.of("secret", "client-secret", "trust", "jwks", "users", "from");
+    private static final Set<String> SECRET_FIELDS =
+            Set.of("secret", "client-secret", "trust", "jwks", "users", "from");
     private static final Set<String> URL_FIELDS = Set.of("url", "endpoint", "jwks", "discovery", "issuer");
 
     /** The disk and the memory of nodes are not a namespace's to spend. */
@@ -48,20 +72,31 @@ record WeirPolicy(ObjectKey key, String kind, Fragment fragment, Optional<Proble
             try {
                 return read(inputs, inputs.find(key).orElseThrow(() -> Problem.unsupported("it does not exist")));
             } catch (Problem.Failure e) {
-                return new WeirPolicy(key, "", new Fragment(), Optional.of(new Problem("Invalid", e.problem().message())));
+                return new WeirPolicy(
+                        key,
+                        "",
+                        new Fragment(),
+                        Optional.of(new Problem("Invalid", e.problem().message())));
             }
         });
     }
 
     private static WeirPolicy read(Inputs inputs, Resource policy) {
-        List<String> kinds = policy.spec().propertyStream().map(Map.Entry::getKey).filter(name -> !name.equals("targetRefs")).toList();
+        List<String> kinds = policy.spec()
+                .propertyStream()
+                .map(Map.Entry::getKey)
+                .filter(name -> !name.equals("targetRefs"))
+                .toList();
         if (kinds.size() != 1 || !KINDS.contains(kinds.get(0))) {
             throw Problem.unsupported("spec has " + kinds + "; expected exactly one of " + String.join(", ", KINDS));
         }
         String kind = kinds.get(0);
         Fragment fragment = new Fragment();
-        JsonNode fields = confined(policy.spec().path(kind), kind, secret -> Secrets.reference(
-                inputs, policy.key().sibling(Kind.SECRET, secret.group(1)), secret.group(2), fragment));
+        JsonNode fields = confined(
+                policy.spec().path(kind),
+                kind,
+                secret -> Secrets.reference(
+                        inputs, policy.key().sibling(Kind.SECRET, secret.group(1)), secret.group(2), fragment));
         fragment.add(Item.POLICIES, policy.key().itemName(), policy.key(), mapping(kind, fields));
         fragment.check(inputs);
         return new WeirPolicy(policy.key(), kind, fragment, Optional.empty());
@@ -73,7 +108,9 @@ record WeirPolicy(ObjectKey key, String kind, Fragment fragment, Optional<Proble
             throw Problem.unsupported(path + " is not available in a WeirPolicy; remove it");
         }
         if (value.isArray()) {
-            return Json.node(items(value).stream().map(item -> confined(item, path, secrets)).toList());
+            return Json.node(items(value).stream()
+                    .map(item -> confined(item, path, secrets))
+                    .toList());
         }
         if (value.isObject()) {
             ObjectNode copy = mapping();
@@ -86,9 +123,13 @@ record WeirPolicy(ObjectKey key, String kind, Fragment fragment, Optional<Proble
             return Json.node(secrets.apply(secret));
         }
         if (REFERENCE.matcher(value.asText()).matches()) {
-            throw Problem.unsupported(path + " refers to something outside of the namespace; expected a value, or secret:NAME/KEY in a field for secrets");
+            throw Problem.unsupported(
+                    path
+                            + " refers to something outside of the namespace; expected a value, or secret:NAME/KEY in a field for secrets");
         }
-        if (path.startsWith("authenticate.") && URL_FIELDS.contains(field) && value.asText().contains("://")) {
+        if (path.startsWith("authenticate.")
+                && URL_FIELDS.contains(field)
+                && value.asText().contains("://")) {
             Hosts.remoteUrl(value.asText().replace('*', 'x'));
         }
         return value;
@@ -136,14 +177,19 @@ record WeirPolicy(ObjectKey key, String kind, Fragment fragment, Optional<Proble
         for (JsonNode reference : policy.spec().path("targetRefs")) {
             Optional<PolicyTarget> target = PolicyTarget.of(policy.key(), reference);
             ObjectNode ancestor = mapping(
-                    "group", target.map(one -> one.object().kind().group()).orElse(reference.path("group").asText("")),
+                    "group",
+                            target.map(one -> one.object().kind().group())
+                                    .orElse(reference.path("group").asText("")),
                     "kind", reference.path("kind").asText(),
                     "namespace", policy.key().namespace(),
                     "name", reference.path("name").asText(),
                     "sectionName", Json.text(reference.path("sectionName")));
-            problems.put(ancestor, invalid.or(() -> target.filter(one -> TARGETS.contains(one.object().kind()))
+            problems.put(ancestor, invalid.or(() -> target.filter(
+                            one -> TARGETS.contains(one.object().kind()))
                     .map(one -> one.missing(inputs))
-                    .orElse(Optional.of(new Problem("Invalid", "the target must be a Gateway, ListenerSet, HTTPRoute, GRPCRoute or Ingress")))));
+                    .orElse(Optional.of(new Problem(
+                            "Invalid",
+                            "the target must be a Gateway, ListenerSet, HTTPRoute, GRPCRoute or Ingress")))));
         }
         new TreeSet<>(users).forEach(route -> problems.putIfAbsent(Statuses.reference(route), invalid));
         if (problems.isEmpty()) {
@@ -151,7 +197,8 @@ record WeirPolicy(ObjectKey key, String kind, Fragment fragment, Optional<Proble
             problems.put(Statuses.reference(policy.key()), invalid);
         }
         Map<JsonNode, List<Statuses.Condition>> ancestors = new LinkedHashMap<>();
-        problems.forEach((ancestor, problem) -> ancestors.put(ancestor, List.of(Statuses.Condition.unless(Statuses.ACCEPTED, problem))));
+        problems.forEach((ancestor, problem) ->
+                ancestors.put(ancestor, List.of(Statuses.Condition.unless(Statuses.ACCEPTED, problem))));
         return new Statuses(policy, inputs.now()).withAncestors(ancestors);
     }
 }
