@@ -42,7 +42,9 @@ public final class AffectedRoutes {
 
     private void collect(GatewayConfig config, Set<String> names) {
         for (Route route : config.routes()) {
-            if (has(Kind.ROUTE, route.name()) || usesPolicy(route.policies()) || usesUpstream(route.action())) {
+            if (has(Kind.ROUTE, route.name())
+                    || usesPolicy(route.policies())
+                    || route.branches().stream().anyMatch(branch -> usesUpstream(branch.action()))) {
                 names.add(route.name());
             }
         }

@@ -42,7 +42,7 @@ public final class SecretRecipients {
         config.policies().forEach(search::add);
         config.upstreams().forEach(search::add);
         for (Route route : config.routes()) {
-            search.add(route.action(), route.policies(), route.request());
+            route.branches().forEach(branch -> search.add(branch.action(), branch.policies(), branch.request()));
         }
         for (Api api : config.apis()) {
             for (Api.Version version : api.versions()) {
@@ -81,14 +81,10 @@ public final class SecretRecipients {
         for (String target : forward.upstreams()) {
             Upstream upstream = upstreams.get(target);
             if (upstream != null) {
-                add(own, upstream, Optional.empty(), upstream.host(), upstream.tls());
+                Optional<String> host = forward.host().or(upstream::host);
+                add(own, upstream, Optional.empty(), host, upstream.tls());
                 for (String name : names) {
-                    add(
-                            policies.getOrDefault(name, FieldEdits.NONE),
-                            upstream,
-                            Optional.empty(),
-                            upstream.host(),
-                            upstream.tls());
+                    add(policies.getOrDefault(name, FieldEdits.NONE), upstream, Optional.empty(), host, upstream.tls());
                 }
             }
         }

@@ -15,13 +15,14 @@ public sealed interface BrowserPolicy extends Policy {
     /**
      * CORS (Fetch standard). The gateway responds to preflights itself.
      *
-     * @param origins serialized origins, {@code null}, {@code https://*.example.com} (one label), or {@link #ANY}
+     * @param origins serialized origins, {@code null}, {@code https://*.example.com} (one label), {@code https://**.example.com} (one or more), or {@link #ANY}
      * @param methods allowed methods, or {@link #ANY}
      * @param headers allowed request headers, or {@link #ANY}
      * @param exposed response headers that pages may read, or {@link #ANY}
      * @param maxAge how long browsers cache a preflight response
      * @param credentials whether browsers may send cookies, certificates and passwords
      * @param privateNetwork whether public pages may access a private network
+     * @param refusesQuietly whether a refused preflight gets 204 without CORS headers in place of 403
      */
     record Cors(
             String name,
@@ -31,12 +32,25 @@ public sealed interface BrowserPolicy extends Policy {
             List<String> exposed,
             Duration maxAge,
             boolean credentials,
-            boolean privateNetwork)
+            boolean privateNetwork,
+            boolean refusesQuietly)
             implements BrowserPolicy {
         /** The CORS-safelisted methods, which need no preflight (Fetch standard). */
         public static final List<String> METHODS = List.of("GET", "HEAD", "POST");
 
         public static final Duration MAX_AGE = Duration.ofMinutes(10);
+
+        public Cors(
+                String name,
+                List<String> origins,
+                List<String> methods,
+                List<String> headers,
+                List<String> exposed,
+                Duration maxAge,
+                boolean credentials,
+                boolean privateNetwork) {
+            this(name, origins, methods, headers, exposed, maxAge, credentials, privateNetwork, false);
+        }
 
         public Cors {
             origins = List.copyOf(origins);

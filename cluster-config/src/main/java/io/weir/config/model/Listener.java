@@ -6,6 +6,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * A data-plane socket.
@@ -16,6 +18,8 @@ import java.util.Optional;
  * @param proxyProtocol each connection starts with a PROXY header, which only {@code trusted} peers may send
  * @param protocols for plaintext; {@code tls} has its own list
  * @param policies names of {@code errors} and {@code maintenance} policies for all its requests
+ * @param sites groups of hosts that are isolated from each other
+ * @param passthrough upstreams for TLS connections that an HTTPS listener does not terminate; it has no default
  */
 public record Listener(
         String name,
@@ -28,7 +32,9 @@ public record Listener(
         boolean proxyProtocol,
         List<String> protocols,
         List<String> policies,
-        ClientHeaders headers) {
+        ClientHeaders headers,
+        List<Site> sites,
+        Optional<ListenerTcp> passthrough) {
     /** Supported plaintext protocols; {@code h2c} uses prior knowledge (RFC 9113 §3.3). */
     public static final List<String> PROTOCOLS = List.of("http/1.1", "h2c");
 
@@ -39,7 +45,21 @@ public record Listener(
         trusted = List.copyOf(trusted);
         policies = List.copyOf(policies);
         protocols = List.copyOf(protocols);
+        sites = List.copyOf(sites);
     }
+
+    /** Where it forwards connections without reading HTTP. */
+    public Optional<ListenerTcp> relay() {
+        return tcp.or(() -> passthrough);
+    }
+
+    /**
+     * The requests whose host matches this site better than any other of the listener.
+     *
+     * @param hosts exact or {@code *.example.com}, in lower case; empty for all other hosts
+     * @param certificates some of the listener's; empty leaves the choice to the listener
+     */
+    public record Site(String name, List<String> hosts, List<String> certificates) {}
 
     /**
      * How request headers are read.
@@ -81,11 +101,19 @@ public record Listener(
      * A TCP proxy listener.
      *
      * @param byName upstreams by lower-case SNI name, exact or {@code *.example.com}; empty disables SNI routing
-     * @param to the default upstream; empty rejects unmatched connections
+     * @param to the default upstreams; empty rejects unmatched connections
      */
-    public record ListenerTcp(Map<String, String> byName, Optional<String> to) {
+    public record ListenerTcp(Map<String, List<Route.Action.Target>> byName, List<Route.Action.Target> to) {
         public ListenerTcp {
             byName = Collections.unmodifiableMap(new LinkedHashMap<>(byName));
+        }
+
+        /** The names of all upstreams, sorted. */
+        public Set<String> upstreams() {
+            Set<String> names = new TreeSet<>();
+            to.forEach(target -> names.add(target.upstream()));
+            byName.values().forEach(targets -> targets.forEach(target -> names.add(target.upstream())));
+            return names;
         }
     }
 
@@ -143,7 +171,9 @@ public record Listener(
         /** Whether a client certificate is required. */
         public enum Mode {
             OPTIONAL,
-            REQUIRED
+            REQUIRED,
+            /** As {@link #OPTIONAL}, and a client with an invalid certificate counts as one without. */
+            OPTIONAL_UNVERIFIED
         }
 
         /**

@@ -20,22 +20,31 @@ public record Route(
         policies = List.copyOf(policies);
     }
 
+    /** The routes that handle its requests: those of its {@link Action.Split}, or else itself. */
+    public List<Route> branches() {
+        return action instanceof Action.Split split
+                ? split.branches().stream().map(Action.Branch::route).toList()
+                : List.of(this);
+    }
+
     /** The action of a route for requests that passed its policies. */
     public sealed interface Action {
         /**
          * To one of the upstreams, by weight.
          *
          * @param splitBy requests with the same value of this key go to the same upstream
+         * @param host the {@code Host} that backends get, in place of the upstream's
          */
         record Forward(
                 List<Target> targets,
                 Upstream.Overrides overrides,
                 Optional<RequestKey> splitBy,
                 List<Mirror> mirrors,
-                Optional<Hedge> hedge)
+                Optional<Hedge> hedge,
+                Optional<String> host)
                 implements Action {
             public Forward(List<Target> targets) {
-                this(targets, Upstream.Overrides.NONE, Optional.empty(), List.of(), Optional.empty());
+                this(targets, Upstream.Overrides.NONE, Optional.empty(), List.of(), Optional.empty(), Optional.empty());
             }
 
             public Forward {
@@ -50,6 +59,35 @@ public record Route(
                                 mirrors.stream().map(Mirror::upstream))
                         .toList();
             }
+        }
+
+        /** Draws one of several ways of handling a request by weight. */
+        record Split(List<Branch> branches) implements Action {
+            public Split {
+                branches = List.copyOf(branches);
+            }
+        }
+
+        /** @param route the splitting route with the action, rewrite and edits of one item of {@code to} */
+        record Branch(int weight, Route route) {}
+
+        /** Where requests go, for people: one line for each upstream or branch. */
+        default List<String> describe() {
+            if (this instanceof Forward forward) {
+                return forward.targets.stream()
+                        .map(target -> target.upstream
+                                + (forward.targets.size() == 1 ? "" : " (weight " + target.weight + ")"))
+                        .toList();
+            }
+            if (this instanceof Split split) {
+                return split.branches.stream()
+                        .map(branch -> branch.route.action.describe().get(0) + " (weight " + branch.weight + ")")
+                        .toList();
+            }
+            return List.of(
+                    this instanceof Redirect redirect
+                            ? "redirect " + redirect.status + " " + redirect.location
+                            : "respond " + ((Respond) this).status);
         }
 
         /**
@@ -74,11 +112,33 @@ public record Route(
         /** @param weight 0 to 1,000,000, relative to the others */
         record Target(String upstream, int weight) {}
 
-        /** @param location absolute, or a path; {@code {path}} and {@code {query}} stand for the request's own */
-        record Redirect(int status, String location) implements Action {
+        /**
+         * @param location absolute, or a path; {@code {path}} and {@code {query}} stand for the request's own. With {@code parts}, only
+         *     their description
+         */
+        record Redirect(int status, String location, Optional<UrlParts> parts) implements Action {
             /** A variable in the location; the group is its name. */
             public static final Pattern VARIABLE =
-                    Pattern.compile("\\{(path|query|path\\.\\*\\*|(?:path|match)\\.[\\w-]+)}");
+                    Pattern.compile("\\{(path|query|path\\.\\*\\*|(?:path|match|request)\\.[\\w-]+)}");
+
+            public Redirect(int status, String location) {
+                this(status, location, Optional.empty());
+            }
+        }
+
+        /** What a redirect changes in the URL of the request. At most one of {@code path} and {@code prefix} is present. */
+        record UrlParts(
+                Optional<String> scheme,
+                Optional<String> host,
+                Optional<Integer> port,
+                Optional<String> path,
+                Optional<Rewrite> prefix) {
+            public String describe() {
+                return scheme.orElse("{request.scheme}") + "://" + host.orElse("{request.host}")
+                        + port.map(number -> ":" + number).orElse("")
+                        + path.or(() -> prefix.map(rewrite -> rewrite.bareReplacement() + "/…"))
+                                .orElse("{path}");
+            }
         }
 
         /** A fixed response. */
@@ -104,7 +164,8 @@ public record Route(
             List<String> listeners,
             List<FieldMatch> cookies,
             Optional<Pattern> pathRegex,
-            int priority) {
+            int priority,
+            Extras extras) {
         /** Marks a regular expression where other text is possible too. */
         public static final String REGEX = "~";
 
@@ -124,17 +185,57 @@ public record Route(
                 List<FieldMatch> headers,
                 List<FieldMatch> query,
                 List<String> listeners) {
-            this(hosts, path, methods, headers, query, listeners, List.of(), Optional.empty(), 0);
+            this(hosts, path, methods, headers, query, listeners, List.of(), Optional.empty(), 0, Extras.NONE);
+        }
+
+        /**
+         * What few routes use.
+         *
+         * @param rank among routes of the same priority, host and path, a higher one wins, and of equal ones above 0 the earlier
+         * @param strictMethods GET does not include HEAD, and other methods get no 405
+         * @param addresses networks of the client
+         * @param uri for path and query
+         * @param not none of them may match
+         */
+        public record Extras(
+                int rank,
+                boolean strictMethods,
+                List<String> sites,
+                List<String> addresses,
+                Optional<String> scheme,
+                Optional<Pattern> uri,
+                List<Match> not) {
+            public static final Extras NONE =
+                    new Extras(0, false, List.of(), List.of(), Optional.empty(), Optional.empty(), List.of());
+
+            int conditionCount() {
+                return (addresses.isEmpty() ? 0 : 1)
+                        + (scheme.isEmpty() ? 0 : 1)
+                        + (uri.isEmpty() ? 0 : 1)
+                        + not.size();
+            }
+        }
+
+        /** The same conditions for another path, without a regular expression for it. */
+        public Match withPlainPath(String otherPath) {
+            return new Match(
+                    hosts, otherPath, methods, headers, query, listeners, cookies, Optional.empty(), priority, extras);
+        }
+
+        /** Whether it names listeners or sites. */
+        public boolean isLocal() {
+            return !listeners.isEmpty() || !extras.sites.isEmpty();
         }
 
         /** The same conditions for other hosts and another path. */
         public Match at(List<String> otherHosts, String otherPath) {
-            return new Match(otherHosts, otherPath, methods, headers, query, listeners, cookies, pathRegex, priority);
+            return new Match(
+                    otherHosts, otherPath, methods, headers, query, listeners, cookies, pathRegex, priority, extras);
         }
 
-        /** The number of conditions for headers, query and cookies. */
+        /** The number of conditions other than those for host, path, method, listener and site. */
         public int fieldCount() {
-            return headers.size() + query.size() + cookies.size();
+            return headers.size() + query.size() + cookies.size() + extras.conditionCount();
         }
 
         /** Names and wildcards that cover all matching hosts; empty if any host may match. */
@@ -184,10 +285,10 @@ public record Route(
             return groups;
         }
 
-        /** Without a value and a regular expression, it checks only for presence. */
-        public record FieldMatch(String name, Optional<String> value, Optional<Pattern> regex) {
+        /** Without a value and a regular expression, it checks only for presence. With {@code any}, each repetition and list item counts. */
+        public record FieldMatch(String name, Optional<String> value, Optional<Pattern> regex, boolean any) {
             public FieldMatch(String name, Optional<String> value) {
-                this(name, value, Optional.empty());
+                this(name, value, Optional.empty(), false);
             }
 
             /** {@code =VALUE}, {@code ~REGEX}, or empty for presence. */

@@ -343,16 +343,21 @@ public record Upstream(
      * @param serverName sent as SNI and required in the certificate; empty uses the endpoint's host
      * @param verify false disables certificate verification
      * @param certificate the name of the client certificate
+     * @param names if present, the endpoint's certificate needs one of them in place of the server name
      */
     public record UpstreamTls(
             Optional<SecretRef> trust,
             Optional<String> serverName,
             boolean verify,
             Optional<String> certificate,
-            TlsProfile profile) {
+            TlsProfile profile,
+            Optional<Names> names) {
+        /** Entries of subjectAltName. */
+        public record Names(List<String> dns, List<String> uris) {}
+
         /** Verifies against the system trust store. */
-        public static final UpstreamTls DEFAULT =
-                new UpstreamTls(Optional.empty(), Optional.empty(), true, Optional.empty(), TlsProfile.INTERMEDIATE);
+        public static final UpstreamTls DEFAULT = new UpstreamTls(
+                Optional.empty(), Optional.empty(), true, Optional.empty(), TlsProfile.INTERMEDIATE, Optional.empty());
     }
 
     /** The version of HAProxy's PROXY protocol, which sends the client address at the start of a connection. */

@@ -66,17 +66,14 @@ final class AmbiguousRoutes {
 
     private void claim(Claim claim) {
         Match match = claim.match;
+        if (match.extras().rank() > 0) {
+            return; // the order in the file decides
+        }
         List<String> hosts = match.hosts().isEmpty() ? List.of("") : match.hosts();
         String shape = shape(match);
         int fields = match.fieldCount();
         for (String host : hosts) {
-            Group group = new Group(
-                    host,
-                    shape,
-                    fields,
-                    !match.methods().isEmpty(),
-                    !match.listeners().isEmpty(),
-                    match.priority());
+            Group group = new Group(host, shape, fields, !match.methods().isEmpty(), match.isLocal(), match.priority());
             claims.computeIfAbsent(group, any -> new ArrayList<>()).add(claim);
         }
     }
@@ -131,6 +128,21 @@ final class AmbiguousRoutes {
                 .forEach(field -> put(values, "header:" + field.name().toLowerCase(Locale.ROOT), field.condition()));
         match.query().forEach(field -> put(values, "query:" + field.name(), field.condition()));
         match.cookies().forEach(field -> put(values, "cookie:" + field.name(), field.condition()));
+        Match.Extras extras = match.extras();
+        if (!extras.equals(Match.Extras.NONE)) {
+            put(values, "scheme", extras.scheme());
+            put(values, "uri", extras.uri().map(Object::toString));
+            put(
+                    values,
+                    "address",
+                    Optional.of(extras.addresses())
+                            .filter(list -> !list.isEmpty())
+                            .map(Object::toString));
+            put(
+                    values,
+                    "not",
+                    Optional.of(extras.not()).filter(list -> !list.isEmpty()).map(Object::toString));
+        }
         return values;
     }
 
@@ -162,7 +174,9 @@ final class AmbiguousRoutes {
 
     /** Whether some request satisfies both. */
     private static boolean meet(Match a, Match b) {
-        if (!overlap(methods(a), methods(b)) || !overlap(a.listeners(), b.listeners())) {
+        if (!overlap(methods(a), methods(b))
+                || !overlap(a.listeners(), b.listeners())
+                || !overlap(a.extras().sites(), b.extras().sites())) {
             return false;
         }
         Map<String, String> of = values(b);
@@ -173,7 +187,7 @@ final class AmbiguousRoutes {
     /** GET implies HEAD (RFC 9110 §9.3.2). */
     private static Collection<String> methods(Match match) {
         Set<String> methods = new HashSet<>(match.methods());
-        if (methods.contains("GET")) {
+        if (methods.contains("GET") && !match.extras().strictMethods()) {
             methods.add("HEAD");
         }
         return methods;

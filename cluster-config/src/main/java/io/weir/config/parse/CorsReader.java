@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 
 /** Reads {@code cors}. */
 final class CorsReader {
-    private static final String ORIGINS = Origins.ORIGIN + "; or null; or * alone";
+    private static final String ORIGINS = Origins.ORIGIN + ", or several: https://**.example.com; or null; or * alone";
     private static final Duration MAX_DURATION = Duration.ofDays(1);
 
     private CorsReader() {}
@@ -22,22 +22,28 @@ final class CorsReader {
         if (!fields.has("origins")) {
             fields.missing("origins", "a list of origins, or *");
         }
+        boolean unsafe = fields.flag("unsafe-any-origin", false);
         Cors cors = new Cors(
                 name,
-                list(fields, "origins", ORIGINS, CorsReader::origin, List.of()),
+                list(fields, "origins", ORIGINS, text -> origin(text, unsafe), List.of()),
                 list(fields, "methods", ValueParsers.METHOD + "; or * alone", ValueParsers::method, Cors.METHODS),
                 list(fields, "headers", ValueParsers.FIELD + "; or * alone", ValueParsers::headerName, List.of()),
                 list(fields, "expose", ValueParsers.FIELD + "; or * alone", ValueParsers::headerName, List.of()),
                 maxAge(fields),
                 fields.flag("credentials", false),
-                fields.flag("private-network", false));
+                fields.flag("private-network", false),
+                fields.value("refused-preflight", ValueParsers.either("no-headers", "error"), "error or no-headers")
+                        .orElse(false));
         fields.end();
-        check(fields, cors);
+        check(fields, cors, unsafe);
         return cors;
     }
 
-    private static Optional<String> origin(String text) {
-        return text.equals("null") ? Optional.of(text) : Origins.pattern(text);
+    private static Optional<String> origin(String text, boolean unsafe) {
+        if (text.equals("null")) {
+            return Optional.of(text);
+        }
+        return Origins.pattern(text.replace("://**.", "://*."), unsafe).map(valid -> text.toLowerCase(Locale.ROOT));
     }
 
     /** One or more values, or {@code *} alone. */
@@ -73,15 +79,15 @@ final class CorsReader {
     }
 
     /** Rejects settings that would let any site act as its visitor, or that browsers would misinterpret. */
-    private static void check(MappingReader fields, Cors cors) {
+    private static void check(MappingReader fields, Cors cors, boolean unsafe) {
         if (!cors.credentials()) {
             return;
         }
-        if (cors.origins().equals(BrowserPolicy.ANY)) {
+        if (cors.origins().equals(BrowserPolicy.ANY) && !unsafe) {
             fields.mistake(
                     "credentials",
                     "cannot be allowed for every origin",
-                    "a list of origins when credentials are allowed");
+                    "a list of origins when credentials are allowed, or unsafe-any-origin: true");
         } else if (cors.origins().contains("null")) {
             String message = "cannot be allowed for the origin null, which any page can use";
             fields.mistake("credentials", message, "origins without null when credentials are allowed");
@@ -105,11 +111,16 @@ final class CorsReader {
 
         /** In lower case. */
         static Optional<String> pattern(String text) {
+            return pattern(text, false);
+        }
+
+        /** @param wide whether a wildcard may cover a top-level domain */
+        static Optional<String> pattern(String text, boolean wide) {
             String origin = text.toLowerCase(Locale.ROOT);
             Matcher matcher = FORM.matcher(origin);
             if (!matcher.matches()
                     || ValueParsers.hostPattern(matcher.group(2)).isEmpty()
-                    || isTooWide(matcher.group(2))) {
+                    || !wide && isTooWide(matcher.group(2))) {
                 return Optional.empty();
             }
             String port = matcher.group(3);

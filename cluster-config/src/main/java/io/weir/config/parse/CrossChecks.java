@@ -25,7 +25,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.TreeSet;
 
 /** Checks that span several resources. Each is nearly linear in the configuration's size. */
 final class CrossChecks {
@@ -146,16 +145,23 @@ final class CrossChecks {
         add(route, ConfigLocation.NOWHERE, ConfigLocation.NOWHERE);
     }
 
+    /** Of a split, the branches that forward are checked: the others do without the policies that need an upstream. */
     private void add(Route route, ConfigLocation policiesAt, ConfigLocation at) {
-        routables.add(new Routable(
-                route.policies(),
-                List.of(),
-                route.action(),
-                route.match().path(),
-                route.match().groups(),
-                List.of(route.request(), route.response()),
-                policiesAt,
-                at));
+        List<Route> branches = route.branches();
+        boolean forwards = branches.stream().anyMatch(branch -> branch.action() instanceof Action.Forward);
+        for (Route branch : branches) {
+            if (!forwards || branch.action() instanceof Action.Forward) {
+                routables.add(new Routable(
+                        route.policies(),
+                        List.of(),
+                        branch.action(),
+                        route.match().path(),
+                        route.match().groups(),
+                        List.of(branch.request(), branch.response()),
+                        policiesAt,
+                        at));
+            }
+        }
         tcp.route(route, at);
     }
 
@@ -389,12 +395,11 @@ final class CrossChecks {
 
         /** @param place of its {@code tcp} */
         void listener(Listener listener, ConfigLocation place) {
-            listener.tcp().ifPresent(tcp -> {
+            if (listener.tcp().isPresent()) {
                 listeners.add(listener.name());
-                Set<String> upstreams = new TreeSet<>(tcp.byName().values());
-                tcp.to().ifPresent(upstreams::add);
-                upstreams.forEach(name -> uses.add(new Use(listener.name(), name, place)));
-            });
+            }
+            listener.relay()
+                    .ifPresent(tcp -> tcp.upstreams().forEach(name -> uses.add(new Use(listener.name(), name, place))));
         }
 
         void route(Route route, ConfigLocation place) {

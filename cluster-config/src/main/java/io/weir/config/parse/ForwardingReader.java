@@ -29,13 +29,18 @@ final class ForwardingReader {
                 UpstreamReader.upstreamKey(fields, "split-by"),
                 mirrors(fields),
                 fields.child("hedge", "a mapping such as { after: p95, budget: 5% }")
-                        .map(ForwardingReader::hedge));
-        for (String field : List.of("timeouts", "retry", "importance", "split-by", "mirror", "hedge")) {
+                        .map(ForwardingReader::hedge),
+                host(fields));
+        for (String field : List.of("timeouts", "retry", "importance", "split-by", "mirror", "hedge", "host")) {
             if (fields.has(field) && !fields.has("to")) {
                 fields.mistake(field, "has no effect without an upstream", field + " only beside to");
             }
         }
         return forward;
+    }
+
+    static Optional<String> host(MappingReader fields) {
+        return fields.value("host", UpstreamReader::host, "a host name, optionally with a port");
     }
 
     private static Action.Hedge hedge(MappingReader fields) {

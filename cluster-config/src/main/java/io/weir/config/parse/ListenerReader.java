@@ -10,6 +10,7 @@ import io.weir.config.model.Listener.ListenerTimeouts;
 import io.weir.config.model.Listener.ListenerTls;
 import io.weir.config.model.Listener.ListenerTls.Client;
 import io.weir.config.model.Listener.ListenerTls.Mode;
+import io.weir.config.model.Route.Action.Target;
 import io.weir.config.model.SecretRef;
 import io.weir.config.model.TlsProfile;
 import io.weir.config.parse.ReadContext.NameRegistry;
@@ -41,19 +42,23 @@ final class ListenerReader {
         if (tcp.isPresent()) {
             ListenerTcpReader.refuseHttp(fields, limits, timeouts);
         }
+        Optional<ListenerTls> tls = fields.child("tls", "a mapping such as { certificates: [example-com] }")
+                .map(tcp.isPresent() ? ListenerTcpReader::tls : ListenerReader::readTls);
+        Optional<ListenerTcp> passthrough = ListenerTcpReader.passthrough(fields);
         Listener listener = new Listener(
                 name,
                 address,
                 limits.map(ListenerReader::limits).orElse(ListenerLimits.DEFAULT),
                 withMaxAge(timeouts.map(ListenerReader::timeouts).orElse(ListenerTimeouts.DEFAULT), fields),
                 fields.words("trusted", ValueParsers.NETWORK, ValueParsers::network),
-                fields.child("tls", "a mapping such as { certificates: [example-com] }")
-                        .map(tcp.isPresent() ? ListenerTcpReader::tls : ListenerReader::readTls),
+                tls,
                 tcp,
                 ProxyProtocolReader.accepts(fields),
                 plainProtocols(fields),
                 RouteReader.policies(fields),
-                clientHeaders(fields));
+                clientHeaders(fields),
+                SiteReader.read(fields, tls, passthrough),
+                passthrough);
         if (listener.proxyProtocol()
                 && listener.tls().filter(ListenerTls::hasHttp3).isPresent()) {
             fields.mistake(
@@ -63,7 +68,7 @@ final class ListenerReader {
         }
         fields.reserved("http2", "roles").end();
         reading.checks().listener(listener, fields.place("address"));
-        reading.checks().tcp().listener(listener, fields.place("tcp"));
+        reading.checks().tcp().listener(listener, fields.place(tcp.isPresent() ? "tcp" : "passthrough"));
         reading.checks().listenerPolicies(listener, fields.place("policies"));
         return listener;
     }
@@ -182,7 +187,8 @@ final class ListenerReader {
     private static Client client(MappingReader fields) {
         Client client = new Client(
                 fields.required("trust", ValueParsers::secretRef, ValueParsers.SECRET, NOWHERE),
-                fields.required("mode", ListenerReader::clientMode, "optional or required", Mode.REQUIRED),
+                fields.required(
+                        "mode", ListenerReader::clientMode, "optional, required or optional-unverified", Mode.REQUIRED),
                 fields.value("crl", ValueParsers::secretRef, ValueParsers.SECRET),
                 fields.flag("forward", false));
         fields.end();
@@ -192,6 +198,7 @@ final class ListenerReader {
     private static Optional<Mode> clientMode(String text) {
         return switch (text) {
             case "optional" -> Optional.of(Mode.OPTIONAL);
+            case "optional-unverified" -> Optional.of(Mode.OPTIONAL_UNVERIFIED);
             case "required" -> Optional.of(Mode.REQUIRED);
             default -> Optional.empty();
         };
@@ -247,38 +254,57 @@ final class ListenerReader {
         }
 
         private static ListenerTcp tcp(MappingReader fields) {
-            ListenerTcp tcp =
-                    new ListenerTcp(byName(fields), fields.value("to", ValueParsers::name, "the name of an upstream"));
-            tcp.to()
-                    .ifPresent(
-                            name -> fields.reading().names().use(NameRegistry.Kind.UPSTREAM, name, fields.place("to")));
+            ListenerTcp tcp = new ListenerTcp(byName(fields, "sni"), targets(fields, "to"));
             if (!fields.has("to") && !fields.has("sni")) {
                 fields.missing("to", "the name of an upstream, or sni");
-            } else if (fields.has("sni")
-                    && fields.tree("sni") instanceof SyntaxNode.Mapping map
-                    && map.entries().isEmpty()) {
-                fields.mistake("sni", "has no names", SNI);
             }
             fields.end();
             return tcp;
         }
 
-        private static Map<String, String> byName(MappingReader fields) {
-            Map<String, String> byName = new LinkedHashMap<>();
-            fields.pairs("sni", SNI, (host, upstream, place) -> {
+        static Optional<ListenerTcp> passthrough(MappingReader listener) {
+            Map<String, List<Target>> byName = byName(listener, "passthrough");
+            if (listener.has("passthrough") && (!listener.has("tls") || listener.has("tcp"))) {
+                listener.mistake(
+                        "passthrough",
+                        "needs a listener for HTTPS",
+                        "tls and no tcp; or tcp.sni without tls to pass all connections on");
+            }
+            return byName.isEmpty() ? Optional.empty() : Optional.of(new ListenerTcp(byName, List.of()));
+        }
+
+        private static Map<String, List<Target>> byName(MappingReader fields, String field) {
+            Map<String, List<Target>> byName = new LinkedHashMap<>();
+            MappingReader hosts = fields.child(field, SNI).orElse(null);
+            if (hosts == null || !(fields.json(field) instanceof SyntaxNode.Mapping mapping)) {
+                return byName;
+            }
+            if (hosts.isEmpty()) {
+                fields.mistake(field, "has no names", SNI);
+            }
+            mapping.entries().forEach((host, entry) -> {
+                ConfigLocation place =
+                        new ConfigLocation(entry.keyAt(), hosts.place(host).path());
                 Optional<String> name = ValueParsers.hostPattern(host).filter(pattern -> !pattern.startsWith("["));
-                Mistakes mistakes = fields.mistakes();
                 if (name.isEmpty()) {
-                    mistakes.add(place, "is not a valid TLS server name", ValueParsers.HOST);
-                } else if (ValueParsers.name(upstream).isEmpty()) {
-                    mistakes.add(place, "is \"" + upstream + "\"", "the name of an upstream");
-                } else if (byName.putIfAbsent(name.get(), upstream) != null) {
-                    mistakes.add(place, "appears twice", "each name once");
-                } else {
-                    fields.reading().names().use(NameRegistry.Kind.UPSTREAM, upstream, place);
+                    fields.mistakes().add(place, "is not a valid TLS server name", ValueParsers.HOST);
+                } else if (byName.putIfAbsent(name.get(), targets(hosts, host)) != null) {
+                    fields.mistakes().add(place, "appears twice", "each name once");
                 }
             });
             return byName;
+        }
+
+        /** One upstream, or several by weight. */
+        private static List<Target> targets(MappingReader fields, String field) {
+            if (!(fields.json(field) instanceof SyntaxNode.Sequence)) {
+                Optional<String> name = fields.value(
+                        field, ValueParsers::name, "the name of an upstream, or a list of { upstream, weight }");
+                name.ifPresent(
+                        used -> fields.reading().names().use(NameRegistry.Kind.UPSTREAM, used, fields.place(field)));
+                return name.stream().map(used -> new Target(used, 1)).toList();
+            }
+            return RouteReader.ActionReader.weighted(fields, field);
         }
 
         /** Rejects HTTP-only settings. */

@@ -22,7 +22,7 @@ record PathPattern(String text, String literal, Set<String> parameters) {
     private static final int MAX_TRANSLATED = 256;
     private static final Pattern REGEX_SIGNS = Pattern.compile("^[~^]|\\$$|\\.[*+]|][*+]|\\\\[dw.]|\\(.*\\|");
     private static final Pattern PARAMETER = Pattern.compile("[A-Za-z_][A-Za-z0-9_-]{0,63}");
-    private static final String UNRESERVED = "._~!$&'()+,;=:@-";
+    private static final String UNRESERVED = "._~!$&'()*+,;=:@-";
     private static final String HEX = "0123456789ABCDEF";
 
     static Optional<String> parameterName(String text) {
@@ -31,7 +31,7 @@ record PathPattern(String text, String literal, Set<String> parameters) {
 
     /** Empty if invalid; see {@link #reason}. */
     static Optional<PathPattern> of(String text) {
-        if (!reason(text).isEmpty()) {
+        if (!reason(text, true).isEmpty()) {
             return Optional.empty();
         }
         Set<String> parameters = new LinkedHashSet<>();
@@ -50,6 +50,11 @@ record PathPattern(String text, String literal, Set<String> parameters) {
 
     /** Why {@code text} is not a path pattern; empty if it is one. */
     static String reason(String text) {
+        return reason(text, false);
+    }
+
+    /** @param literalStars whether {@code *} within a segment is text, as the {@code exact} and {@code prefix} of a path declare */
+    static String reason(String text, boolean literalStars) {
         if (!text.startsWith("/")) {
             return "does not begin with '/'";
         }
@@ -59,7 +64,7 @@ record PathPattern(String text, String literal, Set<String> parameters) {
         List<String> parameters = new ArrayList<>();
         String[] segments = text.substring(1).split("/", -1);
         for (int i = 0; i < segments.length; i++) {
-            String wrong = segmentReason(segments[i], i == segments.length - 1, parameters);
+            String wrong = segmentReason(segments[i], i == segments.length - 1, parameters, literalStars);
             if (!wrong.isEmpty()) {
                 return wrong;
             }
@@ -70,7 +75,7 @@ record PathPattern(String text, String literal, Set<String> parameters) {
         return new LinkedHashSet<>(parameters).size() < parameters.size() ? "has a parameter twice" : "";
     }
 
-    private static String segmentReason(String segment, boolean last, List<String> parameters) {
+    private static String segmentReason(String segment, boolean last, List<String> parameters, boolean literalStars) {
         if (segment.equals("**")) {
             return last ? "" : "has '**' before its end";
         }
@@ -85,7 +90,7 @@ record PathPattern(String text, String literal, Set<String> parameters) {
             parameters.add(name);
             return parameterName(name).isPresent() ? "" : "has a bad parameter name \"" + name + "\"";
         }
-        if (segment.indexOf('{') >= 0 || segment.indexOf('}') >= 0 || segment.indexOf('*') >= 0) {
+        if (segment.indexOf('{') >= 0 || segment.indexOf('}') >= 0 || segment.indexOf('*') >= 0 && !literalStars) {
             return "has '{', '}' or '*' within the segment \"" + segment
                     + "\"; parameters and wildcards must be whole segments";
         }

@@ -50,6 +50,7 @@ record ReadContext(Mistakes mistakes, NameRegistry names, CrossChecks checks, Ob
     static final class NameRegistry {
         enum Kind {
             LISTENER,
+            SITE,
             UPSTREAM,
             POLICY,
             API,

@@ -1,12 +1,10 @@
 package io.weir.config.parse;
 
-import com.google.re2j.Matcher;
 import com.google.re2j.Pattern;
 import io.weir.config.model.Route;
 import io.weir.config.model.Route.Action;
 import io.weir.config.model.Route.Match;
 import io.weir.config.model.Route.Rewrite;
-import io.weir.config.parse.ConfigLocation.ConfigPath;
 import io.weir.config.parse.ReadContext.NameRegistry;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -17,10 +15,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** Reads one of {@code routes}. */
 final class RouteReader {
     private static final int MAX_PRIORITY = 1_000_000;
+    private static final int MAX_RANK = 1_000_000_000;
     private static final String EVERYTHING = "/**";
     private static final String FIELD_MATCH = "{ name: X, value: y }, or a name that only has to be present";
 
@@ -30,7 +30,8 @@ final class RouteReader {
         String name = fields.reading().names().declare(NameRegistry.Kind.ROUTE, fields);
         Optional<MappingReader> matching = fields.child("match", "a mapping such as { path: /search }");
         int priority = fields.integer("priority", 0, -MAX_PRIORITY, MAX_PRIORITY);
-        Match match = matching.map(conditions -> match(conditions, priority))
+        int rank = fields.integer("rank", 0, 0, MAX_RANK);
+        Match match = matching.map(conditions -> match(conditions, priority, rank, false))
                 .orElseGet(() -> new Match(
                         List.of(),
                         EVERYTHING,
@@ -40,26 +41,29 @@ final class RouteReader {
                         List.of(),
                         List.of(),
                         Optional.empty(),
-                        priority));
+                        priority,
+                        new Match.Extras(
+                                rank, false, List.of(), List.of(), Optional.empty(), Optional.empty(), List.of())));
         List<String> policies = policies(fields);
-        Action action = fields.reading().names().once(ForwardingReader.read(ActionReader.read(fields), fields));
-        if (action instanceof Action.Redirect redirect) {
-            checkVariables(fields, redirect, match);
-        }
+        SplitReader split = new SplitReader(match);
+        Action action =
+                fields.reading().names().once(ForwardingReader.read(ActionReader.read(fields, match, split), fields));
         Optional<PathPattern> path = PathPattern.of(match.path());
         Optional<Rewrite> rewrite = ActionReader.rewrite(fields, path);
         if (rewrite.isPresent() && !(action instanceof Action.Forward)) {
             String field = fields.has("path-rewrite") ? "path-rewrite" : "redirects";
             fields.mistake(field, "has no effect on a route that does not forward", field + " only with to");
         }
-        Route route = new Route(
-                name,
-                match,
-                policies,
-                action,
-                rewrite,
-                HeaderEditsReader.read(fields, "request-headers", HeaderEditTarget.REQUEST),
-                HeaderEditsReader.read(fields, "response-headers", HeaderEditTarget.RESPONSE));
+        Route route = split.apply(
+                fields,
+                new Route(
+                        name,
+                        match,
+                        policies,
+                        action,
+                        rewrite,
+                        HeaderEditsReader.read(fields, "request-headers", HeaderEditTarget.REQUEST),
+                        HeaderEditsReader.read(fields, "response-headers", HeaderEditTarget.RESPONSE)));
         fields.reserved("metadata")
                 .elsewhere("cache", "a policy with cache, named in policies")
                 .elsewhere("cors", "a policy with cors, named in policies")
@@ -72,35 +76,96 @@ final class RouteReader {
     static void registerReused(ReadContext reading, Route route) {
         NameRegistry names = reading.names();
 
-        route.match().listeners().forEach(name -> names.use(NameRegistry.Kind.LISTENER, name, ConfigLocation.NOWHERE));
+        registerReused(names, route.match());
         route.policies().forEach(name -> names.use(NameRegistry.Kind.POLICY, name, ConfigLocation.NOWHERE));
-        if (route.action() instanceof Action.Forward forward) {
-            forward.upstreams().forEach(name -> names.use(NameRegistry.Kind.UPSTREAM, name, ConfigLocation.NOWHERE));
+        for (Route branch : route.branches()) {
+            if (branch.action() instanceof Action.Forward forward) {
+                forward.upstreams()
+                        .forEach(name -> names.use(NameRegistry.Kind.UPSTREAM, name, ConfigLocation.NOWHERE));
+            }
         }
         reading.checks().registerReused(route);
     }
 
-    private static Match match(MappingReader fields, int priority) {
+    private static void registerReused(NameRegistry names, Match match) {
+        match.listeners().forEach(name -> names.use(NameRegistry.Kind.LISTENER, name, ConfigLocation.NOWHERE));
+        match.extras().sites().forEach(name -> names.use(NameRegistry.Kind.SITE, name, ConfigLocation.NOWHERE));
+        match.extras().not().forEach(negated -> registerReused(names, negated));
+    }
+
+    private static Match match(MappingReader fields, int priority, int rank, boolean negated) {
         List<String> hosts = hostsOrRegex(fields);
-        boolean isRegex = fields.json("path") instanceof SyntaxNode.Mapping;
-        Optional<Pattern> regex =
-                isRegex ? fields.child("path", PathPattern.EXPECTED).flatMap(RouteReader::pathRegex) : Optional.empty();
+        Optional<MappingReader> form = fields.json("path") instanceof SyntaxNode.Mapping
+                ? fields.child("path", PathPattern.EXPECTED)
+                : Optional.empty();
+        Optional<String> literal = form.flatMap(RouteReader::literalPath);
+        Optional<Pattern> regex = literal.isPresent() ? Optional.empty() : form.flatMap(RouteReader::pathRegex);
         Match match = new Match(
                 hosts,
-                isRegex ? regex.map(RegexReader::enclosingPath).orElse(EVERYTHING) : path(fields, "path", EVERYTHING),
+                form.isPresent()
+                        ? literal.or(() -> regex.map(RegexReader::enclosingPath))
+                                .orElse(EVERYTHING)
+                        : path(fields, "path", EVERYTHING),
                 distinct(fields, "methods", ValueParsers.METHOD, ValueParsers::method),
                 fieldMatches(fields, "headers", ValueParsers.FIELD, ValueParsers::headerName),
                 fieldMatches(fields, "query", "a query parameter's name", ValueParsers::queryName),
                 listeners(fields),
                 fieldMatches(fields, "cookies", "a cookie's name", ValueParsers::headerName),
                 regex,
-                priority);
+                priority,
+                fields.reading().names().once(extras(fields, rank, negated)));
         List<String> groups = match.groups();
         if (Set.copyOf(groups).size() < groups.size()) {
             fields.mistakes().add(fields.place(), "has two groups of the same name", "each name once");
         }
-        fields.reserved("media-type", "address", "scheme").end();
+        fields.reserved("media-type").end();
         return match;
+    }
+
+    private static Match.Extras extras(MappingReader fields, int rank, boolean negated) {
+        Match.Extras extras = new Match.Extras(
+                rank,
+                fields.flag("strict-methods", false),
+                distinct(fields, "sites", "a site's name", ValueParsers::name),
+                fields.oneOrMore("address", ValueParsers.NETWORK, ValueParsers::network),
+                fields.value("scheme", RedirectReader::scheme, "http or https"),
+                fields.child("uri", "a mapping such as { regex: '^/a[?]b' }").flatMap(RegexReader::only),
+                negated ? List.of() : negations(fields));
+        extras.sites()
+                .forEach(name -> fields.reading().names().use(NameRegistry.Kind.SITE, name, fields.place("sites")));
+        if (extras.strictMethods() && !fields.has("methods")) {
+            fields.mistake("strict-methods", "has no effect without methods", "both");
+        }
+        if (fields.isEmptyList("address")) {
+            fields.mistake("address", "is empty", "at least one network, or omit the field");
+        }
+        return extras;
+    }
+
+    /** One match, or a list of them. */
+    private static List<Match> negations(MappingReader fields) {
+        String expected = "a mapping of conditions, such as { methods: [GET] }";
+        List<MappingReader> all = fields.json("not") instanceof SyntaxNode.Sequence
+                ? fields.items("not", expected, (item, at) -> fields.item(item, at, expected))
+                : fields.child("not", expected).stream().toList();
+        all.stream().filter(MappingReader::isEmpty).forEach(one -> one.mistakes()
+                .add(one.place(), "excludes every request", expected));
+        return all.stream().map(one -> match(one, 0, 0, true)).toList();
+    }
+
+    /** {@code { exact }} or {@code { prefix }} as a pattern; empty if it has neither. */
+    private static Optional<String> literalPath(MappingReader fields) {
+        Optional<String> exact = fields.value("exact", PathPattern::literal, PathPattern.LITERAL);
+        Optional<String> prefix = fields.value("prefix", PathPattern::literal, PathPattern.LITERAL);
+        if (!fields.has("exact") && !fields.has("prefix")) {
+            return Optional.empty();
+        }
+        if (fields.has("exact") && fields.has("prefix") || fields.json("regex") != null) {
+            fields.mistakes().add(fields.place(), "has more than one form", "one of exact, prefix and regex");
+        }
+        fields.end();
+        return exact.or(() -> prefix.map(text -> text.replaceFirst("/$", "") + EVERYTHING))
+                .or(() -> Optional.of(EVERYTHING));
     }
 
     private static Optional<Pattern> pathRegex(MappingReader fields) {
@@ -143,25 +208,6 @@ final class RouteReader {
         }
         regexes.forEach(regex -> hosts.add(Match.REGEX + regex.pattern()));
         return List.copyOf(hosts);
-    }
-
-    private static void checkVariables(MappingReader fields, Action.Redirect redirect, Match match) {
-        List<String> known = new ArrayList<>(List.of("path", "query"));
-        match.groups().forEach(group -> known.add("match." + group));
-        PathPattern.of(match.path()).ifPresent(path -> {
-            path.parameters().forEach(name -> known.add("path." + name));
-            if (path.isPrefix()) {
-                known.add("path.**");
-            }
-        });
-        for (Matcher variable = Action.Redirect.VARIABLE.matcher(redirect.location()); variable.find(); ) {
-            if (!known.contains(variable.group(1))) {
-                fields.mistake(
-                        "redirect",
-                        "uses " + variable.group() + ", which the route's match does not provide",
-                        "one of " + String.join(", ", known));
-            }
-        }
     }
 
     static List<String> hosts(MappingReader fields) {
@@ -233,7 +279,7 @@ final class RouteReader {
                     matches.add(new Match.FieldMatch(key, Optional.of(scalar.text())));
                 } else {
                     MappingReader regex = fields.item(entry.value(), place.path(), "one value, or { regex: … }");
-                    matches.add(new Match.FieldMatch(key, Optional.empty(), RegexReader.only(regex)));
+                    matches.add(new Match.FieldMatch(key, Optional.empty(), RegexReader.only(regex), false));
                 }
             });
         } else {
@@ -251,8 +297,14 @@ final class RouteReader {
                 if (value.isPresent() && regex.isPresent()) {
                     pair.mistake("regex", "cannot be combined with value", "one of the two");
                 }
-                pair.reserved("pattern", "prefix", "not").end();
-                return new Match.FieldMatch(of, value, regex);
+                boolean any = pair.flag("any", false);
+                if (any && !pair.has("value") && !pair.has("regex")) {
+                    pair.mistake("any", "has no effect without a value or a regex", "one of the two as well");
+                }
+                pair.reserved("pattern", "prefix")
+                        .elsewhere("not", "not beside headers, query and cookies")
+                        .end();
+                return new Match.FieldMatch(of, value, regex, any);
             }));
         }
         Set<String> seen = new HashSet<>();
@@ -268,24 +320,25 @@ final class RouteReader {
     static final class ActionReader {
         static final String TEXT = "text/plain; charset=utf-8";
 
+        private static final String TARGET = "a mapping such as { upstream: orders, weight: 95 }";
         private static final String TO = "an upstream's name, or a list of { upstream, weight }";
         private static final Map<String, Boolean> REDIRECTS = Map.of("rewrite", true, "keep", false);
         private static final int MAX_TARGETS = 100;
-        private static final int MAX_WEIGHT = 1_000_000;
+        static final int MAX_WEIGHT = 1_000_000;
         private static final int MAX_BODY_LENGTH = 64 * 1024;
 
         private ActionReader() {}
 
         /** Exactly one of the three. */
-        static Action read(MappingReader fields) {
+        static Action read(MappingReader fields, Match match, SplitReader split) {
             if (!fields.has("to")) {
                 fields.tree("to"); // lists it among the known fields
             }
-            Optional<Action> forward = fields.has("to") ? Optional.of(forward(fields)) : Optional.empty();
-            Optional<Action> redirect = fields.child("redirect", "a mapping such as { location: /new }")
-                    .map(ActionReader::redirect);
-            Optional<Action> respond = fields.child("respond", "a mapping such as { status: 200, body: pong }")
-                    .map(ActionReader::respond);
+            Optional<Action> forward = fields.has("to")
+                    ? Optional.of(forward(fields, () -> targets(fields, "to", split::item, 0)))
+                    : Optional.empty();
+            Optional<Action> redirect = RedirectReader.read(fields, match);
+            Optional<Action> respond = respondOf(fields);
             long count = List.of("to", "redirect", "respond").stream()
                     .filter(fields::has)
                     .count();
@@ -298,6 +351,30 @@ final class RouteReader {
 
         /** {@code to}: one upstream, or several by weight. */
         static Action.Forward forward(MappingReader fields) {
+            return forward(fields, () -> weighted(fields, "to"));
+        }
+
+        /** A list of {@code { upstream, weight }}, of which at least one gets traffic. */
+        static List<Action.Target> weighted(MappingReader fields, String field) {
+            Set<String> seen = new HashSet<>();
+            return targets(fields, field, item -> target(item, seen), 1);
+        }
+
+        private static List<Action.Target> targets(
+                MappingReader fields, String field, Function<MappingReader, Action.Target> read, int minWeight) {
+            List<Action.Target> targets =
+                    fields.items(field, TO, (item, path) -> read.apply(fields.item(item, path, TARGET)));
+            if (fields.json(field) instanceof SyntaxNode.Sequence
+                    && targets.stream().noneMatch(target -> target.weight() >= minWeight)) {
+                fields.mistake(field, "has no target with a weight above 0", "at least one");
+            }
+            if (targets.size() > MAX_TARGETS) {
+                fields.mistake(field, "has " + targets.size() + " targets", "at most " + MAX_TARGETS);
+            }
+            return targets;
+        }
+
+        private static Action.Forward forward(MappingReader fields, Supplier<List<Action.Target>> list) {
             ReadContext reading = fields.reading();
             SyntaxNode tree = fields.tree("to");
             if (tree instanceof SyntaxNode.Scalar scalar) {
@@ -308,26 +385,15 @@ final class RouteReader {
                 fields.missing("to", TO);
                 return new Action.Forward(List.of());
             }
-            Set<String> seen = new HashSet<>();
-            List<Action.Target> targets = fields.items("to", TO, (item, path) -> target(reading, item, path, seen));
-            if (tree instanceof SyntaxNode.Sequence
-                    && targets.stream().mapToInt(Action.Target::weight).sum() == 0) {
-                fields.mistake("to", "has no target with a weight above 0", "at least one");
-            }
-            if (targets.size() > MAX_TARGETS) {
-                fields.mistake("to", "has " + targets.size() + " targets", "at most " + MAX_TARGETS);
-            }
-            return new Action.Forward(targets);
+            return new Action.Forward(list.get());
         }
 
-        private static Action.Target target(ReadContext reading, SyntaxNode item, ConfigPath path, Set<String> seen) {
-            MappingReader fields =
-                    MappingReader.of(reading, item, path, "a mapping such as { upstream: orders, weight: 95 }");
+        private static Action.Target target(MappingReader fields, Set<String> seen) {
             String upstream = fields.required("upstream", ValueParsers::name, "an upstream's name", "");
             int weight = fields.integer("weight", 1, 0, MAX_WEIGHT);
             fields.end();
             if (!upstream.isEmpty()) {
-                reading.names().use(NameRegistry.Kind.UPSTREAM, upstream, fields.place("upstream"));
+                fields.reading().names().use(NameRegistry.Kind.UPSTREAM, upstream, fields.place("upstream"));
                 if (!seen.add(upstream)) {
                     fields.mistake("upstream", "upstream \"" + upstream + "\" appears twice", "each upstream once");
                 }
@@ -335,32 +401,9 @@ final class RouteReader {
             return new Action.Target(upstream, weight);
         }
 
-        private static Action redirect(MappingReader fields) {
-            int status = fields.value("status", ActionReader::redirectStatus, "301, 302, 303, 307 or 308")
-                    .orElse(302);
-            String location = fields.required(
-                    "location",
-                    ActionReader::location,
-                    "a path or an http(s) URL, which may contain {path}, {query}, {path.NAME} and {match.N}",
-                    "/");
-            fields.end();
-            return new Action.Redirect(status, location);
-        }
-
-        private static Optional<Integer> redirectStatus(String text) {
-            return ValueParsers.integer(text, 301, 308)
-                    .filter(status -> status != 304 && status != 305 && status != 306);
-        }
-
-        private static Optional<String> location(String text) {
-            String plain = Action.Redirect.VARIABLE.matcher(text).replaceAll("");
-            boolean starts = text.startsWith("/")
-                    || text.startsWith("{path}")
-                    || text.startsWith("{match.")
-                    || text.startsWith("http://")
-                    || text.startsWith("https://");
-            boolean visible = plain.chars().allMatch(c -> c > 0x20 && c < 0x7f && "\"<>\\^`{|}".indexOf(c) < 0);
-            return starts && visible ? Optional.of(text) : Optional.empty();
+        static Optional<Action> respondOf(MappingReader parent) {
+            return parent.child("respond", "a mapping such as { status: 200, body: pong }")
+                    .map(ActionReader::respond);
         }
 
         private static Action respond(MappingReader fields) {
@@ -409,7 +452,7 @@ final class RouteReader {
             return new Rewrite(strip.or(() -> prefix).orElse("/"), replacement.orElse(""), maps);
         }
 
-        private static Optional<String> prefix(MappingReader fields, String field, Optional<PathPattern> path) {
+        static Optional<String> prefix(MappingReader fields, String field, Optional<PathPattern> path) {
             Optional<String> prefix = fields.value(field, PathPattern::literal, PathPattern.LITERAL);
             if (prefix.isPresent() && path.isPresent() && !path.get().beginsWith(prefix.get())) {
                 String message = "is not a prefix of the path " + path.get().text();

@@ -110,8 +110,6 @@ final class UpstreamReader {
         });
         if (!fields.has("endpoints")) {
             fields.missing("endpoints", "a list of " + ValueParsers.ADDRESS);
-        } else if (endpoints.isEmpty() && fields.tree("endpoints") instanceof SyntaxNode.Sequence) {
-            fields.mistake("endpoints", "is empty", "at least one endpoint");
         }
         return endpoints;
     }
@@ -155,7 +153,7 @@ final class UpstreamReader {
         return ValueParsers.hostPort(text, 1).map(address -> new Endpoint(address, 1));
     }
 
-    private static Optional<String> host(String text) {
+    static Optional<String> host(String text) {
         return ValueParsers.hostPort(text, 1)
                 .or(() -> ValueParsers.hostPort(text + ":1", 1))
                 .map(valid -> text.toLowerCase(Locale.ROOT));
@@ -379,6 +377,8 @@ final class UpstreamReader {
                 "a mapping such as { trust: \"file:ca.pem\" }, or {} for the platform's trust";
         private static final String HOST = "a host name or an address, e.g. orders.example.com";
 
+        private static final Pattern URI = Pattern.compile("[A-Za-z][A-Za-z0-9+.-]*:[!-~]+");
+
         private UpstreamTlsReader() {}
 
         static Optional<UpstreamTls> read(MappingReader fields) {
@@ -393,12 +393,32 @@ final class UpstreamReader {
                     fields.flag("verify", normal.verify()),
                     certificate(fields),
                     fields.value("profile", UpstreamTlsReader::profile, "intermediate or modern")
-                            .orElse(normal.profile()));
+                            .orElse(normal.profile()),
+                    fields.child("verify-names", "a mapping such as { dns: [orders.internal] }")
+                            .map(UpstreamTlsReader::names));
             fields.end();
+            if (!tls.verify() && tls.names().isPresent()) {
+                fields.mistake(
+                        "verify-names", "has no effect without verification", "no verify-names, or verify: true");
+            }
             if (!tls.verify() && fields.has("trust")) {
                 fields.mistake("trust", "has no effect without verification", "no trust, or verify: true");
             }
             return tls;
+        }
+
+        private static UpstreamTls.Names names(MappingReader fields) {
+            UpstreamTls.Names names = new UpstreamTls.Names(
+                    fields.words("dns", ValueParsers.HOST, ValueParsers::hostPattern),
+                    fields.words(
+                            "uri",
+                            "an absolute URI, e.g. spiffe://example.org/orders",
+                            text -> ValueParsers.matching(URI, text)));
+            fields.end();
+            if (names.dns().isEmpty() && names.uris().isEmpty()) {
+                fields.mistakes().add(fields.place(), "has no names", "at least one in dns or uri");
+            }
+            return names;
         }
 
         /** A name without a wildcard, or an address without brackets. */

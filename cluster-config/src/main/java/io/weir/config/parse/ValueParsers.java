@@ -26,7 +26,7 @@ public final class ValueParsers {
     private static final Pattern V6_CHARACTERS = Pattern.compile("(?!.*[0-9a-fA-F]{5})[0-9a-fA-F:.]{2,45}");
 
     public static final String SCOPE = "a scope (visible ASCII without quotes or backslashes)";
-    public static final String NAME = "a name of letters, digits, '.', '_' or '-', at most 100";
+    public static final String NAME = "a name of letters, digits, '.', '_' or '-', at most 1000";
     public static final String ADDRESS = "host:port, e.g. 10.0.0.11:9001 or [::1]:9001";
     public static final String HOST = "a host such as api.example.com or *.example.com, without a port";
     public static final String METHOD = "a request method in capitals, e.g. GET";
@@ -42,7 +42,7 @@ public final class ValueParsers {
 
     private static final Pattern SECRET_ID = Pattern.compile("[A-Za-z0-9._/@:-]{1,700}");
 
-    private static final Pattern NAMES = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,99}");
+    private static final Pattern NAMES = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,999}");
     /** RFC 6749 §3.3. */
     private static final Pattern SCOPES = Pattern.compile("[\\x21\\x23-\\x5b\\x5d-\\x7e]{1,200}");
 

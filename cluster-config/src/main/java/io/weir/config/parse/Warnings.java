@@ -101,6 +101,7 @@ public final class Warnings {
                             + "\", win over this regex; to reject their paths too, set `priority: 1`");
                 }
                 rival(route, rivals)
+                        .filter(other -> match.extras().rank() == 0)
                         .ifPresent(other -> lines.add(owner + "if a path also matches the regex of route \""
                                 + other.name() + "\", the earlier route is used; set `priority` to choose"));
             } else if (path.equals("/") && !withCatchAll.contains(match.hosts())) {
@@ -127,9 +128,15 @@ public final class Warnings {
         return lines.stream().map(line -> new Warning("", line)).toList();
     }
 
+    private static List<Route> branches(GatewayConfig document) {
+        List<Route> all = new ArrayList<>(document.routes().size());
+        document.routes().forEach(route -> all.addAll(route.branches()));
+        return all;
+    }
+
     private static List<Warning> ofVariables(GatewayConfig document) {
         List<Warning> found = new ArrayList<>();
-        for (Route route : document.routes()) {
+        for (Route route : branches(document)) {
             if (route.action() instanceof Action.Redirect redirect) {
                 addLiteral(
                         route,
@@ -161,7 +168,7 @@ public final class Warnings {
 
     private static List<Warning> ofCredentials(GatewayConfig document) {
         List<Warning> found = new ArrayList<>();
-        for (Route route : document.routes()) {
+        for (Route route : branches(document)) {
             if (!route.request().isEmpty()) {
                 addCredentials("route \"" + route.name() + "\"", route.request(), found);
             }
@@ -242,16 +249,7 @@ public final class Warnings {
     /** An earlier route that differs only in a path expression whose literal prefix does not rule out an overlap. */
     private static Optional<Route> rival(Route route, Map<Route.Match, Map<String, Route>> earlier) {
         Route.Match match = route.match();
-        Route.Match others = new Route.Match(
-                match.hosts(),
-                match.path(),
-                match.methods(),
-                match.headers(),
-                match.query(),
-                match.listeners(),
-                match.cookies(),
-                Optional.empty(),
-                match.priority());
+        Route.Match others = match.withPlainPath(match.path());
         Map<String, Route> byPrefix = earlier.computeIfAbsent(others, any -> new TreeMap<>());
         String prefix = RegexReader.literalPrefix(match.pathRegex().orElseThrow());
         Optional<Route> rival = byPrefix.entrySet().stream()
@@ -266,11 +264,8 @@ public final class Warnings {
     private static List<Warning> hosts(GatewayConfig document) {
         Set<String> forTcp = new HashSet<>();
         document.listeners().stream()
-                .flatMap(listener -> listener.tcp().stream())
-                .forEach(tcp -> {
-                    forTcp.addAll(tcp.byName().values());
-                    tcp.to().ifPresent(forTcp::add);
-                });
+                .flatMap(listener -> listener.relay().stream())
+                .forEach(tcp -> forTcp.addAll(tcp.upstreams()));
         return document.upstreams().stream()
                 .filter(upstream ->
                         upstream.tls().isPresent() && upstream.host().isEmpty() && !forTcp.contains(upstream.name()))

@@ -79,7 +79,6 @@ class DocumentMistakesTest {
         listeners: [{name: a, address: "h:80", limits: {new-connections-burst: 5}}]               | listeners[0].limits.new-connections-burst | no effect without
         listeners: [{name: a, address: "h:80", limits: {connections-per-address: -1}}]            | listeners[0].limits.connections-per-address | "-1"
         listeners: [{name: a, address: "127.0.0.1:80", limits: {head: 32}}]                       | listeners[0].limits.head   | "32"
-        upstreams: [{name: a, endpoints: []}]                                                     | upstreams[0].endpoints     | is empty
         upstreams: [{name: a}]                                                                    | upstreams[0].endpoints     | is missing
         upstreams: [{name: a, endpoints: ["h:1", "h:1"]}]                                         | upstreams[0].endpoints[1]  | appears twice
         upstreams: [{name: a, endpoints: [{address: "h:1", weight: 1001}]}]                       | upstreams[0].endpoints[0].weight | "1001"

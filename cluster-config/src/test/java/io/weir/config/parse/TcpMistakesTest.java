@@ -31,7 +31,7 @@ class TcpMistakesTest {
         tcp: {}                                                         | tcp.to             | is missing
         tcp: db                                                         | tcp                | "db"
         tcp: { to: bd }                                                 | tcp.to             | did you mean db
-        tcp: { to: [db] }                                               | tcp.to             | the name of an upstream
+        tcp: { to: [db] }                                               | tcp.to[0]          | { upstream: orders
         tcp: { sni: {} }                                                | tcp.sni            | has no names
         tcp: { sni: [db] }                                              | tcp.sni            | a mapping
         tcp: { sni: { "a.org": bd } }                                   | tcp.sni.a.org      | there is no upstream "bd"

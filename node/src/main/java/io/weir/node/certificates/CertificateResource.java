@@ -149,8 +149,7 @@ public final class CertificateResource implements AdminExtension {
     /** The certificate name in the path. Rejects invalid names. */
     private static String name(AdminRequest call) {
         return ValueParsers.name(call.segment("name"))
-                .orElseThrow(() -> AdminException.badRequest(
-                        "name", "The name is invalid.", "a name of letters, digits, '.', '_' or '-', at most 100"));
+                .orElseThrow(() -> AdminException.badRequest("name", "The name is invalid.", ValueParsers.NAME));
     }
 
     /** The API representation of a certificate. */

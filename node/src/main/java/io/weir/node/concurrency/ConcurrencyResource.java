@@ -175,9 +175,8 @@ public final class ConcurrencyResource implements AdminExtension {
         GatewayConfig document = ConfigProblems.requireLive(config).document();
         ConfigProblems.requireUpstream(config, name);
         if (document.listeners().stream()
-                .flatMap(listener -> listener.tcp().stream())
-                .anyMatch(tcp ->
-                        tcp.to().equals(Optional.of(name)) || tcp.byName().containsValue(name))) {
+                .flatMap(listener -> listener.relay().stream())
+                .anyMatch(tcp -> tcp.upstreams().contains(name))) {
             throw AdminException.badRequest(
                     "upstream",
                     "A TCP listener uses this upstream, and connections cannot be held.",

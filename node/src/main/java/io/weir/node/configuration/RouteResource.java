@@ -3,7 +3,6 @@ package io.weir.node.configuration;
 import io.weir.config.model.Api;
 import io.weir.config.model.EnumNames;
 import io.weir.config.model.Route;
-import io.weir.config.model.Route.Action;
 import io.weir.config.model.Route.Match;
 import io.weir.config.parse.ConfigText;
 import io.weir.node.admin.AdminExtension;
@@ -62,7 +61,7 @@ public final class RouteResource implements AdminExtension {
                 match.priority(),
                 match.listeners(),
                 route.policies(),
-                to(route.action()),
+                route.action().describe(),
                 "",
                 "");
     }
@@ -82,7 +81,7 @@ public final class RouteResource implements AdminExtension {
                 0,
                 List.of(),
                 policies,
-                to(version.to()),
+                version.to().describe(),
                 version.deprecated().map(LocalDate::toString).orElse(""),
                 version.sunset().map(LocalDate::toString).orElse(""));
     }
@@ -96,18 +95,5 @@ public final class RouteResource implements AdminExtension {
         return matches.stream()
                 .map(match -> ConfigText.describe(match, secrets))
                 .toList();
-    }
-
-    private static List<String> to(Action action) {
-        if (action instanceof Action.Forward forward) {
-            return forward.targets().stream()
-                    .map(target -> target.upstream()
-                            + (forward.targets().size() == 1 ? "" : " (weight " + target.weight() + ")"))
-                    .toList();
-        }
-        if (action instanceof Action.Redirect redirect) {
-            return List.of("redirect " + redirect.status() + " " + redirect.location());
-        }
-        return List.of("respond " + ((Action.Respond) action).status());
     }
 }

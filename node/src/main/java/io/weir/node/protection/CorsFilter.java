@@ -69,7 +69,7 @@ public final class CorsFilter implements Filter {
             return respondToPreflight(exchange, announced);
         }
         allowOrigin(exchange);
-        if (!rules.allowsAnyOrigin()) {
+        if (!rules.sendsWildcard()) {
             exchange.response().addLine(VARY, 0, VARY.length);
         }
         return Outcome.CONTINUE;
@@ -77,7 +77,7 @@ public final class CorsFilter implements Filter {
 
     private void allowOrigin(FilterContext exchange) {
         RequestHead head = exchange.head();
-        if (rules.allowsAnyOrigin()) {
+        if (rules.sendsWildcard()) {
             exchange.response().addLine(ANY_ORIGIN, 0, ANY_ORIGIN.length);
         } else {
             int field = rules.allowedOrigin(head);
@@ -102,6 +102,10 @@ public final class CorsFilter implements Filter {
         RequestHead head = exchange.head();
         exchange.response().addHeader("Vary", VARY_PREFLIGHT);
         CorsRules.Verdict verdict = rules.preflight(head, announced);
+        if (verdict != CorsRules.Verdict.ALLOWED && policy.refusesQuietly()) {
+            exchange.response().send(204, "", NOTHING);
+            return Outcome.RESPONDED;
+        }
         if (verdict != CorsRules.Verdict.ALLOWED) {
             exchange.deny(REFUSED.withDetail(
                     switch (verdict) {

@@ -6,6 +6,7 @@ import io.weir.config.model.Concurrency;
 import io.weir.config.model.FaultPolicy;
 import io.weir.config.model.FieldEdits;
 import io.weir.config.model.GatewayConfig;
+import io.weir.config.model.HeaderEditMerger;
 import io.weir.config.model.HttpsPolicy;
 import io.weir.config.model.Listener;
 import io.weir.config.model.Policy;

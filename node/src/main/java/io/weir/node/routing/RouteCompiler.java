@@ -3,12 +3,14 @@ package io.weir.node.routing;
 import io.weir.config.model.Api;
 import io.weir.config.model.FieldEdits;
 import io.weir.config.model.GatewayConfig;
+import io.weir.config.model.HeaderEditMerger;
 import io.weir.config.model.PathHandling;
 import io.weir.config.model.Policy;
 import io.weir.config.model.RewritePolicy;
 import io.weir.config.model.Route;
 import io.weir.config.model.Route.Action;
 import io.weir.config.model.Route.Match;
+import io.weir.config.parse.PolicyKind;
 import io.weir.config.size.HeapGuard;
 import io.weir.node.auth.AuthenticationState;
 import io.weir.node.protection.CorsFilter;
@@ -34,7 +36,6 @@ import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.RouteMatch;
 import io.weir.policy.api.RouteRules;
-import io.weir.protocol.hash.Rendezvous;
 import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.Method;
 import io.weir.protocol.http.Problem;
@@ -49,6 +50,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -74,6 +76,9 @@ final class RouteCompiler {
 
     /** See {@link SentPathGuards#SentPathGuards}. */
     private final Map<Integer, Boolean> asSent = new HashMap<>();
+
+    /** By the number of their first plan. */
+    private final Map<Integer, SplitPlan> splits = new HashMap<>();
 
     private final Map<Guarding, GuardedRoute> guardings = new HashMap<>();
     private final Map<GuardedRoute, GuardedRoute> guardedAlike = new HashMap<>();
@@ -107,6 +112,7 @@ final class RouteCompiler {
                 lookup,
                 new SentPathGuards(lookup.specs, lookup.guarded, asSent),
                 plans,
+                splits,
                 ambiguousPath(),
                 chain.listenerPages(),
                 chain.inspector(lookup.specs, plans),
@@ -183,9 +189,47 @@ final class RouteCompiler {
 
     private void add(Route route) {
         guard.check();
-        guard(route.policies(), route.action());
-        noteAsSent(route.policies(), route.action());
         specs.add(RouteSpec.of(route.match(), plans.size()));
+        if (route.action() instanceof Action.Split split) {
+            add(route, split);
+        } else {
+            guard(route.policies(), route.action());
+            noteAsSent(route.policies(), route.action());
+            addPlan(route);
+        }
+    }
+
+    /** Each branch gets a plan. The table finds the first, so that one has the path rules of all upstreams. */
+    private void add(Route route, Action.Split split) {
+        List<Action.Branch> branches = SplitPlan.drawn(route, split);
+        Action combined = SplitPlan.combined(branches);
+        splits.put(plans.size(), new SplitPlan(plans.size(), branches, split));
+        noteAsSent(route.policies(), combined);
+        for (Action.Branch branch : branches) {
+            guard(route.policies(), combined);
+            addPlan(
+                    branch.route().action() instanceof Action.Forward
+                            ? branch.route()
+                            : withoutUpstreamPolicies(branch.route()));
+        }
+    }
+
+    private Route withoutUpstreamPolicies(Route route) {
+        List<String> policies = chain.policies(route.policies()).stream()
+                .filter(policy -> !PolicyKind.of(policy).has(PolicyKind.Rule.NEEDS_UPSTREAM))
+                .map(Policy::name)
+                .toList();
+        return new Route(
+                route.name(),
+                route.match(),
+                policies,
+                route.action(),
+                Optional.empty(),
+                FieldEdits.NONE,
+                route.response());
+    }
+
+    private void addPlan(Route route) {
         WeightedTargets targets = targets(route.action());
         FieldEdits response = chain.response(route.policies(), route.response());
         Action action = typed(route.action(), response);
@@ -421,21 +465,10 @@ final class RouteCompiler {
     }
 
     private WeightedTargets weighted(Action.Forward forward) {
-        List<UpstreamPlan> chosen = new ArrayList<>();
-        List<Integer> cumulative = new ArrayList<>();
-        int sum = 0;
-        for (Action.Target target : forward.targets()) {
-            sum += target.weight();
-            chosen.add(upstream(target));
-            cumulative.add(sum);
-        }
-        return new WeightedTargets(
-                chosen.toArray(UpstreamPlan[]::new),
-                cumulative.stream().mapToInt(Integer::intValue).toArray(),
-                forward.splitBy().map(key -> KeyReader.of(key, new byte[0])).orElse(null),
-                chosen.stream()
-                        .mapToLong(upstream -> Rendezvous.hash(upstream.name()))
-                        .toArray());
+        return WeightedTargets.of(
+                forward.targets(),
+                upstreams,
+                forward.splitBy().map(key -> KeyReader.of(key, new byte[0])).orElse(null));
     }
 
     /** The tables that find the number of a route, with their inputs. */
@@ -458,6 +491,10 @@ final class RouteCompiler {
         private final PathGuards guards;
         private final SentPathGuards sentPaths;
         private final RoutePlan[] plans;
+
+        /** Indexed like {@link #plans}; null if no route has branches. */
+        private final @Nullable SplitPlan @Nullable [] splits;
+
         private final RoutePlan ambiguousPath;
         private final @Nullable ErrorPagesFilter listenerPages;
 
@@ -465,6 +502,7 @@ final class RouteCompiler {
                 Lookup lookup,
                 SentPathGuards sentPaths,
                 List<RoutePlan> plans,
+                Map<Integer, SplitPlan> splits,
                 RoutePlan ambiguousPath,
                 @Nullable ErrorPagesFilter listenerPages,
                 RouteInspector inspector,
@@ -476,6 +514,7 @@ final class RouteCompiler {
             this.guards = lookup.guards;
             this.sentPaths = sentPaths;
             this.plans = plans.toArray(RoutePlan[]::new);
+            this.splits = splits.isEmpty() ? null : SplitPlan.byPlan(splits.values(), plans.size());
             this.ambiguousPath = ambiguousPath;
             this.listenerPages = listenerPages;
         }
@@ -519,7 +558,16 @@ final class RouteCompiler {
                 }
                 match.forwardAsSent();
             }
-            return plans[route];
+            SplitPlan split = split(route);
+            return plans[
+                    split == null
+                            ? route
+                            : split.draw(ThreadLocalRandom.current().nextInt())];
+        }
+
+        @Nullable
+        SplitPlan split(int plan) {
+            return splits == null || plan >= splits.length ? null : splits[plan];
         }
 
         /** The route of the request that a preflight announces, if that route handles preflights. */

@@ -2,6 +2,7 @@ package io.weir.node.routing;
 
 import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.Policy;
+import io.weir.config.model.Route;
 import io.weir.config.model.Route.Match;
 import io.weir.config.parse.ConfigText;
 import io.weir.node.auth.ConsumerIndex;
@@ -56,6 +57,18 @@ public final class RouteInspector {
         return ((RouteCompiler.CompiledRouting) snapshot.routing()).inspector;
     }
 
+    /** The branches of the plan's route; empty if it has none. */
+    public static List<String> branches(Snapshot snapshot, RoutePlan plan) {
+        SplitPlan split = ((RouteCompiler.CompiledRouting) snapshot.routing()).split(plan.id());
+        return split == null ? List.of() : split.model.describe();
+    }
+
+    /** The same branch of the plan's route each time, so that replays can be compared. */
+    public static RoutePlan firstBranch(Snapshot snapshot, RoutePlan plan) {
+        SplitPlan split = ((RouteCompiler.CompiledRouting) snapshot.routing()).split(plan.id());
+        return split == null ? plan : of(snapshot).plans.get(split.first);
+    }
+
     Optional<Policy> policyOf(Filter filter) {
         return Optional.ofNullable(owners.get(filter));
     }
@@ -63,12 +76,17 @@ public final class RouteInspector {
     /** The lower-case names of the headers that routes or versions are selected by. */
     public static Set<String> matchedHeaders(GatewayConfig document) {
         Set<String> names = new TreeSet<>();
-        document.routes().forEach(route -> route.match()
-                .headers()
-                .forEach(header -> names.add(header.name().toLowerCase(Locale.ROOT))));
+        for (Route route : document.routes()) {
+            addHeaders(route.match(), names);
+        }
         document.apis().forEach(api -> DeprecationHeaders.varies(api)
                 .ifPresent(name -> names.add(name.toLowerCase(Locale.ROOT))));
         return names;
+    }
+
+    private static void addHeaders(Match match, Set<String> names) {
+        match.headers().forEach(header -> names.add(header.name().toLowerCase(Locale.ROOT)));
+        match.extras().not().forEach(negated -> addHeaders(negated, names));
     }
 
     static List<HeaderName> routingHeaders(GatewayConfig document) {
@@ -100,6 +118,11 @@ public final class RouteInspector {
                 .mapToInt(one -> one.spec.match().priority())
                 .max()
                 .orElse(0);
+        int rank = nearest.stream()
+                .filter(one -> one.failures.isEmpty())
+                .mapToInt(one -> one.spec.match().extras().rank())
+                .max()
+                .orElse(0);
         Map<String, ExplainReport.Candidate> found = new LinkedHashMap<>();
         if (chosen != null) {
             boolean written = nearest.stream()
@@ -123,7 +146,8 @@ public final class RouteInspector {
                             ? "the request does not ask for this version"
                             : one.spec.match().priority() < priority
                                     ? "matches, but has a lower priority"
-                                    : "matches, but is less specific";
+                                    : "matches, but is less specific"
+                                            + (one.spec.match().extras().rank() < rank ? " or has a lower rank" : "");
             names.forEach(name -> found.putIfAbsent(name, new ExplainReport.Candidate(name, false, reason)));
         }
         return found.values().stream().limit(MAX_CANDIDATES).toList();
@@ -158,10 +182,19 @@ public final class RouteInspector {
         conditions.put("the host is not " + String.join(" or ", match.hosts()), ANY.at(match.hosts(), ANY.path()));
         conditions.put(
                 "the path does not match " + match.pathText(),
-                new Match(any, match.path(), any, none, none, any, none, match.pathRegex(), 0));
+                new Match(any, match.path(), any, none, none, any, none, match.pathRegex(), 0, Match.Extras.NONE));
         conditions.put(
                 "the method is not " + String.join(" or ", match.methods()),
-                new Match(any, ANY.path(), match.methods(), none, none, any));
+                with(
+                        match.methods(),
+                        new Match.Extras(
+                                0,
+                                match.extras().strictMethods(),
+                                any,
+                                any,
+                                Optional.empty(),
+                                Optional.empty(),
+                                List.of())));
         conditions.put(
                 "the listener is not " + String.join(" or ", match.listeners()),
                 new Match(any, ANY.path(), any, none, none, match.listeners()));
@@ -174,9 +207,57 @@ public final class RouteInspector {
         match.cookies()
                 .forEach(field -> conditions.put(
                         needs("cookie", field),
-                        new Match(any, ANY.path(), any, none, none, any, List.of(field), Optional.empty(), 0)));
+                        new Match(
+                                any,
+                                ANY.path(),
+                                any,
+                                none,
+                                none,
+                                any,
+                                List.of(field),
+                                Optional.empty(),
+                                0,
+                                Match.Extras.NONE)));
+        addExtras(match, conditions);
         conditions.values().removeIf(condition -> matches(condition, head));
         return List.copyOf(conditions.keySet());
+    }
+
+    private static void addExtras(Match match, Map<String, Match> conditions) {
+        Match.Extras all = match.extras();
+        List<String> any = List.of();
+        conditions.put(
+                "the site is not " + String.join(" or ", all.sites()),
+                with(any, new Match.Extras(0, false, all.sites(), any, Optional.empty(), Optional.empty(), List.of())));
+        conditions.put(
+                "the client is not in " + String.join(" or ", all.addresses()),
+                with(
+                        any,
+                        new Match.Extras(
+                                0, false, any, all.addresses(), Optional.empty(), Optional.empty(), List.of())));
+        conditions.put(
+                "the scheme is not " + all.scheme().orElse(""),
+                with(any, new Match.Extras(0, false, any, any, all.scheme(), Optional.empty(), List.of())));
+        conditions.put(
+                "the URI does not match " + all.uri().map(Object::toString).orElse(""),
+                with(any, new Match.Extras(0, false, any, any, Optional.empty(), all.uri(), List.of())));
+        conditions.put(
+                "the request is excluded by not",
+                with(any, new Match.Extras(0, false, any, any, Optional.empty(), Optional.empty(), all.not())));
+    }
+
+    private static Match with(List<String> methods, Match.Extras extras) {
+        return new Match(
+                List.of(),
+                ANY.path(),
+                methods,
+                List.of(),
+                List.of(),
+                List.of(),
+                List.of(),
+                Optional.empty(),
+                0,
+                extras);
     }
 
     private static String needs(String kind, Match.FieldMatch field) {

@@ -9,6 +9,7 @@ import io.weir.node.auth.AuthenticationState;
 import io.weir.node.concurrency.ConcurrencyFilter;
 import io.weir.node.discovery.HostResolver;
 import io.weir.node.state.EndpointStatus;
+import io.weir.node.state.RoutePlan.WeightedTargets;
 import io.weir.node.state.Snapshot;
 import io.weir.node.state.Snapshot.TcpPlan;
 import io.weir.node.state.UpstreamPlan;
@@ -19,7 +20,6 @@ import java.lang.ref.WeakReference;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.Objects;
 
 /** Compiles a valid configuration into a snapshot. May block on DNS, so must not run on an event loop. Thread-safe. */
 public final class SnapshotCompiler {
@@ -59,16 +59,17 @@ public final class SnapshotCompiler {
     private static Map<String, TcpPlan> tcp(GatewayConfig document, Map<String, UpstreamPlan> upstreams) {
         Map<String, TcpPlan> plans = new HashMap<>();
         for (Listener listener : document.listeners()) {
-            listener.tcp().ifPresent(tcp -> plans.put(listener.name(), plan(tcp, upstreams)));
+            listener.relay().ifPresent(tcp -> plans.put(listener.name(), plan(tcp, upstreams)));
         }
         return plans;
     }
 
     private static TcpPlan plan(ListenerTcp tcp, Map<String, UpstreamPlan> upstreams) {
-        Map<String, UpstreamPlan> byName = new HashMap<>();
-        tcp.byName().forEach((name, upstream) -> byName.put(name, Objects.requireNonNull(upstreams.get(upstream))));
+        Map<String, WeightedTargets> byName = new HashMap<>();
+        tcp.byName().forEach((name, targets) -> byName.put(name, WeightedTargets.of(targets, upstreams, null)));
         return new TcpPlan(
-                new ServerNameTable<>(byName), tcp.to().map(upstreams::get).orElse(null));
+                new ServerNameTable<>(byName),
+                tcp.to().isEmpty() ? null : WeightedTargets.of(tcp.to(), upstreams, null));
     }
 
     private Map<String, UpstreamPlan> upstreams(GatewayConfig document) {

@@ -10,7 +10,9 @@ import io.weir.policy.api.FilterContext;
 import io.weir.protocol.hash.Rendezvous;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -94,6 +96,20 @@ public record RoutePlan(
         public static final WeightedTargets NONE =
                 new WeightedTargets(new UpstreamPlan[0], new int[0], null, new long[0]);
 
+        /** @param upstreams has those of all targets */
+        public static WeightedTargets of(
+                List<Action.Target> targets, Map<String, UpstreamPlan> upstreams, @Nullable KeyReader key) {
+            return new WeightedTargets(
+                    targets.stream()
+                            .map(target -> Objects.requireNonNull(upstreams.get(target.upstream()), target.upstream()))
+                            .toArray(UpstreamPlan[]::new),
+                    cumulative(targets.stream().mapToInt(Action.Target::weight)),
+                    key,
+                    targets.stream()
+                            .mapToLong(target -> Rendezvous.hash(target.upstream()))
+                            .toArray());
+        }
+
         /** By the request's key, or at random if it has none. */
         public UpstreamPlan pick(FilterContext exchange, int random) {
             if (key == null) {
@@ -125,15 +141,25 @@ public record RoutePlan(
 
         /** @param random uniformly drawn from all ints */
         public UpstreamPlan pick(int random) {
-            if (upstreams.length == 1) {
-                return upstreams[0];
+            return upstreams[upstreams.length == 1 ? 0 : draw(cumulative, random)];
+        }
+
+        public static int[] cumulative(IntStream weights) {
+            int[] sums = weights.toArray();
+            for (int i = 1; i < sums.length; i++) {
+                sums[i] += sums[i - 1];
             }
+            return sums;
+        }
+
+        /** An index, by weight. */
+        public static int draw(int[] cumulative, int random) {
             int ticket = (int) ((Integer.toUnsignedLong(random) * cumulative[cumulative.length - 1]) >>> 32);
             int i = 0;
             while (cumulative[i] <= ticket) {
                 i++;
             }
-            return upstreams[i];
+            return i;
         }
     }
 }

@@ -2,6 +2,7 @@ package io.weir.node.state;
 
 import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.Listener;
+import io.weir.node.state.RoutePlan.WeightedTargets;
 import io.weir.node.state.decide.ServerNameTable;
 import java.util.List;
 import java.util.Map;
@@ -37,7 +38,7 @@ public record Snapshot(
      * @param byName upstreams by SNI name
      * @param otherwise the default; null to reject
      */
-    public record TcpPlan(ServerNameTable<UpstreamPlan> byName, @Nullable UpstreamPlan otherwise) {
+    public record TcpPlan(ServerNameTable<WeightedTargets> byName, @Nullable WeightedTargets otherwise) {
         /** Whether routing inspects the ClientHello. */
         public boolean readsNames() {
             return !byName.isEmpty();
@@ -47,10 +48,12 @@ public record Snapshot(
          * The upstream, or null to reject.
          *
          * @param name the lower-case SNI name; empty if none
+         * @param random uniformly drawn from all ints
          */
-        public @Nullable UpstreamPlan choose(String name) {
-            UpstreamPlan named = name.isEmpty() ? null : byName.find(name);
-            return named == null ? otherwise : named;
+        public @Nullable UpstreamPlan choose(String name, int random) {
+            WeightedTargets named = name.isEmpty() ? null : byName.find(name);
+            WeightedTargets targets = named == null ? otherwise : named;
+            return targets == null ? null : targets.pick(random);
         }
     }
 }

@@ -34,6 +34,9 @@ final class ReferencePages {
             "upstreams.md");
     /** Parts of the configuration that are described once, though they are in several places. */
     private static final Map<Pattern, String> SHARED = Map.of(
+            Pattern.compile("routes\\.match\\.not\\."), "routes.match.",
+            Pattern.compile("routes\\.to\\.(respond|redirect|path-rewrite|request-headers|response-headers)\\."),
+                    "routes.$1.",
             Pattern.compile("apis\\.versions\\.(to|path-rewrite|request-headers|response-headers)\\."), "routes.$1.",
             Pattern.compile("apis\\.versions\\.adapt\\.(?:request|response|errors)\\."), "apis.",
             Pattern.compile("authenticate\\.(any-of|all-of)\\.(?:introspection|oidc)\\.(consumer|from)\\."),

@@ -47,7 +47,6 @@ final class CertificateTextsTest {
         TestCertificate expired = ROOT.leaf("a.test").expired().issue();
         TestCertificate early = ROOT.leaf("a.test").notYetValid().issue();
         TestCertificate small = ROOT.leaf("a.test").rsa(1024).issue();
-        TestCertificate nameless = ROOT.leaf("a.test").nameless().issue();
         TestCertificate sha1 = MadeByHand.selfSigned("RSA-2048", "SHA1withRSA");
         TestCertificate md5 = MadeByHand.selfSigned("RSA-2048", "MD5withRSA");
         TestCertificate noAuthority = TestCa.root("x").leaf("a.test").issue();
@@ -82,8 +81,7 @@ final class CertificateTextsTest {
                 arguments(early.chainPem(), early.keyPem(), "is not valid before"),
                 arguments(small.chainPem(), small.keyPem(), "has a weak key: RSA of 1024 bits (expected 2048 or more)"),
                 arguments(sha1.chainPem(), sha1.keyPem(), "is signed with SHA1withRSA, which can be forged"),
-                arguments(md5.chainPem(), md5.keyPem(), "is signed with MD5withRSA, which can be forged"),
-                arguments(nameless.chainPem(), nameless.keyPem(), "covers no name: it has no subjectAltName"));
+                arguments(md5.chainPem(), md5.keyPem(), "is signed with MD5withRSA, which can be forged"));
     }
 
     @ParameterizedTest

@@ -4,6 +4,11 @@ import java.nio.charset.StandardCharsets;
 
 /** The standard {@link RequestHead}, parsed from bytes. Reused across requests; not thread-safe. */
 public final class ParsedRequest implements RequestHead {
+    private static final byte[] HTTPS = Octets.ascii("https");
+
+    private String site = "";
+    private boolean overTls;
+    private boolean fromProxy;
     private static final byte[] NO_ADDRESS = new byte[4];
 
     final HeaderTable headers = new HeaderTable();
@@ -72,6 +77,44 @@ public final class ParsedRequest implements RequestHead {
     public void from(byte[] address, String listenerName) {
         clientAddress = address;
         listener = listenerName;
+        site = "";
+        over(false, false);
+    }
+
+    /** For a repetition of {@code first}. */
+    public void from(RequestHead first) {
+        from(first.clientAddress(), first.listener());
+        over(first.isSecure(), false);
+        site = first.site();
+    }
+
+    /** @param proxy whether the peer is trusted to report the client's scheme */
+    public void over(boolean tls, boolean proxy) {
+        overTls = tls;
+        fromProxy = proxy;
+    }
+
+    public void setSite(String name) {
+        site = name;
+    }
+
+    @Override
+    public String site() {
+        return site;
+    }
+
+    @Override
+    public boolean isSecure() {
+        if (overTls || !fromProxy) {
+            return overTls;
+        }
+        HeaderTable table = headers();
+        for (int field = 0; field < table.count(); field++) {
+            if (table.known(field) == KnownHeader.X_FORWARDED_PROTO) {
+                return table.valueIs(field, HTTPS);
+            }
+        }
+        return false;
     }
 
     /** The client behind a trusted proxy. {@code address} is kept, not copied. */

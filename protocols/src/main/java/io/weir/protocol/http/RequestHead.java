@@ -86,6 +86,16 @@ public interface RequestHead {
     /** Name of the listener that the connection came in on. */
     String listener();
 
+    /** The listener's site that the host belongs to; empty if there is none. */
+    default String site() {
+        return "";
+    }
+
+    /** Whether the client used TLS, to this gateway or to a trusted proxy in front of it. */
+    default boolean isSecure() {
+        return false;
+    }
+
     /** Index of the first header called {@code name} at or after {@code from}, or -1. */
     default int indexOf(HeaderName name, int from) {
         byte[] buffer = buffer();

@@ -1,12 +1,18 @@
 package io.weir.node.certificates.decide;
 
+import io.weir.protocol.http.value.IpAddress;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
+import org.bouncycastle.asn1.ASN1OctetString;
+import org.bouncycastle.asn1.ASN1String;
+import org.bouncycastle.asn1.x509.GeneralName;
+import org.bouncycastle.asn1.x509.GeneralNames;
 
 /**
  * The DNS names and addresses in a certificate's subjectAltName (RFC 6125 §6.4). The common name is ignored, as in
@@ -17,6 +23,7 @@ import java.util.TreeSet;
  */
 public record CertificateHosts(Set<String> exact, Set<String> wildcards) {
     private static final int DNS = 2;
+    private static final int URI = 6;
     private static final int ADDRESS = 7;
 
     public CertificateHosts {
@@ -45,9 +52,43 @@ public record CertificateHosts(Set<String> exact, Set<String> wildcards) {
     private static Collection<List<?>> alternatives(X509Certificate certificate) {
         try {
             Collection<List<?>> names = certificate.getSubjectAlternativeNames();
-            return names == null ? List.of() : names;
+            return names == null ? LenientNames.of(certificate) : names;
         } catch (CertificateParsingException e) {
-            return List.of();
+            return LenientNames.of(certificate);
+        }
+    }
+
+    /** The URIs in subjectAltName. */
+    public static List<String> uris(X509Certificate certificate) {
+        return alternatives(certificate).stream()
+                .filter(entry -> entry.get(0).equals(URI))
+                .map(entry -> String.valueOf(entry.get(1)))
+                .toList();
+    }
+
+    /** The JDK drops all names if one is malformed, such as the URI {@code *}. Other clients use the rest. */
+    private static final class LenientNames {
+        static Collection<List<?>> of(X509Certificate certificate) {
+            byte[] extension = certificate.getExtensionValue("2.5.29.17");
+            List<List<?>> names = new ArrayList<>();
+            if (extension == null) {
+                return names;
+            }
+            try {
+                for (GeneralName name : GeneralNames.getInstance(
+                                ASN1OctetString.getInstance(extension).getOctets())
+                        .getNames()) {
+                    if (name.getName() instanceof ASN1String text) {
+                        names.add(List.of(name.getTagNo(), text.getString()));
+                    } else if (name.getName() instanceof ASN1OctetString address
+                            && (address.getOctets().length == 4 || address.getOctets().length == 16)) {
+                        names.add(List.of(name.getTagNo(), IpAddress.text(address.getOctets())));
+                    }
+                }
+                return names;
+            } catch (IllegalArgumentException | IllegalStateException malformed) {
+                return List.of();
+            }
         }
     }
 

@@ -25,7 +25,7 @@ public final class CertificateRules {
      * @return the problem, worded to follow the certificate's name; empty if none
      */
     public static Optional<String> problem(List<X509Certificate> chain) {
-        return weak(chain).or(() -> usageProblem(chain)).or(() -> names(chain.get(0)));
+        return weak(chain).or(() -> usageProblem(chain));
     }
 
     /** Checks the validity periods at {@code now}. */
@@ -78,13 +78,6 @@ public final class CertificateRules {
             }
         }
         return Optional.empty();
-    }
-
-    private static Optional<String> names(X509Certificate leaf) {
-        return CertificateHosts.of(leaf).isEmpty()
-                ? Optional.of("covers no name: it has no subjectAltName with a DNS name or an address, and clients do"
-                        + " not look at the common name")
-                : Optional.empty();
     }
 
     private static String describe(List<X509Certificate> chain, X509Certificate one) {

@@ -206,7 +206,9 @@ final class ListenerBinder {
             TlsConnection tls =
                     front == null ? null : new TlsConnection(front, one.loop().recorder());
             if (tls != null) {
-                channel.pipeline().addLast(new ClientHelloHandler(tls));
+                channel.pipeline()
+                        .addLast(new ClientHelloHandler(
+                                tls, (first, name) -> TcpConnection.takeOver(first, one, gate, name)));
             }
             channel.pipeline().addLast(handler(one, tls, proxied));
         }

@@ -232,7 +232,9 @@ public final class ListenerSet {
                     false,
                     Listener.DEFAULT_PROTOCOLS,
                     List.of(),
-                    Listener.ClientHeaders.DEFAULT);
+                    Listener.ClientHeaders.DEFAULT,
+                    List.of(),
+                    Optional.empty());
         }
 
         /** A route on which {@code server} responds to every request. */

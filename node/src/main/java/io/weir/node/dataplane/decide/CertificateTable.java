@@ -4,7 +4,6 @@ import io.weir.node.certificates.decide.CertificateHosts;
 import io.weir.node.dataplane.decide.ClientHello.KeyType;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -125,49 +124,6 @@ public final class CertificateTable<C> {
 
         public CertificateHosts names() {
             return names;
-        }
-
-        /** A set of byte strings with allocation-free lookups. Open addressing, at most half full. Immutable. */
-        private static final class NameBytes {
-            private final byte[][] slots;
-
-            NameBytes(List<byte[]> names) {
-                slots = new byte[Integer.highestOneBit(Math.max(1, names.size()) * 2) * 2][];
-                for (byte[] name : names) {
-                    int slot = hash(name, 0, name.length) & slots.length - 1;
-                    while (slots[slot] != null) {
-                        slot = slot + 1 & slots.length - 1;
-                    }
-                    slots[slot] = name;
-                }
-                empty = names.isEmpty();
-            }
-
-            private final boolean empty;
-
-            boolean isEmpty() {
-                return empty;
-            }
-
-            boolean contains(byte[] buffer, int start, int end) {
-                int slot = hash(buffer, start, end) & slots.length - 1;
-                while (slots[slot] != null) {
-                    byte[] name = slots[slot];
-                    if (Arrays.equals(name, 0, name.length, buffer, start, end)) {
-                        return true;
-                    }
-                    slot = slot + 1 & slots.length - 1;
-                }
-                return false;
-            }
-
-            private static int hash(byte[] buffer, int start, int end) {
-                int hash = 0;
-                for (int i = start; i < end; i++) {
-                    hash = hash * 31 + buffer[i];
-                }
-                return hash ^ hash >>> 16;
-            }
         }
     }
 }

@@ -153,6 +153,7 @@ public final class DryRunner {
     /** What a route does besides forwarding by weight. */
     private static List<String> options(Action.Forward forward) {
         List<String> options = new ArrayList<>();
+        forward.host().ifPresent(host -> options.add("Host " + host));
         forward.splitBy().ifPresent(key -> options.add("split by " + key));
         forward.overrides().importance().ifPresent(importance -> options.add("importance " + EnumNames.of(importance)));
         forward.mirrors()
@@ -198,6 +199,7 @@ public final class DryRunner {
         private @Nullable Exchange running;
         private List<ExplainReport.Candidate> candidates = List.of();
         private List<ExplainReport.Avoided> avoided = List.of();
+        private List<String> branches = List.of();
         private String upstream = "";
         private String endpoint = "";
         private String backendRequest = "";
@@ -243,7 +245,10 @@ public final class DryRunner {
             RoutePlan plan = snapshot.routing().match(head, match);
             if (limits.isPresent()) {
                 candidates = RouteInspector.of(snapshot).candidates(head, plan);
+            } else if (plan != null) {
+                plan = RouteInspector.firstBranch(snapshot, plan);
             }
+            branches = plan == null ? List.of() : RouteInspector.branches(snapshot, plan);
             return plan == null
                     ? null
                     : plan.with(
@@ -260,10 +265,7 @@ public final class DryRunner {
                 exchange.upstream().admission().explain(exchange, options::add);
             }
             if (limits.isEmpty()) {
-                upstream = forward.targets().stream()
-                                .map(target -> target.upstream()
-                                        + (forward.targets().size() == 1 ? "" : " (weight " + target.weight() + ")"))
-                                .collect(Collectors.joining(", "))
+                upstream = String.join(", ", branches.isEmpty() ? forward.describe() : branches)
                         + options.stream().map(option -> "; " + option).collect(Collectors.joining());
                 backendRequest = exchange.changes.path();
                 return stop(exchange);
@@ -334,7 +336,9 @@ public final class DryRunner {
                                     + (options.isEmpty() ? "." : " (" + String.join("; ", options) + ").");
             result.complete(new ExplainReport(
                     snapshot.revision(),
-                    summary,
+                    branches.isEmpty()
+                            ? summary
+                            : summary + " This is one draw among " + String.join(", ", branches) + ".",
                     request.listener(),
                     certificate,
                     route,

@@ -9,7 +9,6 @@ import io.weir.config.model.WebSocketPolicy;
 import io.weir.node.dataplane.body.BodyReader;
 import io.weir.node.dataplane.exchange.DataPlaneProblems.ProblemBody;
 import io.weir.node.dataplane.exchange.LoopExchanges.AcmeChallengeResponder;
-import io.weir.node.dataplane.exchange.RequestChecks.ForwardedChain;
 import io.weir.node.dataplane.exchange.RequestHeadWriter.RepeatedHead;
 import io.weir.node.dataplane.exchange.ResponseHeadWriter.ReasonPhrases;
 import io.weir.node.dataplane.loop.HeadBuffer;
@@ -426,8 +425,7 @@ public final class Exchange implements CoreContext, FilterContext.Background {
 
     @Override
     public boolean isSecure() {
-        ClientPeer peer = client().peer();
-        return peer.secure() || peer.trusted() && ForwardedChain.isHttps(request);
+        return client().peer().secure() || request.isSecure();
     }
 
     private void runFilters() {
@@ -857,7 +855,7 @@ public final class Exchange implements CoreContext, FilterContext.Background {
         record.startNanos = System.nanoTime();
         decided = true;
         snapshot = first.snapshot;
-        request.from(first.request.clientAddress(), first.request.listener());
+        request.from(first.request);
         requestId.make(loop, first.requestId.header());
         RoutePlan plan = read ? snapshot.routing().match(request, match) : null;
         enter(Phase.DECIDE);
@@ -865,8 +863,8 @@ public final class Exchange implements CoreContext, FilterContext.Background {
             respondWithProblem(DataPlaneProblems.INTERNAL);
             return;
         }
-        record.route = plan;
-        preparedRoute = traffic.preparedRoute(plan);
+        record.route = plan.name().equals(first.route().name()) ? first.route() : plan; // the same branch
+        preparedRoute = traffic.preparedRoute(route());
         identity = first.identity;
         changes.copy(first.changes);
         client().beginBody(body, request.headers(), changes.refusedTrailers);

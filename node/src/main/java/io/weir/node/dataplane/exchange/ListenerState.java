@@ -3,6 +3,7 @@ package io.weir.node.dataplane.exchange;
 import io.weir.config.model.Listener;
 import io.weir.config.model.Listener.ListenerLimits.PerAddress;
 import io.weir.config.model.Listener.ListenerTls;
+import io.weir.node.dataplane.decide.SiteTable;
 import io.weir.node.dataplane.tls.ListenerTlsContext;
 import io.weir.node.protection.decide.GcraRate;
 import io.weir.node.state.RoutePlan;
@@ -26,6 +27,7 @@ public final class ListenerState {
      * @param addressHeader where trusted proxies report the client; null for {@code X-Forwarded-For}
      * @param droppedFromProxies headers to remove from the requests of trusted peers; null if none
      * @param droppedFromClients the same for other peers
+     * @param sites null without sites and passthrough
      * @param http3 whether this node serves HTTP/3 on the listener
      * @param internalRoute an internal route that handles all requests; null to use the configured routes
      */
@@ -47,6 +49,7 @@ public final class ListenerState {
             @Nullable HeaderName addressHeader,
             ParsedRequest.@Nullable NameTest droppedFromProxies,
             ParsedRequest.@Nullable NameTest droppedFromClients,
+            @Nullable SiteTable sites,
             boolean tcp,
             boolean proxied,
             boolean http3,
@@ -72,6 +75,7 @@ public final class ListenerState {
                     listener.headers().address().map(HeaderName::of).orElse(null),
                     dropped(listener.headers(), true),
                     dropped(listener.headers(), false),
+                    SiteTable.of(listener),
                     listener.tcp().isPresent(),
                     listener.proxyProtocol(),
                     tls != null && tls.quic() != null,

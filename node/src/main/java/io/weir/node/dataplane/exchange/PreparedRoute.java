@@ -54,6 +54,9 @@ final class PreparedRoute {
     /** Null if URLs in responses are not rewritten. */
     final @Nullable LocationRewriter relocation;
 
+    /** The {@code Host} for backends; null if the upstream decides. */
+    final @Nullable String host;
+
     final byte[] fixedBody;
     final Action.Mirror[] mirrors;
     final Action.@Nullable Hedge hedge;
@@ -100,9 +103,11 @@ final class PreparedRoute {
         wholeReplacement = bytes(plan.rewrite()
                 .map(rewrite -> rewrite.apply(rewrite.barePrefix()))
                 .orElse(""));
-        redirect = plan.action() instanceof Action.Redirect to ? new RedirectTemplate(to.location()) : null;
-        boolean replacesHost = Stream.of(plan.targets().upstreams())
-                .anyMatch(upstream -> upstream.model().replacesHost());
+        redirect = plan.action() instanceof Action.Redirect to ? new RedirectTemplate(to) : null;
+        host = plan.action() instanceof Action.Forward forward ? forward.host().orElse(null) : null;
+        boolean replacesHost = host != null
+                || Stream.of(plan.targets().upstreams())
+                        .anyMatch(upstream -> upstream.model().replacesHost());
         relocation = LocationRewriter.of(plan.rewrite().orElse(Route.Rewrite.identity(replacesHost)));
     }
 

@@ -5,34 +5,47 @@ import io.weir.config.model.Route;
 import io.weir.node.state.decide.LocationRewriter;
 import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.RouteMatch;
+import io.weir.policy.api.support.RequestUrl;
 import io.weir.protocol.http.Octets;
 import io.weir.protocol.http.RequestHead;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** The {@code location} of a route that redirects. A value cannot leave the part of the URL in which it stands. Immutable. */
 final class RedirectTemplate {
+    /** The variables that make up the beginning of the request's own URL. */
+    private static final Set<String> ORIGIN =
+            Set.of("request.scheme", "request.host", "request.port", "request.authority");
+
     /** Text and names of variables in turn, beginning and ending with text. */
     private final List<String> parts = new ArrayList<>();
 
     private final boolean absolute;
 
-    RedirectTemplate(String location) {
+    private final Route.Action.@Nullable UrlParts changes;
+
+    RedirectTemplate(Route.Action.Redirect redirect) {
+        changes = redirect.parts().orElse(null);
+        String location = redirect.location();
         int from = 0;
         for (Matcher variable = Route.Action.Redirect.VARIABLE.matcher(location);
                 variable.find();
                 from = variable.end()) {
             parts.add(location.substring(from, variable.start()));
-            parts.add(variable.group(1));
+            parts.add(variable.group(1).equals("request.query") ? "query" : variable.group(1));
         }
         parts.add(location.substring(from));
-        absolute = location.startsWith("http") || location.startsWith("//");
+        absolute = location.startsWith("http") || location.startsWith("//") || location.startsWith("{request.scheme}");
     }
 
     /** Null if a value would lead to another host than the template means. */
     @Nullable
     String fill(FilterContext exchange) {
+        if (changes != null) {
+            return changed(changes, exchange);
+        }
         if (parts.size() == 1) {
             return parts.get(0);
         }
@@ -48,6 +61,13 @@ final class RedirectTemplate {
                 } else if (next.isEmpty() || next.startsWith("#")) {
                     url.setLength(url.length() - 1);
                 }
+            } else if (name.startsWith("request.") && url.indexOf("?") >= 0) {
+                url.append(RequestUrl.escaped(value));
+            } else if (ORIGIN.contains(name)) {
+                if (value.isEmpty()) {
+                    return null;
+                }
+                url.append(value);
             } else if (url.indexOf("?") >= 0) {
                 url.append(
                         name.equals("query") ? value : value.replace("&", "%26").replace("+", "%2B"));
@@ -64,6 +84,25 @@ final class RedirectTemplate {
         return absolute ? url.toString() : LocationRewriter.absolute(url.toString());
     }
 
+    private static @Nullable String changed(Route.Action.UrlParts changes, FilterContext exchange) {
+        RequestHead head = exchange.head();
+        String scheme = changes.scheme().orElse(RequestUrl.scheme(exchange));
+        String host = changes.host().orElse(RequestUrl.host(head));
+        String usualPort = RequestUrl.defaultPort(scheme);
+        String port = changes.port()
+                .map(String::valueOf)
+                .orElse(changes.scheme().isPresent() ? usualPort : RequestUrl.port(exchange));
+        String path = changes.path().orElse(head.forwardedPath());
+        if (changes.prefix().isPresent()) {
+            Route.Rewrite rewrite = changes.prefix().get();
+            int rest = Math.min(head.pathStart() + rewrite.barePrefix().length(), head.pathEnd());
+            path = rewrite.apply(rewrite.barePrefix() + head.forwardedPath(rest, head.pathEnd()));
+        }
+        return host.isEmpty()
+                ? null
+                : scheme + "://" + host + (port.equals(usualPort) ? "" : ":" + port) + RequestUrl.withQuery(path, head);
+    }
+
     /** Labels where the template begins one, otherwise the path that ends the host. */
     private static boolean fitsHost(String value, char before) {
         if (before == '/' || before == '.' || before == '-') {
@@ -76,7 +115,12 @@ final class RedirectTemplate {
         RequestHead head = exchange.head();
         RouteMatch match = exchange.match();
         return switch (name) {
-            case "path" -> head.forwardedPath();
+            case "path", "request.path" -> head.forwardedPath();
+            case "request.uri" -> RequestUrl.uri(head);
+            case "request.scheme" -> RequestUrl.scheme(exchange);
+            case "request.host" -> RequestUrl.host(head);
+            case "request.port" -> RequestUrl.port(exchange);
+            case "request.authority" -> RequestUrl.authority(head);
             case "query" -> head.text(head.queryStart(), head.queryEnd());
             case "path.**" -> head.forwardedPath(Math.min(match.rest() + 1, head.pathEnd()), head.pathEnd());
             default -> {

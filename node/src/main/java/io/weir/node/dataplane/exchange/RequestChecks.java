@@ -1,6 +1,7 @@
 package io.weir.node.dataplane.exchange;
 
 import io.weir.config.model.Route.Action;
+import io.weir.node.dataplane.decide.SiteTable;
 import io.weir.node.dataplane.exchange.ListenerState.TrustedProxies;
 import io.weir.node.dataplane.tls.TlsConnection;
 import io.weir.node.state.RoutePlan;
@@ -25,6 +26,10 @@ final class RequestChecks {
     /** Also removes the headers that the listener does not accept from this peer, before anything else reads them. */
     static void identifyClient(ParsedRequest request, ClientPeer peer, ListenerState.Settings terms) {
         request.from(peer.address(), terms.name());
+        request.over(peer.secure(), peer.trusted());
+        if (terms.sites() != null) {
+            request.setSite(terms.sites().find(request.buffer(), request.hostStart(), request.hostEnd()));
+        }
         if (peer.trusted()) {
             byte[] forwarded = ForwardedChain.client(request, terms.trust(), terms.addressHeader());
             if (forwarded != null) {
@@ -44,15 +49,18 @@ final class RequestChecks {
         if (expectation >= 0 && !request.http10() && !fields.valueIs(expectation, EXPECTED)) {
             return DataPlaneProblems.BAD_EXPECTATION;
         }
-        if (tls != null && isMisdirected(request, tls)) {
+        if (tls != null && isMisdirected(request, terms.sites(), tls)) {
             return DataPlaneProblems.MISDIRECTED;
         }
         boolean tooLarge = terms.bodyBytes() > 0 && fields.contentLength() > terms.bodyBytes();
         return tooLarge ? DataPlaneProblems.BODY_TOO_LARGE : null;
     }
 
-    /** RFC 9110 §7.4: the connection's certificate does not cover the requested host. */
-    private static boolean isMisdirected(ParsedRequest request, TlsConnection tls) {
+    /** RFC 9110 §7.4: the requested host belongs to another site than the connection, or without sites, its certificate does not cover the host. */
+    private static boolean isMisdirected(ParsedRequest request, @Nullable SiteTable sites, TlsConnection tls) {
+        if (sites != null && (sites.hasSites() || !request.site().equals(SiteTable.NONE))) {
+            return !request.site().equals(SiteTable.NONE) && !request.site().equals(tls.site(sites));
+        }
         return request.hostEnd() > request.hostStart()
                 && !tls.covers(request.buffer(), request.hostStart(), request.hostEnd());
     }
@@ -95,7 +103,6 @@ final class RequestChecks {
      * Only used where the peer is trusted.
      */
     static final class ForwardedChain {
-        private static final byte[] HTTPS = Octets.ascii("https");
 
         private ForwardedChain() {}
 
@@ -128,17 +135,6 @@ final class RequestChecks {
                 }
             }
             return best;
-        }
-
-        /** Whether the client reached the first proxy over TLS. */
-        static boolean isHttps(ParsedRequest request) {
-            HeaderTable fields = request.headers();
-            for (int field = 0; field < fields.count(); field++) {
-                if (fields.known(field) == KnownHeader.X_FORWARDED_PROTO) {
-                    return fields.valueIs(field, HTTPS);
-                }
-            }
-            return false;
         }
 
         private static byte @Nullable [] address(String text) {

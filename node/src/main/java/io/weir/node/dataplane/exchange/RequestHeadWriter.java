@@ -47,7 +47,9 @@ final class RequestHeadWriter {
         byte[] buffer = request.buffer();
         target(out.clear(), exchange, preparedRoute);
         out.add(VERSION).add(HOST);
-        if (endpoint.replacesHost()) {
+        if (preparedRoute.host != null) {
+            out.add(preparedRoute.host).line();
+        } else if (endpoint.replacesHost()) {
             out.add(endpoint.authority()).line();
         } else {
             out.add(buffer, request.authorityStart(), request.authorityEnd()).line();

@@ -14,6 +14,7 @@ import io.weir.protocol.http.WebSocketHandshake;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Writes response heads for clients: edited upstream heads and local ones. Confined to one loop. */
@@ -292,7 +293,12 @@ public final class ResponseHeadWriter {
             return new LocationRewriter.Origins(
                     request.text(request.hostStart(), request.authorityEnd()),
                     exchange.isSecure(),
-                    List.of(endpoint.origin().authority(), endpoint.origin().name(), endpoint.id()));
+                    List.of(
+                            Objects.requireNonNullElse(
+                                    exchange.preparedRoute().host,
+                                    endpoint.origin().authority()),
+                            endpoint.origin().name(),
+                            endpoint.id()));
         }
 
         private static ParsedResponse with(ParsedResponse head, int start, int end, String value) {

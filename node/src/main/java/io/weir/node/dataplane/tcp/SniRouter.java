@@ -22,6 +22,10 @@ final class SniRouter {
     private final @Nullable TlsConnection tls;
     private @Nullable TcpPlan plan;
 
+    /** Set if the ClientHello was read before the connection became one for TCP. */
+    @Nullable
+    String knownName;
+
     /** @param tls null if TLS is not terminated here */
     SniRouter(TcpConnection connection, TcpSide client, @Nullable TlsConnection tls) {
         this.connection = connection;
@@ -36,7 +40,9 @@ final class SniRouter {
             return; // the handshake supplies the name
         }
         client.allowHalfClosure();
-        if (known.readsNames()) {
+        if (knownName != null) {
+            route(knownName, true);
+        } else if (known.readsNames()) {
             client.addBefore(new NameReader(this));
         } else {
             route("", false);
@@ -63,7 +69,7 @@ final class SniRouter {
      * @param helloSeen whether the client awaits a TLS reply, so that a rejection can be an alert
      */
     void route(String serverName, boolean helloSeen) {
-        UpstreamPlan upstream = plan == null ? null : plan.choose(serverName);
+        UpstreamPlan upstream = plan == null ? null : plan.choose(serverName, connection.random());
         if (upstream == null) {
             connection.recordServerName(serverName);
             connection.reject(TcpCloseReason.NO_UPSTREAM, helloSeen ? TlsAlert.UNRECOGNIZED_NAME : null);

@@ -3,6 +3,7 @@ package io.weir.node.dataplane.tcp;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.DecoderException;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.weir.node.dataplane.exchange.ListenerState;
@@ -80,6 +81,26 @@ public final class TcpConnection implements OpenConnection {
         this.proxied = proxied;
         this.router = new SniRouter(this, client, tls);
         this.summary = new TcpSummary(gate.name());
+    }
+
+    /**
+     * Takes a connection from an HTTPS listener before its handshake.
+     *
+     * @param first the handler that has read the ClientHello; it passes the bytes on afterwards
+     */
+    public static void takeOver(
+            ChannelHandlerContext first, LoopExchanges traffic, ListenerState gate, String serverName) {
+        TcpConnection next = new TcpConnection(traffic, gate, null, true);
+        next.router.knownName = serverName;
+        first.fireChannelInactive(); // the HTTP connection releases its timer and its slot
+        first.pipeline().removeLast();
+        first.pipeline().addLast(next.client);
+        first.fireChannelActive();
+        next.onProxyHeader(); // if there was one, it has been read
+    }
+
+    int random() {
+        return (int) loop.random();
     }
 
     /** The last handler of the client's pipeline. */

@@ -174,9 +174,13 @@ public final class BackendTlsCompiler implements BackendTls.Compiler {
                     .protocols(TlsProfiles.protocols(settings.profile()))
                     .ciphers(TlsProfiles.suites(settings.profile()), SupportedCipherSuiteFilter.INSTANCE)
                     .applicationProtocolConfig(alpn(protocol))
-                    .endpointIdentificationAlgorithm(settings.verify() ? "HTTPS" : null);
+                    .endpointIdentificationAlgorithm(
+                            settings.verify() && settings.names().isEmpty() ? "HTTPS" : null);
             if (!settings.verify()) {
                 builder.trustManager(InsecureTrustManagerFactory.INSTANCE);
+            } else if (settings.names().isPresent()) {
+                builder.trustManager(BackendNamesTrust.of(
+                        settings.names().get(), settings.trust().isPresent() ? anchors(trust) : List.of()));
             } else if (settings.trust().isPresent()) {
                 builder.trustManager(anchors(trust));
             }
@@ -206,7 +210,7 @@ public final class BackendTlsCompiler implements BackendTls.Compiler {
                     });
         }
 
-        private Iterable<java.security.cert.X509Certificate> anchors(byte[] trust) throws IOException {
+        private List<java.security.cert.X509Certificate> anchors(byte[] trust) throws IOException {
             try {
                 return ClientTrust.parseAnchors(trust);
             } catch (IOException e) {

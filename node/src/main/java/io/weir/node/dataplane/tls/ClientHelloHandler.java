@@ -16,6 +16,7 @@ import io.weir.node.state.TrafficRecorder.TlsHandshakeOutcome;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,11 +30,16 @@ public final class ClientHelloHandler extends ChannelInboundHandlerAdapter {
                     .getBytes(StandardCharsets.US_ASCII);
 
     private final TlsConnection connection;
+    private final BiConsumer<ChannelHandlerContext, String> passthrough;
     private @Nullable ByteBuf held;
     private boolean refused;
 
-    /** @param connection receives the selection */
-    public ClientHelloHandler(TlsConnection connection) {
+    /**
+     * @param connection receives the selection
+     * @param passthrough takes over a connection for a server name whose TLS is not terminated here
+     */
+    public ClientHelloHandler(TlsConnection connection, BiConsumer<ChannelHandlerContext, String> passthrough) {
+        this.passthrough = passthrough;
         this.connection = connection;
     }
 
@@ -58,6 +64,15 @@ public final class ClientHelloHandler extends ChannelInboundHandlerAdapter {
 
     private void choose(ChannelHandlerContext context, ClientHello hello) {
         ListenerTlsContext front = connection.front();
+        if (front.passesThrough(hello.serverName()) && context.channel().isActive()) {
+            ByteBuf bytes = held;
+            held = null;
+            connection.handOver();
+            passthrough.accept(context, hello.serverName());
+            context.fireChannelRead(bytes);
+            context.pipeline().remove(this);
+            return;
+        }
         if (hello.protocols().contains(ChallengeCertificates.PROTOCOL)) {
             ServerCertificate challenge = front.challenge(hello.serverName());
             if (challenge != null) {

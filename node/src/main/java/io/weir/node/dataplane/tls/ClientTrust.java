@@ -36,7 +36,11 @@ final class ClientTrust extends RejectAllTrustManager {
     private final RevokedCertificates revoked;
     private final byte[] digest;
 
-    private ClientTrust(X509ExtendedTrustManager chains, RevokedCertificates revoked, byte[] digest) {
+    /** Whether handshakes succeed with any certificate, which is then checked by {@link #ignores}. */
+    private final boolean lenient;
+
+    private ClientTrust(X509ExtendedTrustManager chains, RevokedCertificates revoked, byte[] digest, boolean lenient) {
+        this.lenient = lenient;
         this.chains = chains;
         this.revoked = revoked;
         this.digest = digest;
@@ -54,7 +58,11 @@ final class ClientTrust extends RejectAllTrustManager {
         RevokedCertificates revoked = terms.crl().isPresent()
                 ? named(terms.crl().get(), () -> RevokedCertificates.parse(crlText, anchors))
                 : RevokedCertificates.UNKNOWN;
-        return new ClientTrust(chains(anchors), revoked, digest(anchorText, crlText));
+        return new ClientTrust(
+                chains(anchors),
+                revoked,
+                digest(anchorText, crlText),
+                terms.mode() == ListenerTls.Mode.OPTIONAL_UNVERIFIED);
     }
 
     private interface Step<T> {
@@ -96,6 +104,20 @@ final class ClientTrust extends RejectAllTrustManager {
         return Arrays.equals(digest, other.digest);
     }
 
+    /** Whether the handshake has let an invalid chain through, which must not identify the client. */
+    boolean ignores(List<X509Certificate> chain) {
+        try {
+            if (lenient) {
+                checkClientTrusted(
+                        chain.toArray(X509Certificate[]::new),
+                        chain.get(0).getPublicKey().getAlgorithm());
+            }
+            return false;
+        } catch (CertificateException invalid) {
+            return true;
+        }
+    }
+
     /** Revalidates the chain of a resumed session. */
     boolean stillAccepts(List<X509Certificate> chain, Instant now) {
         try {
@@ -115,6 +137,9 @@ final class ClientTrust extends RejectAllTrustManager {
 
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String type, SSLEngine engine) throws CertificateException {
+        if (lenient) {
+            return;
+        }
         chains.checkClientTrusted(chain, type, engine);
         revoked.check(Arrays.asList(chain), Instant.now());
     }

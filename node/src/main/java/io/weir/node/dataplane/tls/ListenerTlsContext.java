@@ -5,16 +5,18 @@ import io.weir.config.model.Listener;
 import io.weir.config.model.Listener.ListenerTls;
 import io.weir.node.dataplane.decide.CertificateTable;
 import io.weir.node.dataplane.decide.ClientHello;
+import io.weir.node.dataplane.decide.SiteTable;
 import io.weir.node.state.Certificates.CertificateMaterial;
 import io.weir.policy.api.StagingException;
 import io.weir.protocol.hash.Sha256;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,6 +33,12 @@ public final class ListenerTlsContext {
     private final TlsResources ports;
     private final Map<String, ServerCertificate> shown = new LinkedHashMap<>();
     private volatile CertificateTable<ServerCertificate> table;
+    private final List<Listener.Site> sites;
+    private final @Nullable SiteTable siteTable;
+
+    /** For the sites that name their certificates. */
+    private volatile Map<String, CertificateTable<ServerCertificate>> bySite;
+
     private volatile @Nullable ClientTrust trust;
     private volatile @Nullable QuicTlsContext quic;
     private OpenSslSessionTicketKey[] keys;
@@ -44,6 +52,8 @@ public final class ListenerTlsContext {
         this.settings = terms;
         this.ports = ports;
         this.keys = keys;
+        sites = listener.sites();
+        siteTable = SiteTable.of(listener);
         try {
             trust = readTrust();
             for (String name : terms.certificates()) {
@@ -53,6 +63,7 @@ public final class ListenerTlsContext {
             throw new StagingException("listener " + listener.name() + ": tls: " + e.getMessage());
         }
         table = newTable();
+        bySite = newSiteTables();
         quic = newQuicContext();
     }
 
@@ -89,7 +100,22 @@ public final class ListenerTlsContext {
     /** Null if the client must be rejected. */
     @Nullable
     ServerCertificate choose(ClientHello hello) {
-        return table.choose(hello);
+        if (siteTable == null) {
+            return table.choose(hello);
+        }
+        String site = siteTable.find(hello.serverName());
+        return site.equals(SiteTable.PASSTHROUGH)
+                ? null
+                : bySite.getOrDefault(site, table).choose(hello);
+    }
+
+    /** Whether TLS for this server name is left to an upstream. */
+    boolean passesThrough(String serverName) {
+        return siteTable != null && siteTable.find(serverName).equals(SiteTable.PASSTHROUGH);
+    }
+
+    boolean hasSites() {
+        return !sites.isEmpty();
     }
 
     /** The {@code acme-tls/1} certificate for {@code host}; null if no challenge is pending. */
@@ -111,6 +137,7 @@ public final class ListenerTlsContext {
         }
         if (changed) {
             table = newTable();
+            bySite = newSiteTables();
         }
     }
 
@@ -172,14 +199,26 @@ public final class ListenerTlsContext {
         }
     }
 
-    private synchronized CertificateTable<ServerCertificate> newTable() {
-        List<ServerCertificate> all = new ArrayList<>();
-        for (String name : settings.certificates()) {
-            ServerCertificate one = shown.get(name);
-            if (one != null) {
-                all.add(one);
+    private synchronized Map<String, CertificateTable<ServerCertificate>> newSiteTables() {
+        Map<String, CertificateTable<ServerCertificate>> tables = new HashMap<>();
+        for (Listener.Site site : sites) {
+            if (!site.certificates().isEmpty()) {
+                List<ServerCertificate> all = available(site.certificates());
+                tables.put(
+                        site.name(),
+                        new CertificateTable<>(
+                                all, all.isEmpty() ? null : all.get(0), false, ServerCertificate.DESCRIPTION));
             }
         }
+        return tables;
+    }
+
+    private synchronized List<ServerCertificate> available(List<String> names) {
+        return names.stream().map(shown::get).filter(Objects::nonNull).toList();
+    }
+
+    private synchronized CertificateTable<ServerCertificate> newTable() {
+        List<ServerCertificate> all = available(settings.certificates());
         String standard = settings.standard().orElse(settings.certificates().get(0));
         return new CertificateTable<>(all, shown.get(standard), settings.strictSni(), ServerCertificate.DESCRIPTION);
     }

@@ -89,9 +89,12 @@ public final class ListenerTlsManager {
         return live.stream()
                 .filter(front -> front.listener().equals(listener))
                 .findFirst()
-                .map(front -> front.choose(hello))
-                .map(shown -> new Presented(
-                        shown.material().name(),
-                        shown.names().names().covers(address == null ? host : IpAddress.text(address))));
+                .flatMap(front -> Optional.ofNullable(front.choose(hello))
+                        .map(shown -> new Presented(
+                                shown.material().name(),
+                                front.hasSites()
+                                        || shown.names()
+                                                .names()
+                                                .covers(address == null ? host : IpAddress.text(address)))));
     }
 }

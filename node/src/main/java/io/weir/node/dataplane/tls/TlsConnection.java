@@ -7,6 +7,7 @@ import io.netty.handler.ssl.ReferenceCountedOpenSslEngine;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.internal.tcnative.SSL;
 import io.netty.util.NetUtil;
+import io.weir.node.dataplane.decide.SiteTable;
 import io.weir.node.state.TrafficRecorder;
 import io.weir.node.state.TrafficRecorder.TlsHandshakeOutcome;
 import io.weir.policy.api.ClientTls;
@@ -39,6 +40,8 @@ public final class TlsConnection {
     private @Nullable ClientTls client;
     private byte[] requestLines = NOTHING;
     private String serverName = "";
+    private @Nullable SiteTable sites;
+    private String site = "";
     private boolean challenge;
     private boolean ended;
 
@@ -65,6 +68,21 @@ public final class TlsConnection {
             ended = true;
             recorder.handshakeEnded(front.listener(), how);
         }
+    }
+
+    /** The connection is passed through, so there is no handshake to record. */
+    void handOver() {
+        ended = true;
+    }
+
+    /** The site of the server name that the client asked for. */
+    @SuppressWarnings("ReferenceEquality") // each revision has its own table
+    public String site(SiteTable current) {
+        if (sites != current) {
+            sites = current;
+            site = current.find(serverName);
+        }
+        return site;
     }
 
     /** Records a handshake failure reported by the engine. */
@@ -94,6 +112,10 @@ public final class TlsConnection {
     public boolean established(SSLEngine engine, boolean resumed) {
         ClientTls tls = new HandshakeInfo(engine).client(serverName);
         ClientTrust trust = front.trust();
+        if (trust != null && !tls.clientChain().isEmpty() && trust.ignores(tls.clientChain())) {
+            tls = new ClientTls(
+                    engine.getSession().getProtocol(), engine.getSession().getCipherSuite(), serverName, List.of());
+        }
         boolean accepted = tls.clientChain().isEmpty()
                 || !resumed
                 || trust != null && trust.stillAccepts(tls.clientChain(), Instant.now());

@@ -15,6 +15,7 @@ public final class CorsRules {
 
     private final OriginSet origins;
     private final boolean allowsAnyOrigin;
+    private final boolean credentials;
     private final List<String> methods;
     private final boolean anyMethod;
     private final HeaderName[] headers;
@@ -31,15 +32,16 @@ public final class CorsRules {
     public CorsRules(BrowserPolicy.Cors policy) {
         allowsAnyOrigin = policy.origins().equals(BrowserPolicy.ANY);
         origins = OriginSet.of(allowsAnyOrigin ? List.of() : policy.origins());
+        credentials = policy.credentials();
         methods = policy.methods();
         anyMethod = methods.equals(BrowserPolicy.ANY);
         anyHeader = policy.headers().equals(BrowserPolicy.ANY);
         headers = policy.headers().stream().map(HeaderName::of).toArray(HeaderName[]::new);
     }
 
-    /** Whether all origins are allowed, so that responses do not vary by origin. */
-    public boolean allowsAnyOrigin() {
-        return allowsAnyOrigin;
+    /** Whether responses have {@code *} and so do not vary by origin. Browsers reject it with credentials. */
+    public boolean sendsWildcard() {
+        return allowsAnyOrigin && !credentials;
     }
 
     /** The index of the {@code Origin} header if allowed; -1 otherwise or if it is repeated. */

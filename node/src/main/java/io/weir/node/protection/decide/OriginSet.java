@@ -6,32 +6,35 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * A set of exact origins and patterns with one wildcard label. Compared bytewise, since browsers send lower case (RFC
+ * A set of exact origins and patterns with a wildcard for one label ({@code *}) or several ({@code **}). Compared bytewise, since browsers send lower case (RFC
  * 6454 §6.2). Immutable; lookups do not allocate.
  */
 public final class OriginSet {
     private static final String OPEN = "*.";
     private static final int MAX_LABEL_LENGTH = 63;
 
+    private static final int MAX_HOST_LENGTH = 253;
+
     private final byte[][] slots;
     private final Pattern[] patterns;
 
     /** The text around the wildcard, e.g. {@code https://} and {@code .example.com:8443}. */
-    private record Pattern(byte[] before, byte[] after) {
+    private record Pattern(byte[] before, byte[] after, boolean several) {
         boolean matches(byte[] buffer, int start, int end) {
             int from = start + before.length;
             int to = end - after.length;
             return to > from
-                    && to - from <= MAX_LABEL_LENGTH
+                    && to - from <= (several ? MAX_HOST_LENGTH : MAX_LABEL_LENGTH)
                     && Arrays.equals(buffer, start, from, before, 0, before.length)
                     && Arrays.equals(buffer, to, end, after, 0, after.length)
-                    && isLabel(buffer, from, to);
+                    && areLabels(buffer, from, to);
         }
 
-        private static boolean isLabel(byte[] buffer, int from, int to) {
+        private boolean areLabels(byte[] buffer, int from, int to) {
             for (int i = from; i < to; i++) {
                 byte b = buffer[i];
-                if (!(b >= 'a' && b <= 'z' || b >= '0' && b <= '9' || b == '-' || b == '_')) {
+                boolean between = several && b == '.' && i > from && buffer[i + 1] != '.';
+                if (!(between || b >= 'a' && b <= 'z' || b >= '0' && b <= '9' || b == '-' || b == '_')) {
                     return false;
                 }
             }
@@ -54,8 +57,11 @@ public final class OriginSet {
             if (open < 0) {
                 exact.add(Octets.ascii(origin));
             } else {
-                patterns.add(
-                        new Pattern(Octets.ascii(origin.substring(0, open)), Octets.ascii(origin.substring(open + 1))));
+                int first = origin.indexOf('*');
+                patterns.add(new Pattern(
+                        Octets.ascii(origin.substring(0, first)),
+                        Octets.ascii(origin.substring(open + 1)),
+                        first < open));
             }
         }
         return new OriginSet(exact, patterns);

@@ -135,4 +135,14 @@ public final class Preflight implements RequestHead {
     public String listener() {
         return head.listener();
     }
+
+    @Override
+    public String site() {
+        return head.site();
+    }
+
+    @Override
+    public boolean isSecure() {
+        return head.isSecure();
+    }
 }

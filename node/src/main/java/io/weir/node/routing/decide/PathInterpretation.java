@@ -269,7 +269,10 @@ final class PathInterpretation {
     /** {@link #cues} of a route's pattern. */
     static int cues(String pattern) {
         byte[] path = literal(pattern);
-        return cues(path, 0, path.length);
+        // The normal form of a star is not the star, so such a pattern needs tables of normal forms, as one with
+        // escapes does.
+        boolean star = Octets.indexOf(path, '*', 0, path.length) < path.length;
+        return cues(path, 0, path.length) | (star ? ESCAPE : 0);
     }
 
     /** {@link #normalize} of a route's pattern, whose parameters lose their names. */

@@ -17,7 +17,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A route's conditions other than host and path. Sorted most specific first: by a path expression, then header,
+ * A route's conditions other than host and path. Sorted most specific first: by rank, then a path expression, then header,
  * query and cookie conditions, then methods, then listeners, then values before expressions
  * (matching {@code AmbiguousRoutes} in configuration validation). Immutable.
  */
@@ -25,9 +25,9 @@ final class RouteCandidate implements RouteSelector, Comparable<RouteCandidate> 
     private static final String[] NO_TEXTS = {};
     private static final Comparator<RouteCandidate> ORDER = Comparator.<RouteCandidate, Boolean>comparing(
                     one -> one.regexes == null || !one.regexes.hasPath())
-            .thenComparingInt(one -> -(one.headers.length + one.query.length + one.cookies.length))
+            .thenComparingInt(one -> -one.conditionCount)
             .thenComparing(one -> one.methodBits == 0)
-            .thenComparing(one -> one.listeners.length == 0)
+            .thenComparing(one -> !one.local)
             .thenComparingInt(one -> one.regexes == null ? 0 : one.regexes.fieldCount());
 
     private final int route;
@@ -39,6 +39,11 @@ final class RouteCandidate implements RouteSelector, Comparable<RouteCandidate> 
     private final FieldTest[] query;
     private final FieldTest[] cookies;
     private final @Nullable RouteRegexes regexes;
+    private final @Nullable ExtraConditions extras;
+    private final int rank;
+    private final int conditionCount;
+    private final boolean local;
+    private final boolean strictMethods;
 
     /** @param value null to test only for presence */
     private record FieldTest(HeaderName field, String text, byte[] name, byte @Nullable [] value) {
@@ -48,6 +53,7 @@ final class RouteCandidate implements RouteSelector, Comparable<RouteCandidate> 
             return matches.isEmpty()
                     ? NONE
                     : matches.stream()
+                            .filter(match -> !match.any())
                             .map(match -> new FieldTest(
                                     HeaderName.of(match.name()),
                                     match.name(),
@@ -64,7 +70,12 @@ final class RouteCandidate implements RouteSelector, Comparable<RouteCandidate> 
         Match match = spec.match();
         route = spec.route();
         versions = spec.versions();
-        methodBits = bits(match.methods());
+        strictMethods = match.extras().strictMethods();
+        methodBits = bits(match.methods(), strictMethods);
+        rank = match.extras().rank();
+        conditionCount = match.fieldCount();
+        local = match.isLocal();
+        extras = ExtraConditions.of(match);
         otherMethods = match.methods().isEmpty()
                 ? NO_TEXTS
                 : texts(match.methods().stream()
@@ -82,18 +93,18 @@ final class RouteCandidate implements RouteSelector, Comparable<RouteCandidate> 
     }
 
     /** Zero means any method. GET implies HEAD (RFC 9110 §9.3.2). */
-    private static int bits(List<String> methods) {
+    private static int bits(List<String> methods, boolean strict) {
         int bits = 0;
         for (String method : methods) {
             bits |= Method.of(method).bit();
         }
         boolean get = (bits & Method.GET.bit()) != 0;
-        return get ? bits | Method.HEAD.bit() : bits;
+        return get && !strict ? bits | Method.HEAD.bit() : bits;
     }
 
     @Override
     public int compareTo(RouteCandidate other) {
-        return ORDER.compare(this, other);
+        return rank > 0 || other.rank > 0 ? Integer.compare(other.rank, rank) : ORDER.compare(this, other);
     }
 
     /** The headers for which it requires a specific value. */
@@ -117,7 +128,11 @@ final class RouteCandidate implements RouteSelector, Comparable<RouteCandidate> 
     /** Returns the route if all conditions hold. If only the method differs, records the allowed ones in {@code captures}. */
     @Override
     public int choose(byte[] path, int end, RequestHead head, Captures captures) {
-        if (!onListener(head) || !hasHeaders(head) || !hasQuery(head) || !hasCookies(head)) {
+        if (!onListener(head)
+                || !hasHeaders(head)
+                || !hasQuery(head)
+                || !hasCookies(head)
+                || extras != null && !extras.hold(path, end, head)) {
             return RouteTable.NONE;
         }
         Map<String, String> groups = regexes == null ? Map.of() : regexes.match(path, end, head);
@@ -125,7 +140,7 @@ final class RouteCandidate implements RouteSelector, Comparable<RouteCandidate> 
             return RouteTable.NONE;
         }
         if (methodBits != 0 && !hasMethod(head)) {
-            captures.allow(methodBits);
+            captures.allow(strictMethods ? 0 : methodBits);
             return RouteTable.NONE;
         }
         if (regexes != null) {

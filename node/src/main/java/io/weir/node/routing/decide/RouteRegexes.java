@@ -4,11 +4,8 @@ import com.google.re2j.Matcher;
 import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;
 import io.weir.config.model.Route.Match;
-import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.RequestHead;
-import io.weir.protocol.http.value.Cookies;
 import io.weir.protocol.http.value.PercentEncoding;
-import io.weir.protocol.http.value.QueryBytes;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,7 +13,6 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.IntFunction;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Tests the regular expressions of one route and collects their groups, numbered as in {@link Match#groups}. Immutable. */
@@ -40,11 +36,9 @@ final class RouteRegexes {
                 .orElse(List.of());
         ignoresTrailingSlash = reading != AS_WRITTEN && (reading & PathInterpretation.TRAILING_SLASH) != 0;
         host = match.hostRegex().filter(regex -> regex.groupCount() > 0).orElse(null);
-        add(match.headers(), RouteRegexes::header);
-        add(match.query(), RouteRegexes::parameter);
-        add(
-                match.cookies(),
-                name -> head -> Stream.ofNullable(Cookies.value(head, name)).toList());
+        add(match.headers(), FieldValues::header);
+        add(match.query(), FieldValues::parameter);
+        add(match.cookies(), FieldValues::cookie);
     }
 
     /**
@@ -69,33 +63,9 @@ final class RouteRegexes {
         }
     }
 
-    private void add(List<Match.FieldMatch> matches, Function<String, Function<RequestHead, List<String>>> source) {
-        matches.forEach(
-                match -> match.regex().ifPresent(regex -> fields.add(new Field(regex, source.apply(match.name())))));
-    }
-
-    private static Function<RequestHead, List<String>> header(String text) {
-        if (text.equalsIgnoreCase("Host")) { // an absolute target overrides the header (RFC 9112 §3.2.2)
-            return head -> List.of(head.text(head.hostStart(), head.authorityEnd()));
-        }
-        HeaderName name = HeaderName.of(text);
-        return head -> {
-            List<String> values = new ArrayList<>(1);
-            for (int i = head.indexOf(name, 0); i >= 0; i = head.indexOf(name, i + 1)) {
-                values.add(head.text(head.valueStart(i), head.valueEnd(i)));
-            }
-            return values;
-        };
-    }
-
-    private static Function<RequestHead, List<String>> parameter(String text) {
-        byte[] name = text.getBytes(StandardCharsets.UTF_8);
-        return head -> {
-            long range = QueryBytes.find(head.buffer(), head.queryStart(), head.queryEnd(), name);
-            return range < 0
-                    ? List.of()
-                    : List.of(PercentEncoding.decodeBytes(head.text((int) (range >>> 32), (int) range), true));
-        };
+    private void add(
+            List<Match.FieldMatch> matches, Function<Match.FieldMatch, Function<RequestHead, List<String>>> source) {
+        matches.forEach(match -> match.regex().ifPresent(regex -> fields.add(new Field(regex, source.apply(match)))));
     }
 
     boolean hasPath() {

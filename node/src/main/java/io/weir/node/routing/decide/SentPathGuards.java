@@ -17,7 +17,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
@@ -81,24 +80,11 @@ public final class SentPathGuards {
                     .add(match));
             if (PathGuards.routesOf(spec)
                     .anyMatch(route -> !own.stream().allMatch(routes.get(route)::isNoStricterThan))) {
-                RouteSpec anyPath = new RouteSpec(withoutPath(match), spec.route(), spec.versions());
+                RouteSpec anyPath = new RouteSpec(match.withPlainPath("/**"), spec.route(), spec.versions());
                 rivals.computeIfAbsent(PathGuards.beginning(spec), any -> new ArrayList<>())
                         .add(new Rival(match, RouteTable.of(List.of(anyPath))));
             }
         }
-    }
-
-    private static Match withoutPath(Match match) {
-        return new Match(
-                match.hosts(),
-                "/**",
-                match.methods(),
-                match.headers(),
-                match.query(),
-                match.listeners(),
-                match.cookies(),
-                Optional.empty(),
-                match.priority());
     }
 
     /** Whether one of a route's policies may admit some of its paths and deny others. It sees only the normal form. */

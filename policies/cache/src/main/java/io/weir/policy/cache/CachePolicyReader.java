@@ -17,6 +17,7 @@ final class CachePolicyReader {
     private static final String COOKIE = "the name of a cookie";
     private static final String DISK = "a mapping such as { path: cache, size: 4GiB }";
     private static final String PATH = "a folder relative to weir.node.data-dir, without '..'";
+    private static final int MAX_FOLDER_NAME = 255;
     private static final long MIN_DISK = 1 << 20;
     private static final long MAX_DISK = 1L << 44;
     /** Entries larger than the disk size divided by this are not written to disk. */
@@ -57,6 +58,12 @@ final class CachePolicyReader {
                         .orElse(false));
         key.ifPresent(MappingReader::end);
         fields.end();
+        if (policy.disk().isPresent() && name.length() > MAX_FOLDER_NAME) {
+            fields.mistake(
+                    "disk",
+                    "needs a folder with the policy's name, which is too long",
+                    "a name of at most " + MAX_FOLDER_NAME + " characters");
+        }
         if (entry > memory) {
             fields.mistake("max-entry", "is larger than memory", "at most " + Units.size(memory));
         }

@@ -65,7 +65,7 @@ final class CachedPaths {
         Match match = route.match();
         boolean partial = !match.methods().isEmpty() && !match.methods().contains("GET")
                 || match.fieldCount() > 0
-                || !match.listeners().isEmpty();
+                || match.isLocal();
         if (!partial || isCached(route.policies())) {
             return false;
         }

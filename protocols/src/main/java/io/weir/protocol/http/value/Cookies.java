@@ -74,6 +74,19 @@ public final class Cookies {
         return -1;
     }
 
+    /** The values of all cookies of this name. */
+    public static List<String> values(RequestHead head, String name) {
+        List<String> values = new ArrayList<>(1);
+        String all = head.joined(COOKIE, ";");
+        for (String cookie : all == null ? new String[0] : all.split(";", -1)) {
+            String pair = cookie.strip();
+            if (pair.startsWith(name) && pair.startsWith("=", name.length())) {
+                values.add(pair.substring(name.length() + 1).strip());
+            }
+        }
+        return values;
+    }
+
     private static long trimmed(byte[] buffer, int start, int end) {
         int from = Octets.skipSpaces(buffer, start, end);
         return QueryBytes.range(from, Octets.trimEnd(buffer, from, end));

@@ -1,17 +1,15 @@
-package io.weir.node.routing;
+package io.weir.config.model;
 
-import io.weir.config.model.FieldEdits;
-import io.weir.config.model.HeaderSecret;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
 /** Merges a sequence of header edits into one equivalent edit. */
-final class HeaderEditMerger {
+public final class HeaderEditMerger {
     private HeaderEditMerger() {}
 
-    static FieldEdits merge(List<FieldEdits> inOrder) {
+    public static FieldEdits merge(List<FieldEdits> inOrder) {
         FieldEdits merged = FieldEdits.NONE;
         for (FieldEdits edits : inOrder) {
             merged = edits.isEmpty() ? merged : merged.isEmpty() ? edits : then(merged, edits);

@@ -1,8 +1,7 @@
-package io.weir.node.routing;
+package io.weir.config.model;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.config.model.FieldEdits;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

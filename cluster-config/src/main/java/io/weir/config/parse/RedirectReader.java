@@ -1,0 +1,117 @@
+package io.weir.config.parse;
+
+import com.google.re2j.Matcher;
+import io.weir.config.model.Route;
+import io.weir.config.model.Route.Action;
+import io.weir.config.parse.RouteReader.ActionReader;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Reads {@code redirect} of a route or of an item of its {@code to}. */
+final class RedirectReader {
+    private static final String LOCATION =
+            "a path or an http(s) URL, which may contain {path}, {query}, {path.NAME}, {match.N} and {request.host}";
+    private static final List<String> PARTS = List.of("scheme", "host", "port", "path", "prefix", "replacement");
+    private static final List<String> VARIABLES = List.of(
+            "path",
+            "query",
+            "request.uri",
+            "request.path",
+            "request.query",
+            "request.scheme",
+            "request.host",
+            "request.port",
+            "request.authority");
+    private static final List<String> BEGINNINGS = List.of(
+            "/", "{path}", "{match.", "{request.uri}", "{request.path}", "http://", "https://", "{request.scheme}://");
+
+    private RedirectReader() {}
+
+    static Optional<Action> read(MappingReader parent, Route.Match match) {
+        Optional<Action.Redirect> redirect =
+                parent.child("redirect", "a mapping such as { location: /new }").map(fields -> redirect(fields, match));
+        redirect.filter(one -> one.parts().isEmpty()).ifPresent(one -> checkVariables(parent, one.location(), match));
+        return redirect.map(Action.class::cast);
+    }
+
+    private static Action.Redirect redirect(MappingReader fields, Route.Match match) {
+        int status = fields.value("status", RedirectReader::status, "301, 302, 303, 307 or 308")
+                .orElse(302);
+        Optional<String> location = fields.value("location", RedirectReader::location, LOCATION);
+        Action.UrlParts parts = parts(fields, match);
+        fields.end();
+        Optional<String> part = PARTS.stream().filter(fields::has).findFirst();
+        if (part.isEmpty()) {
+            if (!fields.has("location")) {
+                fields.missing("location", LOCATION + "; or some of scheme, host, port, path and prefix");
+            }
+            return new Action.Redirect(status, location.orElse("/"));
+        }
+        if (fields.has("location")) {
+            fields.mistake(part.get(), "cannot be combined with location", "location, or parts of the URL");
+        }
+        return new Action.Redirect(status, parts.describe(), Optional.of(parts));
+    }
+
+    private static Action.UrlParts parts(MappingReader fields, Route.Match match) {
+        Optional<String> scheme = fields.value("scheme", RedirectReader::scheme, "http or https");
+        Optional<String> host = fields.value(
+                "host",
+                text -> ValueParsers.hostPattern(text).filter(name -> !name.startsWith("*")),
+                "a host name without a port, e.g. www.example.com");
+        Optional<Integer> port =
+                fields.value("port", text -> ValueParsers.integer(text, 1, 65_535), "a port from 1 to 65535");
+        Optional<String> path = fields.value("path", PathPattern::literal, PathPattern.LITERAL);
+        Optional<String> prefix = ActionReader.prefix(fields, "prefix", PathPattern.of(match.path()));
+        Optional<String> replacement = fields.value("replacement", PathPattern::literal, PathPattern.LITERAL);
+        if (fields.has("prefix") != fields.has("replacement")) {
+            fields.mistakes().add(fields.place(), "prefix and replacement must be set together", "both");
+        }
+        if (fields.has("prefix") && fields.has("path")) {
+            fields.mistake("path", "cannot be combined with prefix", "one of the two");
+        }
+        return new Action.UrlParts(
+                scheme, host, port, path, prefix.map(text -> new Route.Rewrite(text, replacement.orElse("/"))));
+    }
+
+    static Optional<String> scheme(String text) {
+        return Stream.of("http", "https").filter(text::equals).findFirst();
+    }
+
+    private static Optional<Integer> status(String text) {
+        return ValueParsers.integer(text, 301, 308).filter(status -> status != 304 && status != 305 && status != 306);
+    }
+
+    private static Optional<String> location(String text) {
+        String plain = Action.Redirect.VARIABLE.matcher(text).replaceAll("");
+        return BEGINNINGS.stream().anyMatch(text::startsWith) && isUrlText(plain)
+                ? Optional.of(text)
+                : Optional.empty();
+    }
+
+    /** Whether it has only characters that a URL may have without an escape. */
+    static boolean isUrlText(String text) {
+        return text.chars().allMatch(c -> c > 0x20 && c < 0x7f && "\"<>\\^`{|}".indexOf(c) < 0);
+    }
+
+    private static void checkVariables(MappingReader parent, String location, Route.Match match) {
+        List<String> known = new ArrayList<>(VARIABLES);
+        match.groups().forEach(group -> known.add("match." + group));
+        PathPattern.of(match.path()).ifPresent(path -> {
+            path.parameters().forEach(name -> known.add("path." + name));
+            if (path.isPrefix()) {
+                known.add("path.**");
+            }
+        });
+        for (Matcher variable = Action.Redirect.VARIABLE.matcher(location); variable.find(); ) {
+            if (!known.contains(variable.group(1))) {
+                parent.mistake(
+                        "redirect",
+                        "uses " + variable.group() + ", which the route's match does not provide",
+                        "one of " + String.join(", ", known));
+            }
+        }
+    }
+}

@@ -1,0 +1,59 @@
+package io.weir.node.dataplane.tls;
+
+import io.weir.config.model.Upstream.UpstreamTls;
+import io.weir.node.certificates.decide.CertificateHosts;
+import io.weir.node.state.TlsContexts;
+import java.io.IOException;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.TrustManager;
+import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509ExtendedTrustManager;
+
+/** Accepts a backend whose certificate has a trusted chain and one of the names in {@code verify-names}. Immutable. */
+final class BackendNamesTrust extends RejectAllTrustManager {
+    private final UpstreamTls.Names names;
+    private final X509ExtendedTrustManager chains;
+
+    private BackendNamesTrust(UpstreamTls.Names names, X509ExtendedTrustManager chains) {
+        this.names = names;
+        this.chains = chains;
+    }
+
+    /** @param anchors empty for the system's authorities */
+    static TrustManager of(UpstreamTls.Names names, List<X509Certificate> anchors) throws IOException {
+        try {
+            TrustManager[] chains = anchors.isEmpty() ? ofSystem() : TlsContexts.trusting(anchors);
+            return new BackendNamesTrust(names, (X509ExtendedTrustManager) chains[0]);
+        } catch (GeneralSecurityException e) {
+            throw new IOException("cannot be used: " + e.getMessage(), e);
+        }
+    }
+
+    private static TrustManager[] ofSystem() throws GeneralSecurityException {
+        TrustManagerFactory factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+        factory.init((KeyStore) null);
+        return factory.getTrustManagers();
+    }
+
+    @Override
+    public void checkServerTrusted(X509Certificate[] chain, String type, SSLEngine engine) throws CertificateException {
+        chains.checkServerTrusted(chain, type, engine);
+        CertificateHosts hosts = CertificateHosts.of(chain[0]);
+        List<String> uris = CertificateHosts.uris(chain[0]);
+        if (names.dns().stream().noneMatch(hosts::covers)
+                && names.uris().stream().noneMatch(uris::contains)) {
+            throw new CertificateException(
+                    "No subject alternative name is among verify-names; it has " + hosts.all() + " and " + uris);
+        }
+    }
+
+    @Override
+    public X509Certificate[] getAcceptedIssuers() {
+        return chains.getAcceptedIssuers();
+    }
+}
