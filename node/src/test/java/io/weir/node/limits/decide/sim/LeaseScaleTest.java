@@ -184,16 +184,15 @@ final class LeaseScaleTest {
         }
     }
 
-    /** {@link World} checks each admission. */
-    @Test
-    void theLimitHoldsWhileAClusterGrowsTo200NodesAndLosesItsOwner() {
+    /** To 50 nodes, and to 200 in a long run. {@link World} checks each admission. */
+ @Test void theLimitHoldsWhileAClusterDoublesAndLosesItsOwner() {
         for (long seed = 0; seed < Scale.of(1, 20); seed++) {
             SplittableRandom random = new SplittableRandom(seed);
             List<Planned> faults = new ArrayList<>();
             for (Fault fault : List.of(Fault.EDGES_JOIN, Fault.OWNER_CRASH, Fault.PARTITION, Fault.JOIN)) {
                 faults.add(new Planned(fault, random.nextLong(6 * SECOND, 8 * SECOND), 3 * SECOND));
             }
-            World world = saturated(seed, 98, 17, faults);
+            World world = saturated(seed, Scale.of(23, 98), 17, faults);
             world.run();
             assertThat(world.tally().admissions.sum()).as("seed %d", seed).isGreaterThan(7 * 400);
         }

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
  * one schedule and prints what happened in it.
  */
 class LeaseSimulationTest {
-    private static final int SCHEDULES = Scale.of(1_000, 100_000);
+    private static final int SCHEDULES = Scale.of(500, 100_000);
 
     @Test
     void noWindowEverHoldsMoreThanTheLimitPromises() {
