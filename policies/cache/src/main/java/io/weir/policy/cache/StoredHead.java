@@ -2,11 +2,11 @@ package io.weir.policy.cache;
 
 import io.weir.policy.cache.decide.CacheControl;
 import io.weir.policy.cache.decide.CacheFreshness;
-import io.weir.policy.cache.decide.ConditionalRequests;
 import io.weir.protocol.http.HeaderTable;
 import io.weir.protocol.http.KnownHeader;
 import io.weir.protocol.http.Octets;
 import io.weir.protocol.http.ParsedResponse;
+import io.weir.protocol.http.value.ConditionalRequests;
 import io.weir.protocol.http.value.HttpDate;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;

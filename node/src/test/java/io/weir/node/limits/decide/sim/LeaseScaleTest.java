@@ -185,7 +185,8 @@ final class LeaseScaleTest {
     }
 
     /** To 50 nodes, and to 200 in a long run. {@link World} checks each admission. */
- @Test void theLimitHoldsWhileAClusterDoublesAndLosesItsOwner() {
+    @Test
+    void theLimitHoldsWhileAClusterDoublesAndLosesItsOwner() {
         for (long seed = 0; seed < Scale.of(1, 20); seed++) {
             SplittableRandom random = new SplittableRandom(seed);
             List<Planned> faults = new ArrayList<>();

@@ -2,6 +2,8 @@ package io.weir.policy.cache.decide;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weir.protocol.http.value.ByteRanges;
+import io.weir.protocol.http.value.ConditionalRequests;
 import io.weir.protocol.http.value.HttpDate;
 import java.util.Random;
 import java.util.Set;

@@ -1,4 +1,4 @@
-package io.weir.policy.cache.decide;
+package io.weir.protocol.http.value;
 
 import java.util.ArrayList;
 import java.util.List;

@@ -1,4 +1,4 @@
-package io.weir.policy.cache.decide;
+package io.weir.protocol.http.value;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,6 +1,4 @@
-package io.weir.policy.cache.decide;
-
-import io.weir.protocol.http.value.HttpDate;
+package io.weir.protocol.http.value;
 
 /** Evaluates conditional requests against a stored response (RFC 9111 §4.3, RFC 9110 §13). */
 public final class ConditionalRequests {
@@ -43,7 +41,7 @@ public final class ConditionalRequests {
     }
 
     /** Weak comparison with each of a list, or {@code *} (RFC 9110 §8.8.3.2). */
-    static boolean matchesWeakly(String list, String etag) {
+    public static boolean matchesWeakly(String list, String etag) {
         if (list.strip().equals("*")) {
             return true;
         }
