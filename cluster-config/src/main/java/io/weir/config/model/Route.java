@@ -7,7 +7,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Match conditions and the handling of matching requests. */
+/**
+ * Match conditions and the handling of matching requests.
+ *
+ * @param files with them, {@code action} is for requests that find no file
+ */
 public record Route(
         String name,
         Match match,
@@ -15,9 +19,29 @@ public record Route(
         Action action,
         Optional<Rewrite> rewrite,
         FieldEdits request,
-        FieldEdits response) {
+        FieldEdits response,
+        Optional<StaticFiles> files) {
     public Route {
         policies = List.copyOf(policies);
+    }
+
+    public Route(
+            String name,
+            Match match,
+            List<String> policies,
+            Action action,
+            Optional<Rewrite> rewrite,
+            FieldEdits request,
+            FieldEdits response) {
+        this(name, match, policies, action, rewrite, request, response, Optional.empty());
+    }
+
+    /** Where its requests go, for people. */
+    public List<String> describe() {
+        return files.map(folder -> List.of("files " + folder.root() + ", then "
+                        + folder.fallbackFile()
+                                .orElseGet(() -> action.describe().get(0))))
+                .orElseGet(action::describe);
     }
 
     /** The routes that handle its requests: those of its {@link Action.Split}, or else itself. */

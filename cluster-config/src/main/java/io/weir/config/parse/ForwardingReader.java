@@ -32,7 +32,7 @@ final class ForwardingReader {
                         .map(ForwardingReader::hedge),
                 host(fields));
         for (String field : List.of("timeouts", "retry", "importance", "split-by", "mirror", "hedge", "host")) {
-            if (fields.has(field) && !fields.has("to")) {
+            if (fields.has(field) && !fields.has("to") && to.targets().isEmpty()) {
                 fields.mistake(field, "has no effect without an upstream", field + " only beside to");
             }
         }

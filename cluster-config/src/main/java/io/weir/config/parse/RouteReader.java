@@ -46,11 +46,16 @@ final class RouteReader {
                                 rank, false, List.of(), List.of(), Optional.empty(), Optional.empty(), List.of())));
         List<String> policies = policies(fields);
         SplitReader split = new SplitReader(match);
-        Action action =
-                fields.reading().names().once(ForwardingReader.read(ActionReader.read(fields, match, split), fields));
+        Action written = ActionReader.read(fields, match, split);
+        Optional<StaticFilesReader> folder =
+                fields.child("files", StaticFilesReader.EXPECTED).map(StaticFilesReader::read);
+        Action action = fields.reading()
+                .names()
+                .once(ForwardingReader.read(
+                        folder.map(StaticFilesReader::fallback).orElse(written), fields));
         Optional<PathPattern> path = PathPattern.of(match.path());
         Optional<Rewrite> rewrite = ActionReader.rewrite(fields, path);
-        if (rewrite.isPresent() && !(action instanceof Action.Forward)) {
+        if (rewrite.isPresent() && !(action instanceof Action.Forward) && folder.isEmpty()) {
             String field = fields.has("path-rewrite") ? "path-rewrite" : "redirects";
             fields.mistake(field, "has no effect on a route that does not forward", field + " only with to");
         }
@@ -63,7 +68,8 @@ final class RouteReader {
                         action,
                         rewrite,
                         HeaderEditsReader.read(fields, "request-headers", HeaderEditTarget.REQUEST),
-                        HeaderEditsReader.read(fields, "response-headers", HeaderEditTarget.RESPONSE)));
+                        HeaderEditsReader.read(fields, "response-headers", HeaderEditTarget.RESPONSE),
+                        folder.map(StaticFilesReader::files)));
         fields.reserved("metadata")
                 .elsewhere("cache", "a policy with cache, named in policies")
                 .elsewhere("cors", "a policy with cors, named in policies")
@@ -329,7 +335,7 @@ final class RouteReader {
 
         private ActionReader() {}
 
-        /** Exactly one of the three. */
+        /** Exactly one of the three, unless the route has files. */
         static Action read(MappingReader fields, Match match, SplitReader split) {
             if (!fields.has("to")) {
                 fields.tree("to"); // lists it among the known fields
@@ -339,12 +345,12 @@ final class RouteReader {
                     : Optional.empty();
             Optional<Action> redirect = RedirectReader.read(fields, match);
             Optional<Action> respond = respondOf(fields);
-            long count = List.of("to", "redirect", "respond").stream()
+            long count = List.of("to", "redirect", "respond", "files").stream()
                     .filter(fields::has)
                     .count();
             if (count != 1) {
                 String message = count == 0 ? "has no action" : "has more than one action";
-                fields.mistakes().add(fields.place(), message, "exactly one of to, redirect, respond");
+                fields.mistakes().add(fields.place(), message, "exactly one of to, redirect, respond, files");
             }
             return forward.or(() -> redirect).or(() -> respond).orElse(new Action.Forward(List.of()));
         }

@@ -94,6 +94,7 @@ public final class Warnings {
                         && match.priority() == 0
                         && path.equals("/**")
                         && RegexReader.literalPrefix(match.pathRegex().get()).length() <= 1
+                        && route.files().isEmpty()
                         && route.action() instanceof Action.Respond fixed
                         && fixed.status() >= 400) {
                     lines.add(owner + "routes with a path prefix, such as \""
@@ -110,7 +111,8 @@ public final class Warnings {
                     && path.endsWith("/")
                     && !path.contains("{")
                     && !path.contains("/:")
-                    && route.action() instanceof Action.Forward) {
+                    && (route.action() instanceof Action.Forward
+                            || route.files().isPresent())) {
                 lines.add(owner + "the path " + path + " matches only itself; for everything below it, write " + path
                         + "**");
             } else if (path.contains("/:") || path.contains(".+") || path.endsWith("$")) {

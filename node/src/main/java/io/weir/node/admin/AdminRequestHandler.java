@@ -161,7 +161,7 @@ final class AdminRequestHandler {
 
     private static AdminException noSuchMethod(AdminRoutes.Found found) {
         String allowed = String.join(", ", found.methods());
-        Problem problem = new Problem(405, "method-not-allowed", "Method not allowed", "");
+        Problem problem = Problem.METHOD_NOT_ALLOWED;
         return new AdminException(
                 ProblemReport.of(problem).at("method", allowed), AdminResponses.header("Allow", allowed));
     }

@@ -2,6 +2,7 @@ package io.weir.node.compression;
 
 import io.weir.config.model.ContentCoding;
 import io.weir.protocol.http.value.QualityValue;
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
@@ -28,11 +29,27 @@ public final class AcceptEncoding {
      * @param offered in order of preference, which breaks ties
      */
     public static Optional<ContentCoding> choose(String field, List<ContentCoding> offered) {
+        return parse(field).best(offered);
+    }
+
+    /** As {@link #choose}, with all acceptable codings, the best one first. */
+    public static List<ContentCoding> rank(String field, List<ContentCoding> offered) {
+        AcceptEncoding said = parse(field);
+        List<ContentCoding> left = new ArrayList<>(offered);
+        List<ContentCoding> ranked = new ArrayList<>(offered.size());
+        for (Optional<ContentCoding> best = said.best(left); best.isPresent(); best = said.best(left)) {
+            ranked.add(best.get());
+            left.remove(best.get());
+        }
+        return ranked;
+    }
+
+    private static AcceptEncoding parse(String field) {
         AcceptEncoding said = new AcceptEncoding();
         for (String element : field.split(",", -1)) {
             said.take(element);
         }
-        return said.best(offered);
+        return said;
     }
 
     private void take(String element) {

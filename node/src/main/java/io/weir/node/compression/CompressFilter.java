@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** The {@code compress} policy: encodes responses in the client's preferred coding (RFC 9110 §12.5.3). */
@@ -85,6 +86,32 @@ public final class CompressFilter implements Filter {
             strong.append(c);
         }
         return strong.toString();
+    }
+
+    /** Those that this node can use, in the order of preference. */
+    public List<ContentCoding> codings() {
+        return codings;
+    }
+
+    public boolean compresses(String contentType, long length) {
+        return length >= minBytes() && compresses(contentType);
+    }
+
+    /** Compresses whole bodies, which takes too long for a loop. */
+    public UnaryOperator<byte[]> compressing(ContentCoding coding) {
+        return plain -> compressed(plain, coding, policy);
+    }
+
+    private static byte[] compressed(byte[] plain, ContentCoding coding, CodingPolicy.Compress policy) {
+        ByteArrayOutputStream out = new ByteArrayOutputStream(plain.length / 2);
+        try (Compressor compressor =
+                Codings.compressor(coding, policy.levels().getOrDefault(coding, coding.defaultLevel()))) {
+            for (int at = 0; at < plain.length; at += Compressor.PIECE) {
+                compressor.add(plain, at, Math.min(Compressor.PIECE, plain.length - at), out::writeBytes);
+            }
+            compressor.finish(out::writeBytes);
+        }
+        return out.toByteArray();
     }
 
     boolean compresses(String contentType) {
@@ -254,7 +281,7 @@ public final class CompressFilter implements Filter {
             this.plain = plain;
             this.codings = Codings.available(policy.name(), policy.codings());
             for (ContentCoding coding : codings) {
-                coded.put(coding, compressed(coding, policy.levels().getOrDefault(coding, coding.defaultLevel())));
+                coded.put(coding, compressed(plain, coding, policy));
             }
         }
 
@@ -265,17 +292,6 @@ public final class CompressFilter implements Filter {
                     && plain.length >= policy.leastBytes()
                     && new MediaTypeSet(policy.types()).contains(response.contentType());
             return fits ? Optional.of(new FixedResponseFilter(policy, response, plain)) : Optional.empty();
-        }
-
-        private byte[] compressed(ContentCoding coding, int level) {
-            ByteArrayOutputStream out = new ByteArrayOutputStream(plain.length / 2);
-            try (Compressor compressor = Codings.compressor(coding, level)) {
-                for (int at = 0; at < plain.length; at += Compressor.PIECE) {
-                    compressor.add(plain, at, Math.min(Compressor.PIECE, plain.length - at), out::writeBytes);
-                }
-                compressor.finish(out::writeBytes);
-            }
-            return out.toByteArray();
         }
 
         @Override

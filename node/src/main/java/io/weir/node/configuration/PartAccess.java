@@ -102,7 +102,9 @@ public final class PartAccess {
         Set<String> found = new TreeSet<>();
         for (String section : PartText.SECTIONS) {
             for (PartText.Item item : part.items(section)) {
-                if (section.equals("upstreams") || REFERENCES.stream().anyMatch(item.json()::contains)) {
+                if (section.equals("upstreams")
+                        || item.json().contains("\"root\"")
+                        || REFERENCES.stream().anyMatch(item.json()::contains)) {
                     Set<String> own = new TreeSet<>();
                     collect(item.value(), section, own);
                     // A secret must not be sent to another server.
@@ -130,6 +132,7 @@ public final class PartAccess {
     private static void collect(SyntaxNode value, String field, Set<String> found) {
         String text = SyntaxNodes.text(value);
         if (REFERENCES.stream().anyMatch(text.strip()::startsWith)
+                || field.equals("routes.files.root")
                 || field.startsWith("upstreams.") && field.endsWith(".tls.certificate")) {
             found.add(text + " in " + field.replace("endpoints.address", "endpoints"));
         }

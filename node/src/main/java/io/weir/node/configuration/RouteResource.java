@@ -61,7 +61,7 @@ public final class RouteResource implements AdminExtension {
                 match.priority(),
                 match.listeners(),
                 route.policies(),
-                route.action().describe(),
+                route.describe(),
                 "",
                 "");
     }

@@ -116,6 +116,7 @@ public final class RolloutResource implements AdminExtension {
                 .orElseThrow(() -> AdminException.unknown(
                         "route", "route", name, routes.stream().map(Route::name), "a name of GET /v1/config/routes"));
         if (!(route.action() instanceof Route.Action.Forward forward)
+                || route.files().isPresent()
                 || forward.targets().size() != 1) {
             throw cannotStart("The route " + name + " must forward to exactly one upstream.");
         }

@@ -15,6 +15,7 @@ import io.weir.config.model.ProtectionPolicy;
 import io.weir.config.model.RequestKey;
 import io.weir.config.model.RewritePolicy;
 import io.weir.config.model.Route.Action;
+import io.weir.config.model.StaticFiles;
 import io.weir.config.model.WebSocketPolicy;
 import io.weir.node.auth.AuthenticateFilter;
 import io.weir.node.auth.AuthenticationState;
@@ -30,6 +31,7 @@ import io.weir.node.compression.CompressFilter;
 import io.weir.node.compression.CompressFilter.FixedResponseFilter;
 import io.weir.node.compression.DecompressFilter;
 import io.weir.node.concurrency.ConcurrencyFilter;
+import io.weir.node.files.FilesFilter;
 import io.weir.node.limits.RateLimitFilter;
 import io.weir.node.limits.RateLimitFilter.CompiledRateLimit;
 import io.weir.node.protection.AddressFilter;
@@ -69,6 +71,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Makes the filters of routes from their policies, in the order of {@link Stage}, and merges their header edits. */
@@ -330,6 +333,16 @@ final class FilterChain implements PolicyModule.Gateway {
                 .flatMap(policy -> FixedResponseFilter.of(policy, response))
                 .ifPresent(all::add);
         return all.toArray(Filter[]::new);
+    }
+
+    /** Appends the filter of a route with files. */
+    Filter[] withFiles(Filter[] filters, List<String> names, StaticFiles folder, Action fallback) {
+        CompressFilter compress = of(names, CodingPolicy.Compress.class).stream()
+                .findFirst()
+                .map(CompressFilter::new)
+                .orElse(null);
+        Filter last = new FilesFilter(files().path(folder.root()), folder, fallback, compress);
+        return Stream.concat(Stream.of(filters), Stream.of(last)).toArray(Filter[]::new);
     }
 
     AuthenticateFilter authenticator(Policy.Authenticate policy) {

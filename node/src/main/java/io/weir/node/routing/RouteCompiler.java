@@ -192,6 +192,13 @@ final class RouteCompiler {
         specs.add(RouteSpec.of(route.match(), plans.size()));
         if (route.action() instanceof Action.Split split) {
             add(route, split);
+        } else if (route.files().isPresent()) {
+            // Some file systems ignore case.
+            guarded.add(GuardedRoute.forwarding(
+                    chain.guards(route.policies()),
+                    chain.opens(route.policies()),
+                    EnumSet.allOf(PathHandling.Aspect.class)));
+            addPlan(route);
         } else {
             guard(route.policies(), route.action());
             noteAsSent(route.policies(), route.action());
@@ -236,6 +243,9 @@ final class RouteCompiler {
         RouteRules rules = RouteRules.of(route, chain.policies(route.policies()));
         Filter[] filters = chain.filters(
                 route.policies(), route.name(), route.match().possibleHosts(), targets.upstreams(), rules);
+        if (route.files().isPresent()) {
+            filters = chain.withFiles(filters, route.policies(), route.files().get(), action);
+        }
         plans.add(new RoutePlan(
                 plans.size(),
                 route.name(),

@@ -95,6 +95,9 @@ final class ReferencePages {
     }
 
     private static Entry entry(String path) throws IOException {
+        if (path.startsWith("routes.files")) {
+            return new Entry(DOCS.resolve("static-files.md"), path.substring("routes.".length()));
+        }
         if (!path.startsWith(POLICIES)) {
             int dot = path.indexOf('.');
             String section = dot < 0 ? path : path.substring(0, dot);

@@ -297,6 +297,7 @@ class ConfigChangesTest {
         expect(200, "PUT /policies/asks", asks.replace("one", "two"), token);
         expect(403, "PUT /policies/asks", asks.replace("a.test", "b.test"), token);
         expect(403, "PUT /listeners/l", "address: '127.0.0.1:1'", token);
+        expect(403, "PUT /routes/disk", "{match: {path: /disk/**}, files: {root: /}}", token);
         expect(201, "PUT /certificates/client", "uploaded: true");
         for (String tls : List.of("{certificate: client}", "{trust: 'env:CA'}", "{trust: 'file:ca.pem'}")) {
             expect(403, "PATCH /upstreams/own", "tls: " + tls, token);

@@ -12,6 +12,8 @@ import java.util.List;
  * @param errors individual errors by location; usually empty
  */
 public record Problem(int status, String type, String title, String detail, List<Fault> errors) {
+    public static final Problem METHOD_NOT_ALLOWED = of(405, "method-not-allowed", "Method not allowed");
+
     public Problem {
         errors = List.copyOf(errors);
     }

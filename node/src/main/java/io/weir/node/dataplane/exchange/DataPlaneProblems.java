@@ -13,7 +13,7 @@ import java.util.List;
 /** The problems returned by the data plane; each has a row in {@code docs/errors.md}. */
 final class DataPlaneProblems {
     static final Problem NO_ROUTE = Problem.of(404, "no-route", "No route matches the request");
-    static final Problem METHOD_NOT_ALLOWED = Problem.of(405, "method-not-allowed", "Method not allowed");
+
     static final Problem HEAD_TIMEOUT = Problem.of(408, "request-timeout", "Request timeout");
     static final Problem BAD_GRPC_TIMEOUT = Problem.of(400, "bad-request", "The request is malformed")
             .withDetail("grpc-timeout is invalid: expected up to eight digits and a unit");

@@ -78,7 +78,7 @@ final class RequestChecks {
             }
         }
         exchange.response().addHeader("Allow", names.toString());
-        return DataPlaneProblems.METHOD_NOT_ALLOWED;
+        return Problem.METHOD_NOT_ALLOWED;
     }
 
     /** Checks an upgrade request and records whether it is a WebSocket. Returns the problem, or null. */

@@ -1,0 +1,134 @@
+package io.weir.node.files;
+
+import io.weir.config.model.ContentCoding;
+import io.weir.config.model.Route.Action;
+import io.weir.config.model.StaticFiles;
+import io.weir.node.compression.AcceptEncoding;
+import io.weir.node.compression.CompressFilter;
+import io.weir.node.files.decide.FileHead;
+import io.weir.policy.api.BoundedWork;
+import io.weir.policy.api.Filter;
+import io.weir.policy.api.FilterContext;
+import io.weir.policy.api.ServedResponse;
+import io.weir.policy.api.StreamingResponse;
+import io.weir.protocol.http.HeaderName;
+import io.weir.protocol.http.Method;
+import io.weir.protocol.http.Problem;
+import io.weir.protocol.http.RequestHead;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Responds with a file, or passes the request on to the route's upstream. The disk is read by other threads. */
+public final class FilesFilter implements Filter {
+    private static final HeaderName ACCEPT_ENCODING = HeaderName.of("accept-encoding");
+    private static final Problem BUSY = Problem.of(503, "disk-busy", "Too many requests wait for the disk");
+    private static final int THREADS = Math.max(4, Runtime.getRuntime().availableProcessors());
+
+    /** Not the workers of policies, because a disk can hang. Each transfer has one task at most. */
+    private static final ThreadPoolExecutor DISK =
+            new ThreadPoolExecutor(THREADS, THREADS, 30, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), run -> {
+                Thread thread = new Thread(run, "weir-files");
+                thread.setDaemon(true);
+                return thread;
+            });
+
+    /** Leaves a thread to the transfers. */
+    private static final BoundedWork LOOKUPS = new BoundedWork(DISK, THREADS - 1, 10_000);
+
+    static {
+        DISK.allowCoreThreadTimeOut(true);
+    }
+
+    private final Path root;
+    private final Site site;
+    private final List<ContentCoding> codings;
+
+    /** Null if the route forwards what is no file. */
+    private final @Nullable Problem missing;
+
+    /** @param compress the route's policy, if it has one */
+    public FilesFilter(Path root, StaticFiles settings, Action fallback, @Nullable CompressFilter compress) {
+        this.root = root;
+        site = new Site(root, settings, compress);
+        codings = site.codings();
+        missing =
+                fallback instanceof Action.Respond fixed ? Problem.of(fixed.status(), "no-file", "No such file") : null;
+    }
+
+    @Override
+    public Outcome onRequest(FilterContext exchange) {
+        Method method = exchange.head().method();
+        if (method != Method.GET && method != Method.HEAD || exchange.isWebSocket()) {
+            if (missing == null) {
+                return Outcome.CONTINUE;
+            }
+            exchange.response().addHeader("Allow", "GET, HEAD");
+            return exchange.deny(Problem.METHOD_NOT_ALLOWED);
+        }
+        String accepted = codings.isEmpty() ? null : exchange.head().joined(ACCEPT_ENCODING, ",");
+        FileCache.Key key = new FileCache.Key(
+                site, exchange.request().path(), accepted == null ? List.of() : AcceptEncoding.rank(accepted, codings));
+        FileCache.Entry known = FileCache.get(key);
+        if (known != null
+                && known.isUsable(exchange.nowNanos())
+                && (!(known.found() instanceof Found.InMemory file)
+                        || file.content().retain())) {
+            return respond(exchange, known.found());
+        }
+        return LOOKUPS.trySubmit(() -> site.find(key), exchange.loop(), found -> resume(exchange, found))
+                ? Outcome.WAIT
+                : exchange.deny(BUSY);
+    }
+
+    @Override
+    public Outcome explain(FilterContext exchange, Consumer<String> note) {
+        note.accept("looks for " + exchange.request().path() + " below " + root);
+        return onRequest(exchange);
+    }
+
+    private void resume(FilterContext exchange, Found found) {
+        if (!(found instanceof Found.Open file)) {
+            exchange.resume(respond(exchange, found));
+            return;
+        }
+        FileHead.Response response = file.head().respond(exchange.head(), isGet(exchange));
+        FileBody body = new FileBody(file.channel(), response.start(), isGet(exchange) ? response.length() : 0, DISK);
+        exchange.response().serve(new StreamingResponse(response.head(), body));
+        exchange.resume(Outcome.RESPONDED);
+        body.closeIfUnused();
+    }
+
+    private Outcome respond(FilterContext exchange, Found found) {
+        if (found instanceof Found.InMemory file) {
+            FileHead.Response response = file.head().respond(exchange.head(), isGet(exchange));
+            long length = isGet(exchange) ? response.length() : 0;
+            exchange.response().serve(new ServedResponse(response.head(), file.content(), response.start(), length));
+            return Outcome.RESPONDED;
+        }
+        if (found instanceof Found.Failed failed) {
+            return exchange.deny(failed.problem());
+        }
+        if (found == Found.NoFile.FOLDER) {
+            return redirectToFolder(exchange);
+        }
+        return missing == null ? Outcome.CONTINUE : exchange.deny(missing);
+    }
+
+    /** Relative links in the index need the slash. */
+    private static Outcome redirectToFolder(FilterContext exchange) {
+        RequestHead head = exchange.head();
+        String query = head.hasQuery() ? "?" + head.text(head.queryStart(), head.queryEnd()) : "";
+        exchange.response().addHeader("Location", head.text(head.pathStart(), head.pathEnd()) + "/" + query);
+        exchange.response().send(301, "", new byte[0]);
+        return Outcome.RESPONDED;
+    }
+
+    private static boolean isGet(FilterContext exchange) {
+        return exchange.head().method() == Method.GET;
+    }
+}

@@ -1,0 +1,22 @@
+package io.weir.node.files;
+
+import io.weir.node.files.decide.FileHead;
+import io.weir.protocol.http.Problem;
+import java.nio.channels.SeekableByteChannel;
+
+/** What a path leads to. */
+sealed interface Found {
+    /** A small file, or one that was compressed. Shared by requests. */
+    record InMemory(FileHead head, FileCache.Content content, String version) implements Found {}
+
+    /** For one request, which must close it. */
+    record Open(FileHead head, SeekableByteChannel channel) implements Found {}
+
+    record Failed(Problem problem) implements Found {}
+
+    enum NoFile implements Found {
+        MISSING,
+        /** It has an index, but the path lacks the final slash. */
+        FOLDER
+    }
+}

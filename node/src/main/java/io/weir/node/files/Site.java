@@ -1,0 +1,200 @@
+package io.weir.node.files;
+
+import io.weir.config.model.ContentCoding;
+import io.weir.config.model.StaticFiles;
+import io.weir.node.compression.CompressFilter;
+import io.weir.node.files.decide.FileHead;
+import io.weir.node.files.decide.FilePaths;
+import io.weir.node.files.decide.FileTypes;
+import io.weir.protocol.http.Problem;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.channels.Channels;
+import java.nio.channels.SeekableByteChannel;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Chooses and reads the file for a path, with the settings of one route. Blocks. */
+final class Site {
+    private static final Logger LOG = LoggerFactory.getLogger(Site.class);
+    private static final int MAX_IN_MEMORY = 256 * 1024;
+    private static final int MAX_COMPRESSED = 4 * 1024 * 1024;
+    private static final Map<ContentCoding, String> SIBLINGS =
+            Map.of(ContentCoding.BROTLI, ".br", ContentCoding.ZSTD, ".zst", ContentCoding.GZIP, ".gz");
+    private static final Problem UNREADABLE = Problem.of(403, "file-unreadable", "The file cannot be read");
+    private static final Problem FAILED = Problem.of(500, "file-failed", "Reading the file has failed");
+
+    private final Path root;
+    private final StaticFiles settings;
+    private final @Nullable CompressFilter compress;
+
+    /** @param name of the file as it was asked for, which may be a link */
+    private record Choice(List<String> name, RootFolder.Entry file, String cacheControl) {}
+
+    Site(Path root, StaticFiles settings, @Nullable CompressFilter compress) {
+        this.root = root;
+        this.settings = settings;
+        this.compress = compress;
+    }
+
+    /** In the order of preference. */
+    List<ContentCoding> codings() {
+        Stream<ContentCoding> ofSiblings = settings.precompressed()
+                ? Stream.of(ContentCoding.values()).filter(SIBLINGS::containsKey)
+                : Stream.empty();
+        return Stream.concat(compress == null ? Stream.empty() : compress.codings().stream(), ofSiblings)
+                .distinct()
+                .toList();
+    }
+
+    /** The caller must release the content or close the channel of the result. */
+    Found find(FileCache.Key key) {
+        long nowNanos = System.nanoTime();
+        Found found;
+        try {
+            found = lookUp(key);
+        } catch (NoSuchFileException e) {
+            found = Found.NoFile.MISSING;
+        } catch (AccessDeniedException e) {
+            found = new Found.Failed(UNREADABLE);
+        } catch (IOException | RuntimeException e) {
+            LOG.warn("{} below {} cannot be read: {}", key.path(), root, e.toString());
+            found = new Found.Failed(FAILED);
+        }
+        FileCache.put(key, found, nowNanos);
+        return found;
+    }
+
+    private Found lookUp(FileCache.Key key) throws IOException {
+        Optional<List<String>> segments = FilePaths.segments(key.path());
+        RootFolder folder = new RootFolder(root);
+        boolean isFolder = key.path().endsWith("/");
+        Choice choice = null;
+        if (segments.isPresent()) {
+            List<String> name = segments.get();
+            choice = first(folder, isFolder ? indexes(name) : spellings(name), settings.cacheControl());
+            if (choice == null && !isFolder && first(folder, indexes(name), "") != null) {
+                return Found.NoFile.FOLDER;
+            }
+        }
+        if (choice == null && settings.fallbackFile().isPresent()) {
+            // A file may appear under this path with the next deployment.
+            choice = first(
+                    folder,
+                    List.of(List.of(settings.fallbackFile().get().substring(1).split("/"))),
+                    "no-cache");
+        }
+        return choice == null ? Found.NoFile.MISSING : encode(folder, choice, key);
+    }
+
+    private List<List<String>> indexes(List<String> folder) {
+        return settings.index().stream()
+                .map(name -> Stream.concat(folder.stream(), Stream.of(name)).toList())
+                .toList();
+    }
+
+    private List<List<String>> spellings(List<String> name) {
+        return name.isEmpty()
+                ? List.of()
+                : Stream.concat(Stream.of(""), settings.suffixes().stream())
+                        .map(suffix -> with(name, suffix))
+                        .toList();
+    }
+
+    private static List<String> with(List<String> name, String suffix) {
+        List<String> longer = new ArrayList<>(name);
+        longer.set(name.size() - 1, name.get(name.size() - 1) + suffix);
+        return longer;
+    }
+
+    private static @Nullable Choice first(RootFolder folder, List<List<String>> names, String cacheControl)
+            throws IOException {
+        for (List<String> name : names) {
+            RootFolder.Entry file = folder.file(name);
+            if (file != null) {
+                return new Choice(name, file, cacheControl);
+            }
+        }
+        return null;
+    }
+
+    /** Prefers a sibling, then compression, then the file as it is. */
+    private Found encode(RootFolder folder, Choice choice, FileCache.Key key) throws IOException {
+        String type = FileTypes.of(choice.name.get(choice.name.size() - 1), settings.types());
+        for (ContentCoding coding : settings.precompressed() ? key.codings() : List.<ContentCoding>of()) {
+            RootFolder.Entry sibling = folder.file(with(choice.name, SIBLINGS.getOrDefault(coding, "")));
+            if (sibling != null) {
+                FileHead.Description coded = new FileHead.Description(type, coding.token(), true, choice.cacheControl);
+                return read(folder, sibling, coded, key);
+            }
+        }
+        long size = choice.file.attributes().size();
+        boolean compressible = compress != null && size <= MAX_COMPRESSED && compress.compresses(type, size);
+        if (compress != null && compressible) {
+            for (ContentCoding coding : key.codings()) {
+                FileHead.Description coded = new FileHead.Description(type, coding.token(), true, choice.cacheControl);
+                Found compressed = compress.codings().contains(coding)
+                        ? inMemory(folder, choice.file, coded, key, compress.compressing(coding))
+                        : null;
+                if (compressed != null) {
+                    return compressed;
+                }
+            }
+        }
+        boolean varies = compressible || settings.precompressed();
+        return read(folder, choice.file, new FileHead.Description(type, "", varies, choice.cacheControl), key);
+    }
+
+    private static Found read(
+            RootFolder folder, RootFolder.Entry file, FileHead.Description description, FileCache.Key key)
+            throws IOException {
+        Found small = file.attributes().size() <= MAX_IN_MEMORY
+                ? inMemory(folder, file, description, key, UnaryOperator.identity())
+                : null;
+        if (small != null) {
+            return small;
+        }
+        SeekableByteChannel channel = folder.open(file);
+        return new Found.Open(head(description, channel.size(), file), channel);
+    }
+
+    /** Reuses the content of an unchanged file. Null if there is no memory for it. */
+    private static @Nullable Found inMemory(
+            RootFolder folder,
+            RootFolder.Entry file,
+            FileHead.Description description,
+            FileCache.Key key,
+            UnaryOperator<byte[]> coder)
+            throws IOException {
+        String version = file.version() + " " + description.coding();
+        FileCache.Entry known = FileCache.get(key);
+        FileCache.Content content;
+        if (known != null
+                && known.found() instanceof Found.InMemory same
+                && same.version().equals(version)
+                && same.content().retain()) {
+            content = same.content();
+        } else if (FileCache.hasRoom()) {
+            try (InputStream in = Channels.newInputStream(folder.open(file))) {
+                content = new FileCache.Content(coder.apply(in.readNBytes(MAX_COMPRESSED)));
+            }
+        } else {
+            return null;
+        }
+        return new Found.InMemory(head(description, content.length(), file), content, version);
+    }
+
+    private static FileHead head(FileHead.Description description, long length, RootFolder.Entry file) {
+        return new FileHead(description, length, file.modifiedMillis(), System.currentTimeMillis() / 1000);
+    }
+}
