@@ -107,6 +107,8 @@ public sealed interface Credential {
      * @param responseFields its response headers to pass to backends
      * @param consumerField its response header that names the consumer
      * @param admitsWhenDown whether to fail open when it does not respond
+     * @param login where clients are sent after a 401; may contain {@link #URL}
+     * @param sendsOriginalUrl whether it also gets {@code X-Original-URL} and {@code X-Original-Method}
      */
     record ForwardAuth(
             URI url,
@@ -115,8 +117,13 @@ public sealed interface Credential {
             Optional<String> consumerField,
             Duration timeout,
             boolean admitsWhenDown,
-            Optional<SecretRef> trust)
+            Optional<SecretRef> trust,
+            Optional<String> login,
+            boolean sendsOriginalUrl)
             implements Credential {
+        /** Stands for the escaped URL of the request. */
+        public static final String URL = "{url}";
+
         public ForwardAuth {
             requestFields = List.copyOf(requestFields);
             responseFields = List.copyOf(responseFields);

@@ -9,9 +9,18 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Rewrites the heads of forwarded requests and backend responses with templates. */
-public record RewritePolicy(String name, RequestEdits request, List<AnswerEdits> response) implements Policy {
+public record RewritePolicy(
+        String name, RequestEdits request, List<AnswerEdits> response, Map<String, Template.Table> maps)
+        implements Policy {
     public RewritePolicy {
         response = List.copyOf(response);
+    }
+
+    /** Part of cache keys, which must stay the same between releases. */
+    @Override
+    public String toString() {
+        return "RewritePolicy[name=" + name + ", request=" + request + ", response=" + response
+                + (maps.isEmpty() ? "" : ", maps=" + maps) + "]";
     }
 
     /**

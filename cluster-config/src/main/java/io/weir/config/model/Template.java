@@ -1,7 +1,9 @@
 package io.weir.config.model;
 
+import com.google.re2j.Pattern;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -16,15 +18,34 @@ public record Template(List<Part> parts) {
     /** @param text with braces unescaped */
     public record Text(String text) implements Part {}
 
-    /** @param otherwise the default if the variable has no value */
-    public record Filled(Variable variable, Optional<String> otherwise) implements Part {}
+    /**
+     * @param otherwise the default if the variable has no value
+     * @param table present exactly for {@link Variable.Kind#MAP}
+     */
+    public record Filled(Variable variable, Optional<String> otherwise, Optional<Table> table) implements Part {}
+
+    /**
+     * Maps the text of a template to a value: by an equal key, else by the first regular expression that matches.
+     *
+     * @param otherwise the value if nothing matches
+     */
+    public record Table(
+            Template from,
+            Map<String, String> exact,
+            List<Map.Entry<Pattern, String>> regexes,
+            Optional<String> otherwise) {}
 
     public Template {
         parts = List.copyOf(parts);
     }
 
+    /** In place of a map, the variables that it reads. */
     public Stream<Variable> variables() {
-        return parts.stream().filter(Filled.class::isInstance).map(part -> ((Filled) part).variable);
+        return parts.stream()
+                .filter(Filled.class::isInstance)
+                .map(Filled.class::cast)
+                .flatMap(filled ->
+                        filled.table.map(table -> table.from.variables()).orElseGet(() -> Stream.of(filled.variable)));
     }
 
     /** In configuration syntax. */
@@ -64,7 +85,15 @@ public record Template(List<Part> parts) {
             REQUEST_METHOD("request.method", false),
             REQUEST_HOST("request.host", false),
             REQUEST_PATH("request.path", false),
+            /** Path and query. */
+            REQUEST_URI("request.uri", false),
+            REQUEST_QUERY("request.query", false),
+            REQUEST_SCHEME("request.scheme", false),
+            REQUEST_PORT("request.port", false),
+            REQUEST_AUTHORITY("request.authority", false),
             REQUEST_ID("request.id", false),
+            /** A table of the policy's {@code maps}. */
+            MAP("map.", true),
             CLIENT_ADDRESS("client.address", false),
             API_NAME("api.name", false),
             API_VERSION("api.version", false),

@@ -166,9 +166,24 @@ final class CredentialReader {
                             .orElse(TIMEOUT),
                     fields.value("when-down", ValueParsers.either("allow", "deny"), "deny or allow")
                             .orElse(false),
-                    fields.value("trust", ValueParsers::secretRef, ValueParsers.SECRET));
+                    fields.value("trust", ValueParsers::secretRef, ValueParsers.SECRET),
+                    fields.value(
+                            "login",
+                            ForwardAuthReader::login,
+                            "a path or an http(s) URL, whose query may contain {url}"),
+                    fields.flag("original-url", false));
             fields.reserved("cache").end();
             return Optional.of(read);
+        }
+
+        private static Optional<String> login(String text) {
+            int query = text.indexOf('?');
+            String plain = query < 0
+                    ? text
+                    : text.substring(0, query) + text.substring(query).replace(Credential.ForwardAuth.URL, "");
+            return plain.matches("(/|https?://[^/]).*") && RedirectReader.isUrlText(plain)
+                    ? Optional.of(text)
+                    : Optional.empty();
         }
 
         private static Optional<String> field(String text) {

@@ -36,10 +36,11 @@ public final class RewriteReader {
     private RewriteReader() {}
 
     static RewritePolicy read(String name, MappingReader fields) {
+        Map<String, Template.Table> maps = TableReader.read(fields);
         RequestEdits request = fields.child("request", "a mapping with method, path, query and headers")
-                .map(RewriteReader::request)
+                .map(child -> request(child, maps))
                 .orElse(RequestEdits.NONE);
-        RewritePolicy policy = new RewritePolicy(name, request, responses(fields));
+        RewritePolicy policy = new RewritePolicy(name, request, responses(fields, maps), maps);
         if (!fields.has("request") && !fields.has("response")) {
             fields.mistakes().add(fields.place(), "rewrites nothing", "request or response");
         }
@@ -47,12 +48,12 @@ public final class RewriteReader {
         return policy;
     }
 
-    private static RequestEdits request(MappingReader fields) {
+    private static RequestEdits request(MappingReader fields, Map<String, Template.Table> maps) {
         Optional<String> method = fields.value("method", RewriteReader::method, METHOD);
-        Optional<Template> path = path(fields);
-        TemplateEdits query = TemplateEditsReader.query(fields);
+        Optional<Template> path = path(fields, maps);
+        TemplateEdits query = TemplateEditsReader.query(fields, maps);
         Map<String, HeaderSecret> secrets = new LinkedHashMap<>();
-        TemplateEdits headers = TemplateEditsReader.read(fields, "headers", HeaderEditTarget.REQUEST, secrets);
+        TemplateEdits headers = TemplateEditsReader.read(fields, "headers", HeaderEditTarget.REQUEST, secrets, maps);
         Map<String, String> placeholders = new LinkedHashMap<>();
         secrets.forEach((name, secret) -> placeholders.put(name, secret.placeholder()));
         RequestEdits edits = new RequestEdits(
@@ -68,10 +69,10 @@ public final class RewriteReader {
         return ValueParsers.method(text).filter(method -> !NO_METHODS.contains(method));
     }
 
-    private static Optional<Template> path(MappingReader fields) {
+    private static Optional<Template> path(MappingReader fields, Map<String, Template.Table> maps) {
         Mistakes mistakes = fields.mistakes();
         return fields.value("path", ValueParsers::any, PATH)
-                .flatMap(text -> TemplateReader.read(mistakes, fields.place("path"), text, false))
+                .flatMap(text -> TemplateReader.read(mistakes, fields.place("path"), text, false, maps))
                 .filter(template -> {
                     String reason = reason(template);
                     if (!reason.isEmpty()) {
@@ -102,26 +103,26 @@ public final class RewriteReader {
     }
 
     /** One mapping, or a list of them. */
-    private static List<AnswerEdits> responses(MappingReader fields) {
+    private static List<AnswerEdits> responses(MappingReader fields, Map<String, Template.Table> maps) {
         if (fields.tree("response") instanceof SyntaxNode.Sequence) {
             if (fields.isEmptyList("response")) {
                 fields.mistake("response", "is empty", "at least one rule");
             }
             return fields.items("response", "mappings with when, status and headers", (item, at) -> {
                 return response(
-                        MappingReader.of(fields.reading(), item, at, "a mapping with when, status and headers"));
+                        MappingReader.of(fields.reading(), item, at, "a mapping with when, status and headers"), maps);
             });
         }
         return fields.child("response", "a mapping, or a list of them, with when, status and headers")
-                .map(one -> List.of(response(one)))
+                .map(one -> List.of(response(one, maps)))
                 .orElse(List.of());
     }
 
-    private static AnswerEdits response(MappingReader fields) {
+    private static AnswerEdits response(MappingReader fields, Map<String, Template.Table> maps) {
         List<Statuses> when =
                 fields.child("when", WHEN).map(RewriteReader::when).orElse(List.of());
         Optional<Integer> status = fields.value("status", RewriteReader::status, STATUS);
-        TemplateEdits headers = TemplateEditsReader.responseFields(fields);
+        TemplateEdits headers = TemplateEditsReader.responseFields(fields, maps);
         fields.reserved("body").end();
         if (!fields.has("status") && !fields.has("headers")) {
             fields.mistakes().add(fields.place(), "rewrites nothing", "status or headers");
@@ -162,20 +163,25 @@ public final class RewriteReader {
         private final @Nullable HeaderEditTarget head;
 
         private final Map<String, HeaderSecret> secrets;
+        private final Map<String, Template.Table> maps;
 
         private TemplateEditsReader(
-                MappingReader fields, @Nullable HeaderEditTarget head, Map<String, HeaderSecret> secrets) {
+                MappingReader fields,
+                @Nullable HeaderEditTarget head,
+                Map<String, HeaderSecret> secrets,
+                Map<String, Template.Table> maps) {
+            this.maps = maps;
             this.secrets = secrets;
             this.fields = fields;
             this.head = head;
         }
 
-        static TemplateEdits responseFields(MappingReader parent) {
-            return read(parent, "headers", HeaderEditTarget.UPSTREAM_RESPONSE, Map.of());
+        static TemplateEdits responseFields(MappingReader parent, Map<String, Template.Table> maps) {
+            return read(parent, "headers", HeaderEditTarget.UPSTREAM_RESPONSE, Map.of(), maps);
         }
 
-        static TemplateEdits query(MappingReader parent) {
-            return read(parent, "query", null, Map.of());
+        static TemplateEdits query(MappingReader parent, Map<String, Template.Table> maps) {
+            return read(parent, "query", null, Map.of(), maps);
         }
 
         /** @param secrets gets the request headers that are set from secrets */
@@ -183,9 +189,10 @@ public final class RewriteReader {
                 MappingReader parent,
                 String field,
                 @Nullable HeaderEditTarget head,
-                Map<String, HeaderSecret> secrets) {
+                Map<String, HeaderSecret> secrets,
+                Map<String, Template.Table> maps) {
             return parent.child(field, EDITS)
-                    .map(child -> new TemplateEditsReader(child, head, secrets).edits())
+                    .map(child -> new TemplateEditsReader(child, head, secrets, maps).edits())
                     .orElse(TemplateEdits.NONE);
         }
 
@@ -249,7 +256,8 @@ public final class RewriteReader {
                     "a mapping of names to values",
                     (name, value, place) -> {
                         if (isGood(how, name, place) && isNew(name, seen, place)) {
-                            TemplateReader.read(mistakes(), place, value, head == HeaderEditTarget.UPSTREAM_RESPONSE)
+                            TemplateReader.read(
+                                            mistakes(), place, value, head == HeaderEditTarget.UPSTREAM_RESPONSE, maps)
                                     .filter(template -> checkLiterals(template, place))
                                     .ifPresent(template -> templates.put(name, template));
                         }

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -20,11 +21,18 @@ public final class TemplateReader {
     private final ConfigLocation place;
     private final String text;
     private final boolean ofResponse;
+    private final Map<String, Template.Table> maps;
     private final List<Template.Part> parts = new ArrayList<>();
     private final StringBuilder plain = new StringBuilder();
     private boolean bad;
 
-    private TemplateReader(Mistakes mistakes, ConfigLocation place, String text, boolean ofResponse) {
+    private TemplateReader(
+            Mistakes mistakes,
+            ConfigLocation place,
+            String text,
+            boolean ofResponse,
+            Map<String, Template.Table> maps) {
+        this.maps = maps;
         this.mistakes = mistakes;
         this.place = place;
         this.text = text;
@@ -33,7 +41,16 @@ public final class TemplateReader {
 
     /** @param ofResponse whether response variables are available */
     public static Optional<Template> read(Mistakes mistakes, ConfigLocation place, String text, boolean ofResponse) {
-        TemplateReader reader = new TemplateReader(mistakes, place, text, ofResponse);
+        return read(mistakes, place, text, ofResponse, Map.of());
+    }
+
+    static Optional<Template> read(
+            Mistakes mistakes,
+            ConfigLocation place,
+            String text,
+            boolean ofResponse,
+            Map<String, Template.Table> maps) {
+        TemplateReader reader = new TemplateReader(mistakes, place, text, ofResponse, maps);
         reader.read();
         return reader.bad ? Optional.empty() : Optional.of(new Template(reader.parts));
     }
@@ -79,6 +96,12 @@ public final class TemplateReader {
         Optional<Variable> variable = Variable.of(word).filter(this::hasValidName);
         if (variable.isEmpty()) {
             mistake("has an unknown variable {" + word + "}" + suggestion(word), expected());
+        } else if (variable.get().kind() == Variable.Kind.MAP
+                && !maps.containsKey(variable.get().name())) {
+            mistake(
+                    "uses {" + word + "}, but there is no such map here"
+                            + Suggestion.didYouMean(variable.get().name(), maps.keySet()),
+                    "a name in maps of the same rewrite policy");
         } else if (isOfCookies(variable.get())) {
             mistake("uses {" + word + "}, which contains the gateway's own cookies", "another header");
         } else if (variable.get().kind().requiresResponse() && !ofResponse) {
@@ -86,7 +109,10 @@ public final class TemplateReader {
         } else {
             endText();
             Optional<String> otherwise = bar < 0 ? Optional.empty() : Optional.of(within.substring(bar + 1));
-            parts.add(new Template.Filled(variable.get(), otherwise));
+            parts.add(new Template.Filled(
+                    variable.get(),
+                    otherwise,
+                    variable.filter(one -> one.kind() == Variable.Kind.MAP).map(one -> maps.get(one.name()))));
         }
         return close + 1;
     }

@@ -9,6 +9,7 @@ import io.weir.node.state.HttpCalls;
 import io.weir.policy.api.DenialReason;
 import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.Identity;
+import io.weir.policy.api.support.RequestUrl;
 import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.RequestHead;
 import io.weir.protocol.http.value.HeaderValueEncoder;
@@ -50,7 +51,7 @@ final class ForwardAuthenticator implements Authenticator {
         this.policy = policy;
         this.calls = parts.ports().providers().calls(policy.trust());
         this.consumers = parts.consumers();
-        this.question = new AuthRequestBuilder(policy.requestFields());
+        this.question = new AuthRequestBuilder(policy.requestFields(), policy.sendsOriginalUrl());
         this.usesAuthorization = policy.requestFields().stream().anyMatch("Authorization"::equalsIgnoreCase);
         this.stripping = parts.stripping();
         this.identityHeaders =
@@ -121,7 +122,11 @@ final class ForwardAuthenticator implements Authenticator {
         if (status == 401 || status == 403) {
             exchange.log().denialReason(DenialReason.FORWARD_AUTH);
         }
-        relay(exchange, reply);
+        if (status == 401 && policy.login().isPresent()) {
+            redirect(exchange, reply, policy.login().get());
+        } else {
+            relay(exchange, reply);
+        }
         return Result.RESPONDED;
     }
 
@@ -149,6 +154,18 @@ final class ForwardAuthenticator implements Authenticator {
                 : consumers.named(name, "forward-auth");
     }
 
+    /** Keeps the server's cookies, which may end a session or begin a login. */
+    private static void redirect(FilterContext exchange, HttpCalls.Reply reply, String login) {
+        reply.fields().getOrDefault("set-cookie", List.of()).forEach(value -> exchange.response()
+                .addHeader("Set-Cookie", value));
+        exchange.response()
+                .addHeader(
+                        "Location",
+                        login.replace(Credential.ForwardAuth.URL, RequestUrl.escaped(RequestUrl.whole(exchange))));
+        exchange.response().addHeader("Cache-Control", "no-store");
+        exchange.response().send(302, "", new byte[0]);
+    }
+
     private static void relay(FilterContext exchange, HttpCalls.Reply reply) {
         for (String name : PASSED_ON) {
             for (String value : reply.fields().getOrDefault(lower(name), List.of())) {
@@ -174,9 +191,11 @@ final class ForwardAuthenticator implements Authenticator {
 
         private final List<String> copied;
         private final HeaderName[] names;
+        private final boolean sendsOriginalUrl;
 
         /** @param copied request headers sent unchanged */
-        AuthRequestBuilder(List<String> copied) {
+        AuthRequestBuilder(List<String> copied, boolean sendsOriginalUrl) {
+            this.sendsOriginalUrl = sendsOriginalUrl;
             this.copied = copied;
             this.names = copied.stream().map(HeaderName::of).toArray(HeaderName[]::new);
         }
@@ -201,6 +220,16 @@ final class ForwardAuthenticator implements Authenticator {
             fields.put("X-Forwarded-Host", head.text(head.hostStart(), head.authorityEnd()));
             fields.put("X-Forwarded-Proto", exchange.isSecure() ? "https" : "http");
             fields.put("X-Forwarded-For", IpAddress.text(head.clientAddress()));
+            if (sendsOriginalUrl) {
+                fields.keySet()
+                        .removeIf(name ->
+                                name.equalsIgnoreCase("X-Original-URL") || name.equalsIgnoreCase("X-Original-Method"));
+                fields.put(
+                        "X-Original-URL",
+                        RequestUrl.scheme(exchange) + "://" + RequestUrl.authority(head)
+                                + RequestUrl.withQuery(path, head));
+                fields.put("X-Original-Method", head.methodText());
+            }
             return fields;
         }
 

@@ -52,7 +52,9 @@ final class ForwardAuthenticatorTest {
                 Optional.empty(),
                 Duration.ofSeconds(1),
                 false,
-                Optional.of(new SecretRef(SecretRef.Kind.FILE, "trust.pem")));
+                Optional.of(new SecretRef(SecretRef.Kind.FILE, "trust.pem")),
+                Optional.empty(),
+                false);
         AuthenticatorContext parts = new AuthenticatorContext(
                 new ConsumerIndex(List.of(), Revocations.NONE),
                 ports,

@@ -99,6 +99,29 @@ class DecidersOnTheWireTest {
     }
 
     @Test
+    void onlyA401LeadsToTheLoginPage() {
+        try (TestBackend decider = TestBackend.answering(request -> WireMessage.lines(
+                        "HTTP/1.1 " + (request.field("Authorization").isPresent() ? "403" : "401") + " No",
+                        "Set-Cookie: s=",
+                        "Content-Length: 0",
+                        ""));
+                TestGateway gateway = gateway("forward-auth: { url: \"http://" + decider.address()
+                        + "/\", login: \"https://login.test/?rd={url}\", original-url: true }");
+                WireClient client = gateway.client()) {
+            WireMessage response = client.send("GET /a?b=1&c=%20 HTTP/1.1\r\nHost: h:81\r\n\r\n")
+                    .answer();
+
+            assertThat(response.status()).isEqualTo(302);
+            assertThat(response.field("Location"))
+                    .contains("https://login.test/?rd=http%3A%2F%2Fh%3A81%2Fa%3Fb%3D1%26c%3D%2520");
+            assertThat(response.field("Set-Cookie")).contains("s=");
+            assertThat(decider.request().field("X-Original-URL")).contains("http://h:81/a?b=1&c=%20");
+            assertThat(ask(client, "known").status()).isEqualTo(403);
+            assertThat(backend.requests()).isEmpty();
+        }
+    }
+
+    @Test
     void withoutACacheEveryRequestAsks() {
         try (TestGateway gateway = gateway(introspection(", cache: 0"));
                 WireClient client = gateway.client()) {

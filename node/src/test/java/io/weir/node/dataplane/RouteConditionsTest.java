@@ -28,6 +28,11 @@ class RouteConditionsTest {
     policies:
       - { name: nobody, address: { deny: [0.0.0.0/0] } }
       - { name: cached, cache: {} }
+      - { name: url, rewrite: { request: { headers: { set: { X-A: "{request.scheme} {request.authority} {request.port} {request.uri} {request.query|-}" } } } } }
+      - name: mapped
+        rewrite:
+          maps: [{ name: m, from: "{request.header.X-B}:{query.q|0}", values: { "a:0": exact, ":0": "" }, regexes: [{ regex: '^a', value: regex }], default: other }]
+          request: { headers: { set: { X-A: "{map.m}" } } }
       - { name: deep, cors: { origins: ["https://**.o.test"], refused-preflight: no-headers } }
       - { name: anyone, cors: { origins: "*", credentials: true, unsafe-any-origin: true } }
     routes:
@@ -55,6 +60,8 @@ class RouteConditionsTest {
       - { name: r4, match: { path: /r4/** }, redirect: { scheme: https, port: 8443, prefix: /r4, replacement: / } }
       - { name: r5, match: { path: /r5 }, redirect: { location: "https://{request.host}:1{request.uri}" } }
       - { name: r6, match: { path: /r6 }, redirect: { location: "{request.scheme}://{request.authority}/in?p={request.port}&u={request.uri}" } }
+      - { name: url, match: { path: /url }, policies: [url], to: b }
+      - { name: mapped, match: { path: /map }, policies: [mapped, cached], to: b }
       - { name: host, match: { path: /host }, to: b, host: "inner.test:81" }
       - { name: off, match: { path: /off }, to: [{ upstream: b, weight: 0 }] }
       - { name: deep, match: { path: /deep }, policies: [deep], to: b }
@@ -76,10 +83,12 @@ class RouteConditionsTest {
 
     @BeforeAll
     static void start() {
-        backend = TestBackend.answering(
-                request -> TestBackend.ok(request.field("Host").orElseThrow()
-                        + request.target()
-                        + request.field("X-A").map(value -> " " + value).orElse("")));
+        backend = TestBackend.answering(request -> TestBackend.ok(
+                        request.field("Host").orElseThrow()
+                                + request.target()
+                                + request.field("X-A").map(value -> " " + value).orElse(""))
+                .replaceFirst(
+                        "\r\n", request.target().startsWith("/map") ? "\r\nCache-Control: max-age=600\r\n" : "\r\n"));
         gateway =
                 TestGateway.single(ROUTES.replace("BACKEND", backend.address()).replace("LONG", "n".repeat(400)));
     }
@@ -149,6 +158,12 @@ class RouteConditionsTest {
             GET /r5?q=1         | Host: a:8080              | https://a:1/r5?q=1
             GET /r6?a=1&b=%20   | Host: a:8080              | http://a:8080/in?p=8080&u=%2Fr6%3Fa%3D1%26b%3D%2520
             GET /host           | X: 1                      | inner.test:81/host
+            GET /url?a=%20      | Host: a:81                | a:81/url?a=%20 http a:81 81 /url?a=%20 a=%20
+            GET /url            | X-Forwarded-Proto: https  | a/url https a 443 /url -
+            GET /map            | X-B: a                    | a/map exact
+            GET /map?q=1        | X-B: a                    | a/map?q=1 regex
+            GET /map            | X-B: b                    | a/map other
+            GET /map            | X-A: forged               | a/map
             """)
     void requestGets(String line, String header, String expected) {
         WireMessage response = send(line, header);

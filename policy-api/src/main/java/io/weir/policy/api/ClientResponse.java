@@ -23,6 +23,9 @@ public interface ClientResponse {
     /** The same with a response that may still be arriving. */
     void serve(StreamingResponse response);
 
+    /** Adds a header with the outcome that {@link FilterContext.Log#cache} has when the response begins, in capitals. */
+    void addCacheOutcome(String header);
+
     /** Sends 102 Processing while the filter waits. */
     void sendProcessing();
 

@@ -40,6 +40,9 @@ final class ResponseChanges implements ClientResponse {
     @Nullable
     String sessionCookie;
 
+    @Nullable
+    String cacheOutcomeHeader;
+
     /** In place of the route's. */
     @Nullable
     LocationRewriter ownRelocation;
@@ -62,6 +65,7 @@ final class ResponseChanges implements ClientResponse {
         dropServed();
         live = null;
         sessionCookie = null;
+        cacheOutcomeHeader = null;
         extraLength = 0;
     }
 
@@ -81,6 +85,11 @@ final class ResponseChanges implements ClientResponse {
         extraLength += length;
         extra[extraLength - 2] = '\r';
         extra[extraLength - 1] = '\n';
+    }
+
+    @Override
+    public void addCacheOutcome(String header) {
+        cacheOutcomeHeader = header;
     }
 
     /** Null if the URLs in response headers stay as they are. */

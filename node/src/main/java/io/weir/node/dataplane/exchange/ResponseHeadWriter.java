@@ -14,6 +14,7 @@ import io.weir.protocol.http.WebSocketHandshake;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -155,6 +156,13 @@ public final class ResponseHeadWriter {
         String cookie = exchange.response.sessionCookie;
         if (cookie != null) {
             out.add(SET_COOKIE).add(cookie).line();
+        }
+        String outcomeHeader = exchange.response.cacheOutcomeHeader;
+        if (outcomeHeader != null && exchange.record.cache != null) {
+            out.add(outcomeHeader)
+                    .add(": ")
+                    .add(exchange.record.cache.toUpperCase(Locale.ROOT))
+                    .line();
         }
         out.add(edits);
         if (exchange.client().settings().http3() && !exchange.isOwnTraffic()) {

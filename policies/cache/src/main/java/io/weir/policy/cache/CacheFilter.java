@@ -34,11 +34,15 @@ public final class CacheFilter implements Filter {
     private final CacheKeyRule rule;
     private final RouteKey route;
     private final ResourceAliases same;
+    private final @Nullable BypassRule bypass;
+    private final @Nullable String statusHeader;
 
     /** @param identity the identity headers sent to backends */
     public CacheFilter(
             CachePolicy policy, CacheStores stores, RouteKey route, ResourceAliases same, HeaderName... identity) {
         this.same = same;
+        this.bypass = policy.bypass().equals(CachePolicy.Bypass.NONE) ? null : new BypassRule(policy.bypass());
+        this.statusHeader = policy.statusHeader().orElse(null);
         this.route = route;
         this.stores = stores;
         this.store = stores.of(policy);
@@ -48,6 +52,9 @@ public final class CacheFilter implements Filter {
 
     @Override
     public Outcome onRequest(FilterContext exchange) {
+        if (statusHeader != null) {
+            exchange.response().addCacheOutcome(statusHeader);
+        }
         Method method = exchange.head().method();
         if (method != Method.GET && method != Method.HEAD) {
             Invalidation.watch(stores, same, exchange);
@@ -55,6 +62,9 @@ public final class CacheFilter implements Filter {
         }
         if (exchange.isWebSocket() || exchange.body().length() != 0) {
             return Outcome.CONTINUE;
+        }
+        if (bypass != null && bypass.applies(exchange.head())) {
+            return pass(exchange, "bypass", "rule");
         }
         rule.unkeyedParameters(exchange, route).forEach(exchange.request()::removeQueryParameter);
         CacheRequest asked = CacheRequest.of(exchange, rule, route);
@@ -71,6 +81,10 @@ public final class CacheFilter implements Filter {
                 || exchange.isWebSocket()
                 || exchange.body().length() != 0) {
             note.accept("bypass: only GET and HEAD without a body are cached");
+            return Outcome.CONTINUE;
+        }
+        if (bypass != null && bypass.applies(exchange.head())) {
+            note.accept("bypass: the request has a cookie, header or parameter of bypass");
             return Outcome.CONTINUE;
         }
         rule.unkeyedParameters(exchange, route).forEach(exchange.request()::removeQueryParameter);

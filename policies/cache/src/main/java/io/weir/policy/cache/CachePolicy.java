@@ -4,6 +4,7 @@ import io.weir.config.model.Policy;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Caches responses (RFC 9111).
@@ -22,6 +23,7 @@ import java.util.Optional;
  * @param disk empty for memory only
  * @param queryRules further rules for the query in the key
  * @param ignoresClient whether {@code Cache-Control} and {@code Pragma} of requests have no effect
+ * @param statusHeader a response header for the outcome in one word
  */
 public record CachePolicy(
         String name,
@@ -38,7 +40,9 @@ public record CachePolicy(
         boolean cluster,
         Optional<Disk> disk,
         QueryRules queryRules,
-        boolean ignoresClient)
+        boolean ignoresClient,
+        Bypass bypass,
+        Optional<String> statusHeader)
         implements Policy {
     public static final long MEMORY = 64L << 20;
     public static final long MAX_ENTRY = 8L << 20;
@@ -76,6 +80,15 @@ public record CachePolicy(
         }
     }
 
+    /**
+     * A request that has one of these neither uses nor fills the cache.
+     *
+     * @param cookies a final {@code *} matches any rest of a name
+     */
+    public record Bypass(List<String> cookies, List<String> headers, List<String> query) {
+        public static final Bypass NONE = new Bypass(List.of(), List.of(), List.of());
+    }
+
     public CachePolicy {
         query = query.map(List::copyOf);
         headers = List.copyOf(headers);
@@ -89,12 +102,16 @@ public record CachePolicy(
     public String identity() {
         String text = toString()
                 .replace(", queryRules=" + QueryRules.NONE, "")
-                .replace(", ignoresClient=" + ignoresClient, "");
+                .replace(", ignoresClient=" + ignoresClient, "")
+                .replace(", bypass=" + Bypass.NONE, "")
+                .replace(", statusHeader=" + statusHeader, "");
         return authenticated ? text.replace(", authenticated=true,", ",") : text;
     }
 
     @Override
     public List<String> removedResponseHeaders() {
-        return stripTags ? List.of("Cache-Tag", "Surrogate-Key") : List.of();
+        return Stream.concat(
+                        stripTags ? Stream.of("Cache-Tag", "Surrogate-Key") : Stream.empty(), statusHeader.stream())
+                .toList();
     }
 }

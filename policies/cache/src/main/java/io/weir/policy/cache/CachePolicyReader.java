@@ -1,6 +1,7 @@
 package io.weir.policy.cache;
 
 import io.weir.config.model.Template.Variable;
+import io.weir.config.parse.HeaderEditTarget;
 import io.weir.config.parse.MappingReader;
 import io.weir.config.parse.PolicyKind;
 import io.weir.config.parse.Units;
@@ -55,7 +56,15 @@ final class CachePolicyReader {
                 fields.child("disk", DISK).map(disk -> disk(disk, entry)),
                 key.map(CachePolicyReader::queryRules).orElse(CachePolicy.QueryRules.NONE),
                 fields.value("client-no-cache", ValueParsers.either("ignore", "honor"), "honor or ignore")
-                        .orElse(false));
+                        .orElse(false),
+                fields.child("bypass", "a mapping such as { cookies: [session] }")
+                        .map(CachePolicyReader::bypass)
+                        .orElse(CachePolicy.Bypass.NONE),
+                fields.value(
+                        "status-header",
+                        text -> HeaderEditTarget.addableHeader(text)
+                                .filter(header -> !header.equalsIgnoreCase("Cache-Status")),
+                        "a header name, e.g. X-Cache-Status"));
         key.ifPresent(MappingReader::end);
         fields.end();
         if (policy.disk().isPresent() && name.length() > MAX_FOLDER_NAME) {
@@ -68,6 +77,18 @@ final class CachePolicyReader {
             fields.mistake("max-entry", "is larger than memory", "at most " + Units.size(memory));
         }
         return policy;
+    }
+
+    private static CachePolicy.Bypass bypass(MappingReader fields) {
+        CachePolicy.Bypass bypass = new CachePolicy.Bypass(
+                fields.words("cookies", COOKIE, CachePolicyReader::cookie),
+                fields.words("headers", ValueParsers.FIELD, ValueParsers::headerName),
+                fields.words("query", PARAMETER, CachePolicyReader::parameter));
+        fields.end();
+        if (bypass.equals(CachePolicy.Bypass.NONE)) {
+            fields.mistakes().add(fields.place(), "has no names", "at least one in cookies, headers or query");
+        }
+        return bypass;
     }
 
     private static CachePolicy.QueryRules queryRules(MappingReader key) {
@@ -124,6 +145,10 @@ final class CachePolicyReader {
             case JWT, REQUEST_ID, CLIENT_ADDRESS -> false;
             case REQUEST_HEADER, QUERY -> true; // RequestInputs adds them
             case PATH, PATH_REST, MATCH, REQUEST_METHOD, REQUEST_HOST, REQUEST_PATH, API_NAME, API_VERSION -> true;
+            case REQUEST_SCHEME, REQUEST_PORT, REQUEST_AUTHORITY, MAP ->
+                true; // a map stands for the variables that it reads
+            case REQUEST_URI, REQUEST_QUERY ->
+                cache.query().isEmpty() && cache.queryRules().equals(CachePolicy.QueryRules.NONE);
             case RESPONSE_HEADER, RESPONSE_STATUS -> true;
         };
     }

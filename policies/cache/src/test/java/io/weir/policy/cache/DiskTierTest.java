@@ -58,7 +58,9 @@ final class DiskTierTest {
                 true,
                 Optional.of(new CachePolicy.Disk("cache", size)),
                 CachePolicy.QueryRules.NONE,
-                false);
+                false,
+                CachePolicy.Bypass.NONE,
+                Optional.empty());
     }
 
     static DiskTier open(Path folder, PurgeLog purges) {

@@ -60,7 +60,9 @@ final class PeerSimulationTest {
             true,
             Optional.empty(),
             CachePolicy.QueryRules.NONE,
-            false);
+            false,
+            CachePolicy.Bypass.NONE,
+            Optional.empty());
 
     private static final SimRoute ROUTE = new SimRoute(
             "sim",

@@ -1,5 +1,6 @@
 package io.weir.policy.api.support;
 
+import com.google.re2j.Pattern;
 import io.weir.config.model.Template;
 import io.weir.config.model.Template.Variable;
 import io.weir.policy.api.ConsumerPlan;
@@ -16,6 +17,8 @@ import io.weir.protocol.http.value.QueryBytes;
 import java.net.URL;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -45,7 +48,8 @@ public final class CompiledTemplate {
             Variable variable = parts[i] instanceof Template.Filled filled ? filled.variable() : null;
             boolean later = variable != null && variable.kind().requiresResponse();
             responses |= later;
-            sources[i] = variable == null || later ? OF_RESPONSE : VariableResolver.of(variable);
+            sources[i] =
+                    parts[i] instanceof Template.Filled filled && !later ? VariableResolver.of(filled) : OF_RESPONSE;
             fields[i] = HeaderName.of(variable == null ? "" : variable.name());
         }
         ofResponse = responses;
@@ -222,8 +226,8 @@ public final class CompiledTemplate {
                 case QUERY -> value;
                 case TEXT -> TemplateEscapes.text(value);
                 case FIELD -> TemplateEscapes.field(value);
-                case SEGMENT -> kind == Variable.Kind.PATH_REST ? value : percent(value);
-                case URL -> isUrl(kind) ? TemplateEscapes.field(value) : percent(value);
+                case SEGMENT -> kind == Variable.Kind.PATH_REST ? value : RequestUrl.escaped(value);
+                case URL -> isUrl(kind) ? TemplateEscapes.field(value) : RequestUrl.escaped(value);
             };
         }
 
@@ -232,17 +236,15 @@ public final class CompiledTemplate {
             return this == TEXT ? text : TemplateEscapes.bytes(text);
         }
 
-        private static String percent(String value) {
-            StringBuilder out = new StringBuilder(value.length() + 16);
-            PercentEncoding.encodeBytes(out, value, PercentEncoding.UNRESERVED);
-            return out.toString();
-        }
-
         /** Whether the value is inserted into URLs unescaped, because clients do not control it. */
         private static boolean isUrl(Variable.Kind kind) {
             return kind == Variable.Kind.RESPONSE_HEADER
                     || kind == Variable.Kind.REQUEST_HOST
                     || kind == Variable.Kind.REQUEST_PATH
+                    || kind == Variable.Kind.REQUEST_URI
+                    || kind == Variable.Kind.REQUEST_QUERY
+                    || kind == Variable.Kind.REQUEST_AUTHORITY
+                    || kind == Variable.Kind.MAP
                     || kind == Variable.Kind.PATH_REST;
         }
     }
@@ -253,8 +255,9 @@ public final class CompiledTemplate {
         @Nullable
         String of(FilterContext exchange);
 
-        /** @param variable must not be a response variable */
-        static VariableResolver of(Variable variable) {
+        /** @param part must not have a response variable */
+        static VariableResolver of(Template.Filled part) {
+            Variable variable = part.variable();
             String name = variable.name();
             return switch (variable.kind()) {
                 case PATH -> exchange -> parameter(exchange, name);
@@ -267,16 +270,18 @@ public final class CompiledTemplate {
                 case JWT -> exchange -> claim(exchange, name);
                 case REQUEST_HEADER -> field(name);
                 case REQUEST_METHOD -> exchange -> exchange.head().methodText();
-                case REQUEST_HOST ->
-                    exchange -> {
-                        RequestHead head = exchange.head();
-                        return nonEmpty(head.text(head.hostStart(), head.hostEnd()));
-                    };
+                case REQUEST_HOST -> exchange -> nonEmpty(RequestUrl.host(exchange.head()));
                 case REQUEST_PATH ->
                     exchange -> {
                         RequestHead head = exchange.head();
                         return head.text(head.pathStart(), head.pathEnd());
                     };
+                case REQUEST_URI -> exchange -> RequestUrl.uri(exchange.head());
+                case REQUEST_QUERY -> exchange -> nonEmpty(RequestUrl.query(exchange.head()));
+                case REQUEST_SCHEME -> RequestUrl::scheme;
+                case REQUEST_PORT -> RequestUrl::port;
+                case REQUEST_AUTHORITY -> exchange -> nonEmpty(RequestUrl.authority(exchange.head()));
+                case MAP -> lookup(part.table().orElseThrow());
                 case REQUEST_ID -> FilterContext::requestId;
                 case CLIENT_ADDRESS ->
                     exchange -> IpAddress.text(exchange.head().clientAddress());
@@ -285,6 +290,34 @@ public final class CompiledTemplate {
                 case RESPONSE_HEADER, RESPONSE_STATUS ->
                     throw new IllegalArgumentException("{" + variable + "} is a response variable");
             };
+        }
+
+        /** A missing variable is empty in the key, and an empty result is missing. */
+        private static VariableResolver lookup(Template.Table table) {
+            List<VariableResolver> sources =
+                    table.from().parts().stream().map(VariableResolver::keyPart).toList();
+            return exchange -> {
+                StringBuilder bytes = new StringBuilder();
+                sources.forEach(source -> bytes.append(source.of(exchange)));
+                String key = new String(bytes.toString().getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8);
+                String value = table.exact().get(key);
+                for (int i = 0; value == null && i < table.regexes().size(); i++) {
+                    Map.Entry<Pattern, String> entry = table.regexes().get(i);
+                    value = entry.getKey().matcher(key).find() ? entry.getValue() : null;
+                }
+                return nonEmpty(
+                        TemplateEscapes.bytes(value == null ? table.otherwise().orElse("") : value));
+            };
+        }
+
+        private static VariableResolver keyPart(Template.Part part) {
+            if (part instanceof Template.Filled filled) {
+                VariableResolver source = of(filled);
+                String otherwise = TemplateEscapes.bytes(filled.otherwise().orElse(""));
+                return exchange -> Objects.requireNonNullElse(source.of(exchange), otherwise);
+            }
+            String text = TemplateEscapes.bytes(((Template.Text) part).text());
+            return exchange -> text;
         }
 
         private static @Nullable String parameter(FilterContext exchange, String name) {

@@ -248,6 +248,9 @@ public interface StubContext
     }
 
     @Override
+    default void addCacheOutcome(String header) {}
+
+    @Override
     default void sendProcessing() {
         throw new UnsupportedOperationException();
     }

@@ -1,0 +1,63 @@
+package io.weir.config.parse;
+
+import com.google.re2j.Pattern;
+import io.weir.config.model.Template;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Reads {@code maps} of a {@code rewrite} policy. */
+final class TableReader {
+    private static final String TABLE =
+            "a mapping such as { name: tier, from: \"{request.header.X-Plan}\", values: { gold: \"1\" } }";
+    private static final String REGEX = "a mapping such as { regex: '^a', value: b }";
+
+    private TableReader() {}
+
+    /** By name, in the order of the file. */
+    static Map<String, Template.Table> read(MappingReader policy) {
+        Map<String, Template.Table> tables = new LinkedHashMap<>();
+        policy.items("maps", TABLE, (item, path) -> {
+            MappingReader fields = policy.item(item, path, TABLE);
+            String name = fields.required("name", ValueParsers::name, ValueParsers.NAME, "");
+            if (tables.putIfAbsent(name, table(fields)) != null && !name.isEmpty()) {
+                fields.mistake("name", "\"" + name + "\" appears twice", "each name once");
+            }
+            return name;
+        });
+        return tables;
+    }
+
+    private static Template.Table table(MappingReader fields) {
+        String text = fields.required("from", ValueParsers::any, "a template such as {request.host}", "");
+        Template from = TemplateReader.read(fields.mistakes(), fields.place("from"), text, false)
+                .orElse(new Template(List.of()));
+        Map<String, String> exact = new LinkedHashMap<>();
+        fields.pairs("values", "a mapping of keys to values", (key, value, place) -> {
+            exact.put(key, value);
+            if (value(value).isEmpty()) {
+                fields.mistakes().add(place, "has an invalid value", ValueParsers.VALUE);
+            }
+        });
+        List<Map.Entry<Pattern, String>> regexes =
+                fields.items("regexes", REGEX, (item, path) -> regex(fields.item(item, path, REGEX))).stream()
+                        .flatMap(Optional::stream)
+                        .toList();
+        Optional<String> otherwise = fields.value("default", TableReader::value, ValueParsers.VALUE);
+        fields.end();
+        if (!fields.has("values") && !fields.has("regexes")) {
+            fields.missing("values", "a mapping of keys to values, or regexes");
+        }
+        return new Template.Table(from, exact, regexes, otherwise);
+    }
+
+    private static Optional<Map.Entry<Pattern, String>> regex(MappingReader fields) {
+        String value = fields.required("value", TableReader::value, ValueParsers.VALUE, "");
+        return RegexReader.only(fields).map(regex -> Map.entry(regex, value));
+    }
+
+    private static Optional<String> value(String text) {
+        return text.isEmpty() ? Optional.of(text) : ValueParsers.headerValue(text);
+    }
+}
