@@ -20,6 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -73,7 +74,16 @@ public final class ClusterHealth implements HealthService {
         HealthPorts ports = new HealthPorts(nodeName, probes, observations, returning);
         ActorRef<HealthCommand> monitor =
                 system.systemActorOf(monitor(ports, healthResults), "weir-health", Props.empty());
-        snapshots.onEndpoints(snapshot -> monitor.tell(new HealthCommand.SnapshotActivated(snapshot)));
+        // Changes that arrive while the monitor is busy share one message.
+        AtomicBoolean sent = new AtomicBoolean();
+        snapshots.onEndpoints(snapshot -> {
+            if (!sent.getAndSet(true)) {
+                monitor.tell(new HealthCommand.SnapshotActivated(() -> {
+                    sent.set(false);
+                    return snapshots.current();
+                }));
+            }
+        });
         observations.onConsecutiveFailures(endpoint -> monitor.tell(new HealthCommand.Failing(endpoint)));
         Drains drains = Drains.start(system, drained -> monitor.tell(new HealthCommand.DrainsChanged(drained)));
         return new ClusterHealth(healthResults, drains, resolver);

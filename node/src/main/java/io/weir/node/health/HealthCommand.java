@@ -8,6 +8,7 @@ import io.weir.protocol.cluster.HealthMessage;
 import java.net.SocketAddress;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /** The protocol of the health monitor. */
 sealed interface HealthCommand {
@@ -17,7 +18,7 @@ sealed interface HealthCommand {
     /** Membership or reachability changed. */
     record MembersChanged() implements HealthCommand {}
 
-    record SnapshotActivated(Snapshot snapshot) implements HealthCommand {}
+    record SnapshotActivated(Supplier<Snapshot> latest) implements HealthCommand {}
 
     /** Passive observations since the last tick. */
     record Observed(List<EndpointObservation> observations) implements HealthCommand {}

@@ -1,5 +1,6 @@
 package io.weir.node.health;
 
+import io.weir.config.model.Upstream;
 import io.weir.config.model.Upstream.Health;
 import io.weir.node.balancing.Shares;
 import io.weir.node.cluster.Members;
@@ -29,9 +30,11 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
@@ -65,6 +68,14 @@ final class HealthMonitor extends AbstractBehavior<HealthCommand> {
     private final HealthResults healthResults;
     private final String self;
     private final Map<String, WatchedEndpoint> watched = new TreeMap<>();
+    private final Map<String, HealthStatus> verdicts = new TreeMap<>();
+
+    /** By upstream. With thousands of them, a change of one must not cost a pass over all. */
+    private final Map<String, Seen> seen = new HashMap<>();
+
+    /** Upstreams that have changed since the last verdicts. */
+    private final Set<String> unjudged = new HashSet<>();
+
     private final HealthGossip gossip;
     private final OutlierDetection outliers;
     private final OnDemandTask outlierTimer;
@@ -83,6 +94,14 @@ final class HealthMonitor extends AbstractBehavior<HealthCommand> {
     private boolean concluding;
     private long probedNanos = System.nanoTime();
     private long nextLoadNanos = System.nanoTime();
+    private HealthView judgedBy = new HealthView(Map.of(), Set.of(), Set.of());
+
+    /** @param endpoints the same array while they are unchanged */
+    private record Seen(Upstream model, EndpointPlan[] endpoints) {
+        Stream<String> keys() {
+            return Arrays.stream(endpoints).map(plan -> HealthView.key(plan.upstream(), plan.id()));
+        }
+    }
 
     HealthMonitor(ActorContext<HealthCommand> context, HealthPorts ports, HealthResults healthResults) {
         super(context);
@@ -110,8 +129,10 @@ final class HealthMonitor extends AbstractBehavior<HealthCommand> {
         return newReceiveBuilder()
                 .onMessage(HealthCommand.Wire.class, wire -> then(() -> onMessage(wire.message())))
                 .onMessage(HealthCommand.MembersChanged.class, changed -> then(this::membersChanged))
-                .onMessage(HealthCommand.SnapshotActivated.class, active -> then(() -> watch(active.snapshot())))
-                .onMessage(HealthCommand.Observed.class, seen -> then(() -> observed(seen.observations())))
+                .onMessage(
+                        HealthCommand.SnapshotActivated.class,
+                        active -> then(() -> watch(active.latest().get())))
+                .onMessage(HealthCommand.Observed.class, all -> then(() -> observed(all.observations())))
                 .onMessage(HealthCommand.Failing.class, failing -> then(() -> failing(failing.endpoint())))
                 .onMessage(HealthCommand.ProbeEnded.class, ended -> then(() -> probed(ended)))
                 .onMessage(
@@ -162,7 +183,7 @@ final class HealthMonitor extends AbstractBehavior<HealthCommand> {
         }
         nextLoadNanos = now + LOAD_INTERVAL_PER_PEER.toNanos() * peers.size();
         ActorRef<HealthCommand> me = getContext().getSelf();
-        ports.observations().collect(seen -> me.tell(new HealthCommand.Observed(seen)));
+        ports.observations().collect(all -> me.tell(new HealthCommand.Observed(all)));
     }
 
     private void findOutliers() {
@@ -257,8 +278,8 @@ final class HealthMonitor extends AbstractBehavior<HealthCommand> {
         }
     }
 
-    private void observed(List<EndpointObservations.EndpointObservation> seen) {
-        seen.forEach(observation -> {
+    private void observed(List<EndpointObservations.EndpointObservation> observations) {
+        observations.forEach(observation -> {
             EndpointStatus status = observation.endpoint();
             WatchedEndpoint endpoint = watched.get(HealthView.key(status.upstream(), status.endpoint()));
             UpstreamPlan upstream = snapshot.upstreams().get(status.upstream());
@@ -327,11 +348,26 @@ final class HealthMonitor extends AbstractBehavior<HealthCommand> {
 
     private void watch(Snapshot next) {
         snapshot = next;
+        // The keys of the upstreams that have changed, before and now.
+        Set<String> before = new HashSet<>();
         Set<String> current = new HashSet<>();
         long now = System.nanoTime();
         List<WatchedEndpoint> added = new ArrayList<>();
+        seen.values().removeIf(old -> {
+            UpstreamPlan upstream = next.upstreams().get(old.model.name());
+            boolean differs = upstream == null || !old.equals(new Seen(upstream.model(), upstream.endpoints()));
+            if (differs) {
+                old.keys().forEach(before::add);
+            }
+            return differs;
+        });
         for (UpstreamPlan upstream : next.upstreams().values()) {
-            for (EndpointPlan plan : upstream.endpoints()) {
+            EndpointPlan[] endpoints = upstream.endpoints();
+            if (seen.putIfAbsent(upstream.name(), new Seen(upstream.model(), endpoints)) != null) {
+                continue;
+            }
+            unjudged.add(upstream.name());
+            for (EndpointPlan plan : endpoints) {
                 Health settings = upstream.model().health();
                 String key = HealthView.key(plan.upstream(), plan.id());
                 current.add(key);
@@ -343,8 +379,9 @@ final class HealthMonitor extends AbstractBehavior<HealthCommand> {
                         .replace(plan, settings, now);
             }
         }
-        markCold(added);
-        removeAllBut(current, added);
+        markCold(added, before);
+        before.removeAll(current);
+        remove(before, added);
         outliers.watch(next.upstreams().values(), now);
         startDueProbes();
         applyLoads();
@@ -356,15 +393,13 @@ final class HealthMonitor extends AbstractBehavior<HealthCommand> {
      * An endpoint starts slowly if it is added beside others. The first endpoints of an upstream, and so all when the node starts,
      * do not; nor do the first addresses of a name.
      */
-    private void markCold(List<WatchedEndpoint> added) {
+    private void markCold(List<WatchedEndpoint> added, Set<String> before) {
         Set<String> known = new HashSet<>();
         Set<WatchedEndpoint> isAdded = new HashSet<>(added);
-        for (WatchedEndpoint endpoint : added.isEmpty() ? List.<WatchedEndpoint>of() : watched.values()) {
-            if (!isAdded.contains(endpoint)) {
-                known.add(endpoint.plan().upstream());
-                known.add(addressKey(endpoint.plan()));
-            }
-        }
+        before.stream().flatMap(key -> Stream.ofNullable(watched.get(key))).forEach(endpoint -> {
+            known.add(endpoint.plan().upstream());
+            known.add(addressKey(endpoint.plan()));
+        });
         for (WatchedEndpoint endpoint : added) {
             EndpointPlan plan = endpoint.plan();
             WatchedEndpoint name =
@@ -378,15 +413,14 @@ final class HealthMonitor extends AbstractBehavior<HealthCommand> {
     }
 
     /** An endpoint whose id changes, because its name gains or loses a second address, keeps its status. */
-    private void removeAllBut(Set<String> current, List<WatchedEndpoint> added) {
+    private void remove(Set<String> keys, List<WatchedEndpoint> added) {
         Map<String, HealthStatus> byAddress = new HashMap<>();
-        watched.forEach((key, endpoint) -> {
-            if (!current.contains(key)) {
-                byAddress.put(addressKey(endpoint.plan()), endpoint.status());
-                endpoint.plan().status().setHasPassed(false); // in case it is added again
-            }
-        });
-        watched.keySet().retainAll(current);
+        for (String key : keys) {
+            WatchedEndpoint endpoint = Objects.requireNonNull(watched.remove(key));
+            verdicts.remove(key);
+            byAddress.put(addressKey(endpoint.plan()), endpoint.status());
+            endpoint.plan().status().setHasPassed(false); // in case it is added again
+        }
         added.forEach(
                 endpoint -> endpoint.setStatus(byAddress.getOrDefault(addressKey(endpoint.plan()), HealthStatus.NEW)));
     }
@@ -446,9 +480,15 @@ final class HealthMonitor extends AbstractBehavior<HealthCommand> {
 
     private void updateStatus() {
         HealthView view = new HealthView(gossip.reports(), live, zones, drainedIds());
-        Map<String, HealthStatus> verdicts = new TreeMap<>();
+        boolean isSameView = view.equals(judgedBy);
+        List<UpstreamPlan> due = snapshot.upstreams().values().stream()
+                .filter(upstream -> !isSameView || upstream.findsOutliers() || unjudged.contains(upstream.name()))
+                .toList();
+        judgedBy = view;
+        unjudged.clear();
+        Map<String, HealthStatus> next = new HashMap<>();
         long now = System.nanoTime();
-        for (UpstreamPlan upstream : snapshot.upstreams().values()) {
+        for (UpstreamPlan upstream : due) {
             List<String> endpoints =
                     Arrays.stream(upstream.endpoints()).map(EndpointPlan::id).toList();
             int probers = upstream.model()
@@ -464,11 +504,13 @@ final class HealthMonitor extends AbstractBehavior<HealthCommand> {
             Map<String, HealthStatus> checked =
                     view.verdicts(upstream.name(), endpoints, probers, tiered, id -> lastStatus(upstream.name(), id));
             outliers.apply(upstream, checked, gossip.reports(), now)
-                    .forEach((endpoint, verdict) -> verdicts.put(HealthView.key(upstream.name(), endpoint), verdict));
+                    .forEach((endpoint, verdict) -> next.put(HealthView.key(upstream.name(), endpoint), verdict));
         }
-        watched.forEach((key, endpoint) -> {
-            HealthStatus verdict = verdicts.get(key);
-            if (verdict != null) {
+        // The endpoints may have changed again since the last snapshot.
+        next.keySet().retainAll(watched.keySet());
+        next.forEach((key, verdict) -> {
+            WatchedEndpoint endpoint = watched.get(key);
+            if (endpoint != null) {
                 UpstreamPlan upstream = snapshot.upstreams().get(endpoint.plan().upstream());
                 if (endpoint.beginsToServe(verdict) && upstream != null) {
                     endpoint.plan()
@@ -478,8 +520,9 @@ final class HealthMonitor extends AbstractBehavior<HealthCommand> {
                 updateStatus(endpoint.plan().status(), verdict);
             }
         });
-        closeConnections(verdicts);
-        watched.forEach((key, endpoint) -> endpoint.setStatus(verdicts.getOrDefault(key, endpoint.status())));
+        closeConnections(due, next);
+        next.forEach((key, verdict) -> Objects.requireNonNull(watched.get(key)).setStatus(verdict));
+        verdicts.putAll(next);
         healthResults.verdicts(snapshot, verdicts, view);
         loadTimer.wake();
         log.update(verdicts, now);
@@ -489,9 +532,9 @@ final class HealthMonitor extends AbstractBehavior<HealthCommand> {
      * Closes the connections of endpoints that have become unhealthy. When an endpoint recovers, it closes those of all unhealthy
      * ones again: they have received new connections if the upstream was below its panic threshold.
      */
-    private void closeConnections(Map<String, HealthStatus> next) {
+    private void closeConnections(List<UpstreamPlan> upstreams, Map<String, HealthStatus> next) {
         Set<EndpointStatus> closing = new HashSet<>();
-        for (UpstreamPlan upstream : snapshot.upstreams().values()) {
+        for (UpstreamPlan upstream : upstreams) {
             if (!upstream.model().health().closesConnections()) {
                 continue;
             }

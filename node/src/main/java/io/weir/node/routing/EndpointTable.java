@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Makes the endpoints of an upstream from its configuration, its registrations and the current addresses of names. One thread at a time. */
+/** Makes the endpoints of an upstream from its configuration, its registrations and the current addresses of names. Thread-safe. */
 final class EndpointTable implements Supplier<EndpointPlan[]> {
     private static final Logger LOG = LoggerFactory.getLogger(EndpointTable.class);
 
@@ -55,6 +55,13 @@ final class EndpointTable implements Supplier<EndpointPlan[]> {
                 .toList();
     }
 
+    /** Whether it can serve another revision. TLS and probes read files and secrets, which may have changed. */
+    boolean isFor(Upstream other) {
+        return upstream.equals(other)
+                && upstream.tls().isEmpty()
+                && upstream.health().active().isEmpty();
+    }
+
     private Entry entry(Endpoint endpoint, Optional<String> dnsName) {
         BackendTls tls = ports.backendTls().of(upstream, endpoint);
         return new Entry(
@@ -65,7 +72,7 @@ final class EndpointTable implements Supplier<EndpointPlan[]> {
     }
 
     @Override
-    public EndpointPlan[] get() {
+    public synchronized EndpointPlan[] get() {
         List<List<Address>> now = entries.stream()
                 .map(entry -> entry.dnsName.map(ports.resolver()::addresses).orElse(List.of()))
                 .toList();

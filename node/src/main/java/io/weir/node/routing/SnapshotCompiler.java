@@ -29,6 +29,9 @@ public final class SnapshotCompiler {
     /** Weak, so that a discarded revision takes no memory. */
     private volatile WeakReference<RouteCompiler.CompiledRouting> previous = new WeakReference<>(null);
 
+    /** By upstream, of the last compilation. */
+    private volatile Map<String, EndpointTable> tables = Map.of();
+
     public SnapshotCompiler(CompilerPorts ports) {
         this.ports = ports;
         authentication = new AuthenticationState(ports);
@@ -75,20 +78,23 @@ public final class SnapshotCompiler {
     private Map<String, UpstreamPlan> upstreams(GatewayConfig document) {
         ports.resolver().prefetch(document.dnsNames());
         Map<String, UpstreamPlan> plans = new LinkedHashMap<>();
+        Map<String, EndpointTable> next = new HashMap<>();
         for (Upstream upstream : document.upstreams()) {
-
+            EndpointTable known = tables.get(upstream.name());
+            EndpointTable table = known != null && known.isFor(upstream) ? known : new EndpointTable(upstream, ports);
+            next.put(upstream.name(), table);
             plans.put(
                     upstream.name(),
                     new UpstreamPlan(
                             plans.size(),
                             upstream.name(),
                             upstream,
-                            new EndpointTable(upstream, ports),
+                            table,
                             ConcurrencyFilter.of(upstream, ports.concurrency())));
         }
+        tables = next;
         return plans;
     }
-
     /** Compiles for replays, without touching the caches, endpoints and TLS contexts of the live revision. */
     public Snapshot compileCandidate(GatewayConfig document) {
         return new SnapshotCompiler(new CompilerPorts(

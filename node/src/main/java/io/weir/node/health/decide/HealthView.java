@@ -120,6 +120,9 @@ public record HealthView(
      */
     public static List<String> chooseProbers(
             String endpointKey, Collection<String> members, Map<String, String> zones, int k) {
+        if (k == 0) {
+            return List.of();
+        }
         long key = Rendezvous.hash(endpointKey);
         List<String> distinct = members.stream().distinct().toList();
         Map<String, Integer> perZone = new HashMap<>();
