@@ -27,14 +27,23 @@ final class Fleet implements AutoCloseable {
     private final Lab lab;
     private final int basePort = freePorts(3 * MAX_NODES);
     private final Path document;
+    private final String javaOptions;
+    private final List<String> more;
 
     /** @param cpuSeconds the most that one of the nodes had used when it became ready */
     record Start(double seconds, double cpuSeconds) {}
 
     Fleet(Lab lab) throws IOException {
+        this(lab, "weir-cluster.yaml", "", List.of());
+    }
+
+    /** @param more settings of all nodes, without {@code weir.} */
+    Fleet(Lab lab, String configuration, String javaOptions, List<String> more) throws IOException {
         this.lab = lab;
+        this.javaOptions = javaOptions;
+        this.more = more;
         lab.word("WEIR", Integer.toString(basePort));
-        this.document = Files.move(lab.conf("weir-cluster.yaml"), lab.work.resolve(basePort + ".yaml"));
+        this.document = Files.move(lab.conf(configuration), lab.work.resolve(basePort + ".yaml"));
     }
 
     /** Starts that many more nodes at once, and waits until all are ready. */
@@ -132,12 +141,13 @@ final class Fleet implements AutoCloseable {
                     IntStream.range(0, CORES)
                             .mapToObj(seed -> "\"127.0.0.1:" + (basePort + CLUSTER_PORTS + seed) + "\"")
                             .collect(Collectors.joining(",", "cluster.seeds=[", "]"))));
+            settings.addAll(more);
             if (index >= CORES) {
                 settings.add("node.role=edge");
             }
             List<String> command = new ArrayList<>(List.of(lab.options.launcher(), "node"));
             settings.forEach(setting -> command.addAll(List.of("--set", "weir." + setting)));
-            process = lab.spawn(name, command.toArray(String[]::new));
+            process = lab.spawn(name, javaOptions, command.toArray(String[]::new));
         }
 
         boolean isReady() {
@@ -173,11 +183,15 @@ final class Fleet implements AutoCloseable {
             return new Subject(name, process, "", List.of());
         }
 
-        /** NaN if the node has no such metric. */
         double messagesSent() throws IOException {
+            return metric("weir_cluster_messages_sent");
+        }
+
+        /** The sum of its series; NaN if the node has no such metric. */
+        double metric(String metric) throws IOException {
             return get("/metrics", token())
                     .lines()
-                    .filter(line -> line.startsWith("weir_cluster_messages_sent"))
+                    .filter(line -> line.startsWith(metric))
                     .map(line -> Double.parseDouble(line.substring(line.lastIndexOf(' ') + 1)))
                     .reduce(Double::sum)
                     .orElse(Double.NaN);

@@ -82,7 +82,7 @@ final class Lab implements AutoCloseable {
     }
 
     /** @param javaOptions for a node: more flags of the JVM */
-    private Process spawn(String name, String javaOptions, String[] command) throws IOException {
+    Process spawn(String name, String javaOptions, String[] command) throws IOException {
         ProcessBuilder builder = new ProcessBuilder(command)
                 .redirectErrorStream(true)
                 .redirectOutput(work.resolve(name + ".out").toFile());
@@ -204,7 +204,7 @@ final class Lab implements AutoCloseable {
     }
 
     /** The certificates here are signed by nobody. */
-    private static SSLContext trustingAnybody() {
+    static SSLContext trustingAnybody() {
         System.setProperty("jdk.internal.httpclient.disableHostnameVerification", "true");
         try {
             SSLContext context = SSLContext.getInstance("TLS");

@@ -247,7 +247,8 @@ final class ControlWiring {
                 telemetry::metricsText,
                 resources);
         if (kubernetes != null) {
-            kubernetes.open(config, telemetry);
+            kubernetes.registerMetrics(telemetry);
+            kubernetes.open(config);
         }
         admin.open(ports);
         telemetry.watchAdmin(admin::wrongCredentials);

@@ -73,10 +73,13 @@ public final class KubernetesWiring {
         secrets.chunks().entries().wasAway();
     }
 
-    /** Call once the node is a member. */
-    public void open(ConfigControl config, Metrics metrics) {
+    public void registerMetrics(Metrics metrics) {
         metrics.gauge(
                 "weir.kubernetes.controller", "1: this node runs the Kubernetes controller", () -> run == null ? 0 : 1);
+    }
+
+    /** Call once the node is a member. */
+    public void open(ConfigControl config) {
         if (settings.role() == NodeSettings.Role.EDGE) {
             return;
         }

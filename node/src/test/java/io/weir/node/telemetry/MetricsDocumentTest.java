@@ -13,6 +13,7 @@ import io.weir.node.cluster.ClusterCalls;
 import io.weir.node.cluster.SentMessages;
 import io.weir.node.concurrency.ClusterConcurrency;
 import io.weir.node.discovery.ClusterDns;
+import io.weir.node.kubernetes.KubernetesWiring;
 import io.weir.node.limits.ClusterLimits;
 import io.weir.node.membership.Membership;
 import io.weir.node.outbound.OutboundCalls;
@@ -78,6 +79,7 @@ class MetricsDocumentTest {
                     .registerMetrics(metrics);
             ClusterRevocations.start(system).registerMetrics(metrics);
             ClusterReplays.start(system).registerMetrics(metrics);
+            new KubernetesWiring(system, settings, snapshots, Sealer.UNAVAILABLE).registerMetrics(metrics);
             ClusterDns.start(system, settings.dns(), snapshots).registerMetrics(metrics);
             CertificateWiring.start(settings, Sealer.UNAVAILABLE, LocalSecrets.NO_CLUSTER, system)
                     .open(system, snapshots, metrics);

@@ -70,9 +70,9 @@ public final class ProcessCluster implements AutoCloseable {
      *
      * @param size at most 3
      * @param document {@code @PORT@} stands for the listener's port, {@code @TLS@} for that of another one; nodes add their
-     *     number
+     *     number. Empty for none
      * @param settings more of them, for all nodes: {@code key=value}; for one node: {@code 2:key=value}, where
-     *     {@code @CLUSTER@} stands for the cluster port of node 0
+     *     {@code @CLUSTER@} stands for the cluster port of node 0; for the environment: {@code NAME=value}
      */
     public static ProcessCluster start(Path folder, int size, String document, String... settings) {
         return start(new ProcessCluster(folder, size, false, settings), document);
@@ -112,7 +112,9 @@ public final class ProcessCluster implements AutoCloseable {
         Path folder = cluster.folder;
         try {
             Files.createDirectories(folder);
-            Files.writeString(folder.resolve("weir.yaml"), cluster.document(document));
+            if (!document.isEmpty()) {
+                Files.writeString(folder.resolve("weir.yaml"), cluster.document(document));
+            }
             Files.writeString(folder.resolve("admin-token"), TOKEN + "\n");
             Files.writeString(folder.resolve("secret"), Secret.text(1));
         } catch (IOException e) {
@@ -192,7 +194,6 @@ public final class ProcessCluster implements AutoCloseable {
                 "weir.node.name=node-" + node,
                 "weir.node.data-dir=" + folder.resolve("node-" + node),
                 "weir.node.port-offset=" + node,
-                "weir.node.document=" + folder.resolve("weir.yaml"),
                 "weir.access-log.output=" + accessLog(node),
                 "weir.admin.address=" + host(node),
                 "weir.cluster.address=" + host(node),
@@ -201,8 +202,14 @@ public final class ProcessCluster implements AutoCloseable {
                 "weir.cluster.port=" + clusterPorts.get(node),
                 "weir.cluster.secret-file=" + folder.resolve("secret"),
                 "weir.cluster.seeds=" + seeds));
+        List<String> wrapper = new ArrayList<>(network == null ? List.of() : network.enter(node));
+        if (Files.exists(folder.resolve("weir.yaml"))) {
+            settings.add("weir.node.document=" + folder.resolve("weir.yaml"));
+        }
         for (String setting : more) {
-            if (setting.startsWith(node + ":")) {
+            if (Character.isUpperCase(setting.charAt(0))) {
+                wrapper.addAll(List.of("env", setting));
+            } else if (setting.startsWith(node + ":")) {
                 settings.add(setting.substring(2)
                         .replace("@CLUSTER@", clusterPorts.get(0).toString()));
             } else if (!Character.isDigit(setting.charAt(0))) {
@@ -222,7 +229,7 @@ public final class ProcessCluster implements AutoCloseable {
         Path log = folder.resolve("node-" + node + ".log");
         String release = releases.get(node);
         return release == null
-                ? JvmChild.start(network == null ? List.of() : network.enter(node), "node", log, arguments)
+                ? JvmChild.start(wrapper, "node", log, arguments)
                 : JvmChild.startRelease(release, log, arguments);
     }
 

@@ -1,0 +1,2 @@
+# The controller adds the rest.
+weir: 1

@@ -1,0 +1,181 @@
+package io.weir.kubernetes;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.fabric8.kubernetes.client.Config;
+import io.fabric8.kubernetes.client.http.HttpClient;
+import io.fabric8.kubernetes.client.http.HttpRequest;
+import io.fabric8.kubernetes.client.http.HttpResponse;
+import io.fabric8.kubernetes.client.jdkhttp.JdkHttpClientFactory;
+import io.fabric8.kubernetes.client.utils.Utils;
+import io.weir.config.parse.NamedFiles;
+import io.weir.kubernetes.translate.Kind;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InputStreamReader;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/**
+ * JSON over HTTP to the API server. The library reads the credentials, reads tokens again after a minute or a 401, and repeats
+ * throttled requests after their {@code Retry-After}. Thread-safe; all calls block.
+ */
+final class ApiClient implements AutoCloseable {
+    static final ObjectMapper JSON = new ObjectMapper();
+
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+    private static final int RETRIES = 3;
+
+    private final HttpClient http;
+    private final String server;
+
+    /** A response other than 2xx, or an error in a watch. */
+    static final class StatusException extends IOException {
+        private static final long serialVersionUID = 1L;
+
+        final int code;
+
+        StatusException(int code, String message) {
+            super(code + " " + message);
+            this.code = code;
+        }
+    }
+
+    /** Receives the events of a watch. */
+    interface Events {
+        void accept(JsonNode event) throws IOException;
+    }
+
+    private ApiClient(Config config) {
+        // Each watch has its own connection, so one that has died silently ends with that watch.
+        config.setHttp2Disable(true);
+        config.setRequestRetryBackoffLimit(RETRIES);
+        config.setUserAgent("weir");
+        http = new JdkHttpClientFactory().newBuilder(config).build();
+        server = config.getMasterUrl().replaceFirst("/$", "");
+    }
+
+    /** @param kubeconfig empty for the pod's service account */
+    static ApiClient connect(Optional<Path> kubeconfig) throws IOException {
+        if (kubeconfig.isPresent()) {
+            NamedFiles.text("weir.kubernetes.kubeconfig", kubeconfig.get());
+        } else if (System.getenv("KUBERNETES_SERVICE_HOST") == null) {
+            throw new IOException("weir.kubernetes.kubeconfig: is missing (expected outside of a pod)");
+        } else {
+            // A kubeconfig in the home directory would take precedence over the service account.
+            System.setProperty(Config.KUBERNETES_AUTH_TRYKUBECONFIG_SYSTEM_PROPERTY, "false");
+        }
+        try {
+            return new ApiClient(kubeconfig
+                    .map(file -> Config.fromKubeconfig(file.toFile()))
+                    .orElseGet(() -> Config.autoConfigure(null)));
+        } catch (RuntimeException e) {
+            // The message of a syntax error would quote the file, and with it a token.
+            throw new IOException(
+                    kubeconfig
+                                    .map(file -> "weir.kubernetes.kubeconfig: " + file)
+                                    .orElse("the service account")
+                            + " cannot be used (expected a server, its certificate authority and credentials): "
+                            + e.getClass().getSimpleName(),
+                    e);
+        }
+    }
+
+    static String path(Kind kind, String namespace) {
+        return (kind.group().isEmpty() ? "/api/" : "/apis/") + kind.apiVersion()
+                + (namespace.isEmpty() ? "" : "/namespaces/" + namespace) + "/" + kind.plural();
+    }
+
+    static String encode(String parameter) {
+        return URLEncoder.encode(parameter, StandardCharsets.UTF_8);
+    }
+
+    JsonNode get(String target, String accept) throws IOException, InterruptedException {
+        return read(request(target, accept));
+    }
+
+    void send(String method, String target, String type, JsonNode body) throws IOException, InterruptedException {
+        read(request(target, "application/json").method(method, type, body.toString()));
+    }
+
+    /** Returns when the server ends the watch, or when {@code limit} is over. */
+    void watch(String target, String accept, Duration limit, Events events) throws IOException, InterruptedException {
+        try (InputStream body = open(request(target, accept).forStreaming(), limit);
+                BufferedReader lines = new BufferedReader(new InputStreamReader(body, StandardCharsets.UTF_8))) {
+            for (String line = lines.readLine(); line != null; line = lines.readLine()) {
+                events.accept(parse(line));
+            }
+        }
+    }
+
+    private HttpRequest.Builder request(String target, String accept) {
+        return http.newHttpRequestBuilder()
+                .uri(server + target)
+                .header("Accept", accept)
+                .timeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+    }
+
+    private JsonNode read(HttpRequest.Builder request) throws IOException, InterruptedException {
+        HttpResponse<String> response = await(http.sendAsync(request.build(), String.class));
+        if (!response.isSuccessful()) {
+            throw failure(response.code(), response.body());
+        }
+        return parse(response.body());
+    }
+
+    private InputStream open(HttpRequest.Builder request, Duration limit) throws IOException, InterruptedException {
+        HttpResponse<InputStream> response = await(http.sendAsync(request.build(), InputStream.class));
+        InputStream body = response.body();
+        CompletableFuture.delayedExecutor(limit.toMillis(), TimeUnit.MILLISECONDS)
+                .execute(() -> Utils.closeQuietly(body));
+        if (!response.isSuccessful()) {
+            try (body) {
+                throw failure(response.code(), new String(body.readAllBytes(), StandardCharsets.UTF_8));
+            }
+        }
+        return body;
+    }
+
+    private static StatusException failure(int code, String body) {
+        try {
+            return new StatusException(code, JSON.readTree(body).path("message").asText());
+        } catch (JsonProcessingException e) {
+            return new StatusException(code, "");
+        }
+    }
+
+    private static JsonNode parse(String text) throws IOException {
+        try {
+            return JSON.readTree(text);
+        } catch (JsonProcessingException e) {
+            // Its message may quote a Secret.
+            throw new IOException("the response is not complete JSON");
+        }
+    }
+
+    private static <T> T await(CompletableFuture<T> response) throws IOException, InterruptedException {
+        try {
+            return response.get(TIMEOUT.toSeconds() * 2, TimeUnit.SECONDS);
+        } catch (ExecutionException e) {
+            throw new IOException(String.valueOf(e.getCause()), e);
+        } catch (TimeoutException e) {
+            throw new IOException("the response has not arrived in time", e);
+        } finally {
+            response.cancel(true);
+        }
+    }
+
+    @Override
+    public void close() {
+        http.close();
+    }
+}

@@ -1,0 +1,77 @@
+package io.weir.kubernetes;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.weir.kubernetes.translate.Kind;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The names of the custom resource definitions, so that a kind is watched as soon as it is installed. Thread-safe. */
+final class Definitions implements Reflector.Sink {
+    static final Reflector.Resource RESOURCE =
+            new Reflector.Resource("/apis/apiextensions.k8s.io/v1/customresourcedefinitions", "", true);
+
+    private static final Logger LOG = LoggerFactory.getLogger(Definitions.class);
+
+    private final Map<String, String> versions = new HashMap<>();
+    private boolean listed;
+
+    @Override
+    public JsonNode trim(ObjectNode object) {
+        object.withObjectProperty("metadata").retain("name", "resourceVersion");
+        return object;
+    }
+
+    @Override
+    public synchronized void replaceAll(List<JsonNode> objects) {
+        versions.clear();
+        objects.forEach(this::put);
+        listed = true;
+        notifyAll();
+    }
+
+    @Override
+    public synchronized void put(JsonNode object) {
+        versions.put(
+                object.at("/metadata/name").asText(),
+                object.at("/metadata/resourceVersion").asText());
+        notifyAll();
+    }
+
+    @Override
+    public synchronized void remove(JsonNode object) {
+        versions.remove(object.at("/metadata/name").asText());
+    }
+
+    @Override
+    public void notFound(boolean lasting) {}
+
+    /**
+     * Called after a 404 for a kind. If it is really absent, runs {@code absent} and blocks until its definition changes. An API server that is
+     * starting also responds with 404, which must not remove any route.
+     */
+    void awaitInstallation(Kind kind, boolean lasting, Runnable absent) throws InterruptedException {
+        String name = kind.plural() + "." + kind.group();
+        String version;
+        synchronized (this) {
+            while (!listed) {
+                wait();
+            }
+            version = versions.get(name);
+        }
+        if (!kind.group().equals(Kind.GATEWAY.group()) && kind != Kind.WEIR_POLICY || version != null && !lasting) {
+            return;
+        }
+        LOG.info("{} is not installed in version {}, and is used as soon as it is", name, kind.version());
+        absent.run();
+        synchronized (this) {
+            while (Objects.equals(versions.get(name), version)) {
+                wait();
+            }
+        }
+    }
+}

@@ -1,0 +1,155 @@
+package io.weir.kubernetes;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ThreadLocalRandom;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Lists one resource in all namespaces, then watches it, until its thread is interrupted. A failure leaves the sink as it is. */
+final class Reflector {
+    static final String OBJECTS = "application/json";
+
+    private static final Logger LOG = LoggerFactory.getLogger(Reflector.class);
+    private static final int PAGE_SIZE = 500;
+    private static final int MIN_WATCH_SECONDS = 60;
+    private static final int WATCH_GRACE_SECONDS = 10;
+
+    private final ApiClient api;
+    private final Resource resource;
+    private final Sink sink;
+    private final Backoff backoff = new Backoff();
+
+    /** Where the next watch begins; empty if a list is needed. */
+    private String version = "";
+
+    private boolean failing;
+
+    /** @param selector for fields; may be empty */
+    record Resource(String path, String selector, boolean onlyMetadata) {
+        String accept(String suffix) {
+            return onlyMetadata ? OBJECTS + ";as=PartialObjectMetadata" + suffix + ";g=meta.k8s.io;v=v1" : OBJECTS;
+        }
+
+        String target(String query) {
+            return path + "?" + query + (selector.isEmpty() ? "" : "&fieldSelector=" + ApiClient.encode(selector));
+        }
+    }
+
+    interface Sink {
+        /** Reduces an object to what is needed, before a whole list is in memory. */
+        JsonNode trim(ObjectNode object);
+
+        void replaceAll(List<JsonNode> objects);
+
+        void put(JsonNode object);
+
+        void remove(JsonNode object);
+
+        /**
+         * The server does not have the resource. Blocks until it may.
+         *
+         * @param lasting whether it has replied so for some seconds
+         */
+        void notFound(boolean lasting) throws InterruptedException;
+    }
+
+    Reflector(ApiClient api, Resource resource, Sink sink) {
+        this.api = api;
+        this.resource = resource;
+        this.sink = sink;
+    }
+
+    void run() throws InterruptedException {
+        while (!Thread.interrupted()) {
+            try {
+                if (version.isEmpty()) {
+                    list();
+                }
+                watch();
+            } catch (IOException | RuntimeException e) {
+                failed(e);
+                backoff.sleep();
+            }
+        }
+    }
+
+    private void failed(Exception cause) throws InterruptedException {
+        int code = cause instanceof ApiClient.StatusException status ? status.code : 0;
+        // 504: this API server is behind the version, for example after etcd was restored.
+        if (code == 404 || code == 410 || code == 504 || cause instanceof RuntimeException) {
+            version = "";
+        }
+        if (code == 404) {
+            boolean lasting = backoff.isAtMaximum();
+            sink.notFound(lasting);
+            if (lasting) {
+                backoff.reset();
+            }
+        } else if (code != 410 && !failing && !Thread.currentThread().isInterrupted()) {
+            failing = true;
+            LOG.warn(
+                    "{} cannot be read from the API server, and the last state stays in use: {}",
+                    resource.path(),
+                    cause instanceof IOException ? cause.getMessage() : cause.toString());
+        }
+    }
+
+    private void list() throws IOException, InterruptedException {
+        List<JsonNode> objects = new ArrayList<>();
+        JsonNode metadata;
+        String next = "";
+        do {
+            JsonNode page = api.get(
+                    resource.target("limit=" + PAGE_SIZE + "&continue=" + ApiClient.encode(next)),
+                    resource.accept("List"));
+            page.path("items").forEach(item -> objects.add(sink.trim((ObjectNode) item)));
+            metadata = page.path("metadata");
+            next = metadata.path("continue").asText();
+        } while (!next.isEmpty());
+        sink.replaceAll(objects);
+        version = metadata.path("resourceVersion").asText();
+        recovered();
+    }
+
+    private void watch() throws IOException, InterruptedException {
+        int seconds = ThreadLocalRandom.current().nextInt(MIN_WATCH_SECONDS, 2 * MIN_WATCH_SECONDS);
+        String before = version;
+        api.watch(
+                resource.target("watch=true&allowWatchBookmarks=true&timeoutSeconds=" + seconds + "&resourceVersion="
+                        + ApiClient.encode(version)),
+                resource.accept(""),
+                Duration.ofSeconds(seconds + WATCH_GRACE_SECONDS),
+                this::onEvent);
+        if (version.equals(before)) {
+            backoff.sleep(); // a server that is shutting down ends each watch at once
+        }
+    }
+
+    private void onEvent(JsonNode event) throws IOException {
+        ObjectNode object = (ObjectNode) event.path("object");
+        String seen = object.path("metadata").path("resourceVersion").asText();
+        switch (event.path("type").asText()) {
+            case "ADDED", "MODIFIED" -> sink.put(sink.trim(object));
+            case "DELETED" -> sink.remove(object);
+            case "ERROR" ->
+                throw new ApiClient.StatusException(
+                        object.path("code").asInt(), object.path("message").asText());
+            default -> {} // a bookmark
+        }
+        version = seen;
+        backoff.reset();
+        recovered();
+    }
+
+    private void recovered() {
+        if (failing) {
+            failing = false;
+            LOG.info("{} is read from the API server again", resource.path());
+        }
+    }
+}

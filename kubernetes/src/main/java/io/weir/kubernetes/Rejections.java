@@ -1,0 +1,179 @@
+package io.weir.kubernetes;
+
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonStreamContext;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.databind.JsonNode;
+import io.weir.config.controller.Controller;
+import io.weir.config.parse.ParseResult;
+import io.weir.kubernetes.translate.Item;
+import io.weir.kubernetes.translate.ObjectKey;
+import io.weir.kubernetes.translate.Translation;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The items that the cluster has rejected, which the translation leaves out. Confined to one thread. */
+final class Rejections {
+    private static final Logger LOG = LoggerFactory.getLogger(Rejections.class);
+    private static final Pattern PLACE =
+            Pattern.compile("(listener|certificate|upstream|route) ([^ :]+): (.*)", Pattern.DOTALL);
+    private static final Pattern SECRET = Pattern.compile("secret:[A-Za-z0-9._/@:-]*[A-Za-z0-9]");
+
+    private final Map<Item, Rejection> rejected = new HashMap<>();
+
+    /** Policies that are left out on trial, for a reason that names no item. The last one is to blame if the reason goes away. */
+    private final List<Item> suspects = new ArrayList<>();
+
+    private String unexplained = "";
+
+    /** @param inputs the versions of the objects that the item was made of */
+    private record Rejection(String reason, Map<ObjectKey, String> inputs) {}
+
+    /** An item of a part, which has one on each line. */
+    record Line(int number, Item item, String text) {}
+
+    Map<Item, String> reasons() {
+        return rejected.entrySet().stream()
+                .collect(Collectors.toMap(Map.Entry::getKey, entry -> entry.getValue().reason));
+    }
+
+    /** Forgets the items whose objects have changed. */
+    void expire(Map<ObjectKey, JsonNode> objects) {
+        rejected.values().removeIf(rejection -> rejection.inputs.entrySet().stream()
+                .anyMatch(input -> !input.getValue().equals(version(objects.get(input.getKey())))));
+    }
+
+    /** An address may become free, and a certificate valid, without a change of any object. */
+    void retryAll() {
+        rejected.clear();
+        suspects.clear();
+    }
+
+    boolean isEmpty() {
+        return rejected.isEmpty();
+    }
+
+    /** Returns whether the part has to be translated again, because suspects were innocent. */
+    boolean accepted() {
+        boolean released = suspects.size() > 1;
+        suspects.subList(0, Math.max(0, suspects.size() - 1)).forEach(rejected::remove);
+        suspects.clear();
+        return released;
+    }
+
+    /** Returns whether an item was found to leave out. */
+    boolean blame(List<ParseResult.Mistake> mistakes, Translation translation, Map<ObjectKey, JsonNode> objects) {
+        Map<Integer, Line> lines =
+                lines(translation.part()).stream().collect(Collectors.toMap(Line::number, line -> line));
+        boolean found = false;
+        for (ParseResult.Mistake mistake : mistakes) {
+            Line line = mistake.file().equals(Controller.PART) ? lines.get(mistake.line()) : null;
+            if (line != null) {
+                found |= reject(
+                        line.item,
+                        mistake.path().replaceFirst("^[^.]*\\.?", "").replaceFirst(".+", "$0: ") + mistake.message(),
+                        translation,
+                        objects);
+            }
+        }
+        return found;
+    }
+
+    /**
+     * The same for the reason of a node.
+     *
+     * @param live the part that the nodes have accepted
+     */
+    boolean blame(String reason, String live, Translation translation, Map<ObjectKey, JsonNode> objects) {
+        if (!reason.equals(unexplained)) {
+            accepted();
+        }
+        List<Line> lines = lines(translation.part());
+        Matcher place = PLACE.matcher(reason);
+        if (place.matches()) {
+            Item item = new Item(place.group(1) + "s", place.group(2));
+            return lines.stream().anyMatch(line -> line.item.equals(item))
+                    && reject(item, place.group(3), translation, objects);
+        }
+        Matcher secret = SECRET.matcher(reason);
+        boolean found = false;
+        if (secret.find()) {
+            for (Line line : lines) {
+                found |= line.text.contains(secret.group() + '"') && reject(line.item, reason, translation, objects);
+            }
+            return found;
+        }
+        unexplained = reason;
+        Set<String> unchanged = lines(live).stream().map(Line::text).collect(Collectors.toSet());
+        for (Line line : lines) {
+            if (line.item.section().equals("policies")
+                    && !unchanged.contains(line.text)
+                    && reject(line.item, reason, translation, objects)) {
+                suspects.add(line.item);
+                return true;
+            }
+        }
+        suspects.forEach(rejected::remove);
+        suspects.clear();
+        return false;
+    }
+
+    private boolean reject(Item item, String reason, Translation translation, Map<ObjectKey, JsonNode> objects) {
+        Map<ObjectKey, String> inputs = new HashMap<>();
+        Optional<ObjectKey> origin = translation.origin(item);
+        origin.ifPresent(key -> inputs.put(key, version(objects.get(key))));
+        translation.needed().stream()
+                .filter(key -> reason.contains(key.namespace() + "/" + key.name() + "/"))
+                .forEach(key -> inputs.put(key, version(objects.get(key))));
+        boolean isNew = rejected.putIfAbsent(item, new Rejection(reason, inputs)) == null;
+        if (isNew) {
+            LOG.warn(
+                    "{} of {} is left out: {}",
+                    item.name(),
+                    origin.map(Object::toString).orElse(item.section()),
+                    reason);
+        }
+        return isNew;
+    }
+
+    /** Does not change with the status. */
+    static String version(@Nullable JsonNode object) {
+        if (object == null) {
+            return "";
+        }
+        JsonNode metadata = object.path("metadata");
+        return metadata.has("generation")
+                ? metadata.path("uid").asText() + metadata.path("generation") + metadata.path("annotations")
+                : metadata.path("resourceVersion").asText();
+    }
+
+    static List<Line> lines(String part) {
+        List<Line> lines = new ArrayList<>();
+        try (JsonParser parser = ApiClient.JSON.createParser(part)) {
+            while (parser.nextToken() != null) {
+                JsonStreamContext list = parser.getParsingContext().getParent();
+                if (parser.currentToken() == JsonToken.START_OBJECT && list.inArray()) {
+                    String section = list.getParent().getCurrentName();
+                    int number = parser.currentTokenLocation().getLineNr();
+                    JsonNode item = parser.readValueAsTree();
+                    lines.add(
+                            new Line(number, new Item(section, item.path("name").asText()), item.toString()));
+                }
+            }
+        } catch (IOException e) {
+            return List.of(); // an operator has replaced the part
+        }
+        return lines;
+    }
+}

@@ -1,0 +1,191 @@
+package io.weir.kubernetes;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.weir.kubernetes.translate.Event;
+import io.weir.kubernetes.translate.ObjectKey;
+import io.weir.kubernetes.translate.Translation;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Writes the status and the events of the latest translation, one request at a time. Thread-safe. */
+final class StatusWriter {
+    private static final Logger LOG = LoggerFactory.getLogger(StatusWriter.class);
+    private static final Duration AFTER_CONFLICT = Duration.ofMillis(100);
+    private static final int MAX_MESSAGE = 1024;
+
+    private final ApiClient api;
+    private final ObjectStore store;
+    private final Consumer<Duration> translateAfter;
+    private final Backoff backoff = new Backoff();
+    private final Map<ObjectKey, Write> statuses = new LinkedHashMap<>();
+    private final Set<Event> events = new LinkedHashSet<>();
+    private final Set<Event> sent = new HashSet<>();
+
+    /** Writes that the server has rejected as invalid, by the version that they were based on. They are not repeated. */
+    private final Map<ObjectKey, String> invalid = new HashMap<>();
+
+    /** @param version of the object that was translated */
+    private record Write(ObjectKey key, String version, JsonNode status) {}
+
+    StatusWriter(ApiClient api, ObjectStore store, Consumer<Duration> translateAfter) {
+        this.api = api;
+        this.store = store;
+        this.translateAfter = translateAfter;
+    }
+
+    /** Replaces what is waiting. */
+    synchronized void submit(Translation translation, Map<ObjectKey, JsonNode> objects) {
+        statuses.clear();
+        invalid.keySet().retainAll(translation.statuses().keySet());
+        // Classes and Gateways come before their routes.
+        new TreeMap<>(translation.statuses()).forEach((key, status) -> {
+            String version = version(Objects.requireNonNull(objects.get(key)));
+            if (!version.equals(invalid.get(key))) {
+                statuses.put(key, new Write(key, version, status));
+            }
+        });
+        sent.retainAll(new HashSet<>(translation.events()));
+        events.clear();
+        translation.events().stream().filter(event -> !sent.contains(event)).forEach(events::add);
+        notifyAll();
+    }
+
+    private static String version(JsonNode object) {
+        return object.at("/metadata/resourceVersion").asText();
+    }
+
+    void run() throws InterruptedException {
+        while (!Thread.interrupted()) {
+            Object next = take();
+            try {
+                if (next instanceof Write write) {
+                    write(write);
+                } else {
+                    send((Event) next);
+                }
+                backoff.reset();
+            } catch (IOException e) {
+                failed(next, e);
+            }
+        }
+    }
+
+    private synchronized Object take() throws InterruptedException {
+        while (statuses.isEmpty() && events.isEmpty()) {
+            wait();
+        }
+        Iterator<?> first =
+                statuses.isEmpty() ? events.iterator() : statuses.values().iterator();
+        Object next = first.next();
+        first.remove();
+        if (next instanceof Event event) {
+            sent.add(event);
+        }
+        return next;
+    }
+
+    private void write(Write write) throws IOException, InterruptedException {
+        ObjectKey key = write.key;
+        if (!store.get(key).map(StatusWriter::version).equals(Optional.of(write.version))) {
+            translateAfter.accept(AFTER_CONFLICT);
+            return;
+        }
+        // The version makes the write conditional, so the entries of other controllers are never overwritten.
+        ArrayNode patch = ApiClient.JSON.createArrayNode();
+        patch.addObject()
+                .put("op", "replace")
+                .put("path", "/metadata/resourceVersion")
+                .put("value", write.version);
+        patch.addObject().put("op", "add").put("path", "/status").set("value", write.status);
+        store.expect(key, write.status);
+        api.send(
+                "PATCH",
+                ApiClient.path(key.kind(), key.namespace()) + "/" + key.name() + "/status",
+                "application/json-patch+json",
+                patch);
+    }
+
+    private void send(Event event) throws IOException, InterruptedException {
+        ObjectKey key = event.object();
+        Optional<JsonNode> object = store.get(key);
+        if (object.isEmpty()) {
+            return;
+        }
+        String uid = object.get().at("/metadata/uid").asText();
+        String namespace = key.namespace().isEmpty() ? "default" : key.namespace();
+        String now = Instant.now().truncatedTo(ChronoUnit.SECONDS).toString();
+        ObjectNode body = ApiClient.JSON
+                .createObjectNode()
+                .put("type", "Warning")
+                .put("reason", event.reason())
+                .put(
+                        "message",
+                        event.message()
+                                .substring(
+                                        0, Math.min(MAX_MESSAGE, event.message().length())))
+                .put("count", 1)
+                .put("firstTimestamp", now)
+                .put("lastTimestamp", now);
+        // The next controller finds this name taken, and does not repeat the event.
+        String cause = uid + object.get().at("/metadata/generation") + event.reason() + event.message();
+        body.putObject("metadata")
+                .put("name", "weir." + UUID.nameUUIDFromBytes(cause.getBytes(StandardCharsets.UTF_8)));
+        body.putObject("source").put("component", "weir");
+        body.putObject("involvedObject")
+                .put("apiVersion", key.kind().apiVersion())
+                .put("kind", key.kind().kind())
+                .put("namespace", key.namespace())
+                .put("name", key.name())
+                .put("uid", uid);
+        api.send("POST", "/api/v1/namespaces/" + namespace + "/events", Reflector.OBJECTS, body);
+    }
+
+    private void failed(Object work, IOException cause) throws InterruptedException {
+        int code = cause instanceof ApiClient.StatusException status ? status.code : 0;
+        if (code == 404 || code == 409) {
+            if (work instanceof Write && code == 409) {
+                translateAfter.accept(AFTER_CONFLICT);
+            }
+            return;
+        }
+        String what =
+                work instanceof Write write ? "the status of " + write.key : "an event for " + ((Event) work).object();
+        // A namespace that is being deleted takes no events, and an admission policy may deny single objects.
+        if (code == 400 || code == 403 || code == 413 || code == 422) {
+            LOG.warn("{} was rejected by the API server: {}", what, cause.getMessage());
+            synchronized (this) {
+                if (work instanceof Write write) {
+                    invalid.put(write.key, write.version);
+                }
+            }
+            return;
+        }
+        LOG.debug("{} was not written: {}", what, cause.getMessage());
+        synchronized (this) {
+            if (work instanceof Event event) {
+                sent.remove(event);
+            }
+        }
+        backoff.sleep();
+        translateAfter.accept(Duration.ZERO);
+    }
+}

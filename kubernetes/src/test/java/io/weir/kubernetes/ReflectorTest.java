@@ -1,0 +1,195 @@
+package io.weir.kubernetes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.LinkedBlockingQueue;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What a real API server does only under load or after minutes, played by a script. */
+class ReflectorTest implements Reflector.Sink {
+    private final BlockingQueue<String> requests = new LinkedBlockingQueue<>();
+    private final BlockingQueue<String> seen = new LinkedBlockingQueue<>();
+    private final BlockingQueue<String> script = new LinkedBlockingQueue<>();
+    private final ExecutorService threads = Executors.newCachedThreadPool();
+    private final HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    private volatile String validToken = "first";
+
+    @TempDir
+    Path folder;
+
+    ReflectorTest() throws IOException {}
+
+    @BeforeEach
+    void start() throws IOException {
+        server.createContext("/things", this::respond);
+        server.setExecutor(threads);
+        server.start();
+        writeKubeconfig();
+        ApiClient api = ApiClient.connect(Optional.of(folder.resolve("kubeconfig")));
+        threads.submit(() -> {
+            try (api) {
+                new Reflector(api, new Reflector.Resource("/things", "", false), this).run();
+                return api;
+            }
+        });
+    }
+
+    @AfterEach
+    void stop() {
+        threads.shutdownNow();
+        server.stop(0);
+    }
+
+    @Test
+    void pagesFormOneListAndTheWatchContinuesAfterItsLastEvent() throws Exception {
+        play(
+                page("5", "a/b", "one"),
+                page("5", "", "two"),
+                "200 " + event("ADDED", "three", 6) + event("DELETED", "one", 7) + event("BOOKMARK", "", 9));
+        assertThat(take(seen, 3)).containsExactly("all [one, two]", "put three", "remove one");
+        assertThat(take(requests, 4))
+                .containsExactly("continue=", "continue=a/b", "resourceVersion=5", "resourceVersion=9");
+    }
+
+    @Test
+    void anExpiredWatchOrPageLeadsToANewList() throws Exception {
+        play(
+                page("5", "", "one"),
+                "200 {\"type\": \"ERROR\", \"object\": {\"code\": 410}}\n",
+                page("8", "more", "half"),
+                "410 {}",
+                page("9", "", "two"));
+        assertThat(take(seen, 2)).containsExactly("all [one]", "all [two]");
+        assertThat(take(requests, 6))
+                .containsExactly(
+                        "continue=",
+                        "resourceVersion=5",
+                        "continue=",
+                        "continue=more",
+                        "continue=",
+                        "resourceVersion=9");
+    }
+
+    @Test
+    void throttlingAndFailuresLeaveTheObjectsAlone() throws Exception {
+        play(
+                "429 {}",
+                page("5", "", "one"),
+                "403 {}",
+                "200 {\"type\": \"ADD",
+                "500 no",
+                "200 " + event("MODIFIED", "one", 6));
+        assertThat(take(seen, 2)).containsExactly("all [one]", "put one");
+    }
+
+    @Test
+    void aRotatedTokenIsReadAgain() throws Exception {
+        take(requests, 1);
+        validToken = "second";
+        writeKubeconfig();
+        play(page("5", "", "one"), "200 " + event("ADDED", "two", 6));
+        assertThat(take(seen, 2)).containsExactly("all [one]", "put two");
+    }
+
+    @Test
+    void aBrokenKubeconfigIsNamedButNotQuoted() throws IOException {
+        Path broken = Files.writeString(folder.resolve("broken"), "users: [{ user: { token: hidden");
+        assertThatThrownBy(() -> ApiClient.connect(Optional.of(broken)))
+                .hasMessageContaining("weir.kubernetes.kubeconfig: " + broken)
+                .hasMessageNotContaining("hidden");
+    }
+
+    private void writeKubeconfig() throws IOException {
+        Files.writeString(
+                folder.resolve("kubeconfig"),
+                """
+                current-context: test
+                contexts: [{ name: test, context: { cluster: test, user: test } }]
+                clusters: [{ name: test, cluster: { server: "http://127.0.0.1:%d" } }]
+                users: [{ name: test, user: { token: %s } }]
+                """
+                        .formatted(server.getAddress().getPort(), validToken));
+    }
+
+    private void respond(HttpExchange exchange) throws IOException {
+        try (exchange) {
+            if (!("Bearer " + validToken).equals(exchange.getRequestHeaders().getFirst("Authorization"))) {
+                exchange.sendResponseHeaders(401, -1);
+                return;
+            }
+            requests.add(exchange.getRequestURI().getQuery().replaceFirst(".*&", ""));
+            String response = script.take();
+            exchange.sendResponseHeaders(Integer.parseInt(response.substring(0, 3)), 0);
+            exchange.getResponseBody().write(response.substring(4).getBytes(StandardCharsets.UTF_8));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void play(String... responses) {
+        script.addAll(List.of(responses));
+    }
+
+    private static String page(String version, String next, String name) {
+        return "200 {\"metadata\": {\"resourceVersion\": \"%s\", \"continue\": \"%s\"}, \"items\": [{\"name\": \"%s\"}]}"
+                .formatted(version, next, name);
+    }
+
+    private static String event(String type, String name, int version) {
+        return "{\"type\": \"%s\", \"object\": {\"name\": \"%s\", \"metadata\": {\"resourceVersion\": \"%d\"}}}\n"
+                .formatted(type, name, version);
+    }
+
+    private static List<String> take(BlockingQueue<String> queue, int count) throws InterruptedException {
+        List<String> taken = new ArrayList<>();
+        while (taken.size() < count) {
+            taken.add(queue.take());
+        }
+        return taken;
+    }
+
+    @Override
+    public JsonNode trim(ObjectNode object) {
+        return object.path("name");
+    }
+
+    @Override
+    public void replaceAll(List<JsonNode> objects) {
+        seen.add("all " + objects.stream().map(JsonNode::asText).toList());
+    }
+
+    @Override
+    public void put(JsonNode object) {
+        seen.add("put " + object.asText());
+    }
+
+    @Override
+    public void remove(JsonNode object) {
+        seen.add("remove " + object.path("name").asText());
+    }
+
+    @Override
+    public void notFound(boolean lasting) {
+        seen.add("not found");
+    }
+}
