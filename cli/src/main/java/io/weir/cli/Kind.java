@@ -24,7 +24,7 @@ enum Kind {
             "route",
             "routes",
             "routes",
-            "name hosts path methods policies to | listeners priority deprecated sunset",
+            "name hosts path methods policies to | listeners conditions priority rank deprecated sunset",
             "name"),
     UPSTREAMS("upstream", "upstreams", "upstreams", "name usable total balance tls", "name"),
     ENDPOINTS(

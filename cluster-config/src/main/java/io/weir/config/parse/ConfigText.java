@@ -140,11 +140,11 @@ public final class ConfigText {
         if (!(value instanceof SyntaxNode.Mapping mapping)) {
             return value;
         }
-        // The rules of API versions have the name in `at`.
-        SyntaxNode.Entry at = mapping.entries().get("at");
+        // The rules of API versions have the name in `at`, and the list form of conditions in `name`.
+        SyntaxNode.Entry at = mapping.entries().get(LITERALS.contains(field) ? "name" : "at");
         Map<String, SyntaxNode.Entry> entries = new LinkedHashMap<>(mapping.entries());
         entries.replaceAll((name, entry) -> {
-            boolean secret = at != null && name.equals("value")
+            boolean secret = at != null && (name.equals("value") || name.equals("regex"))
                     ? suggestsCredential(SyntaxNodes.text(at.value()))
                     : LITERALS.contains(field) && suggestsCredential(name) && !isReference(entry.value());
             return new SyntaxNode.Entry(

@@ -1,7 +1,9 @@
 package io.weir.config.parse;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -44,5 +46,21 @@ class SiteAndSplitMistakesTest {
                         .formatted(listener, route);
 
         assertThatThrownBy(() -> ConfigReader.read(text, "t.yaml").orThrow()).hasMessageContaining(message);
+    }
+
+    @Test
+    void viewersSeeNoCredentialsInConditionsOrItems() {
+        String text =
+                """
+                weir: 1
+                routes:
+                  - name: r
+                    match: { not: { headers: [{ name: X-Token, value: s3cret, any: true }, { name: X-Beta, value: shown }] } }
+                    to: [{ upstream: u, request-headers: { set: { Authorization: s3cret } } }]
+                """;
+
+        assertThat(ConfigText.json(text, ConfigText.Secrets.HIDDEN))
+                .contains("shown")
+                .doesNotContain("s3cret");
     }
 }

@@ -59,11 +59,43 @@ public final class RouteResource implements AdminExtension {
                 fields(match.query(), secrets),
                 fields(match.cookies(), secrets),
                 match.priority(),
+                match.extras().rank(),
                 match.listeners(),
+                conditions(match.extras(), secrets),
                 route.policies(),
                 route.describe(),
                 "",
                 "");
+    }
+
+    private static List<String> conditions(Match.Extras extras, ConfigText.Secrets secrets) {
+        List<String> all = new ArrayList<>();
+        add(all, "site", extras.sites());
+        add(all, "address", extras.addresses());
+        extras.scheme().ifPresent(scheme -> all.add("scheme " + scheme));
+        extras.uri().ifPresent(regex -> all.add("uri " + Match.REGEX + regex.pattern()));
+        if (extras.strictMethods()) {
+            all.add("strict-methods");
+        }
+        for (Match negated : extras.not()) {
+            List<String> parts = new ArrayList<>();
+            add(parts, "host", negated.hosts());
+            add(parts, "path", negated.pathText().equals("/**") ? List.of() : List.of(negated.pathText()));
+            add(parts, "method", negated.methods());
+            add(parts, "listener", negated.listeners());
+            fields(negated.headers(), secrets).forEach(field -> parts.add("header " + field));
+            fields(negated.query(), secrets).forEach(field -> parts.add("query " + field));
+            fields(negated.cookies(), secrets).forEach(field -> parts.add("cookie " + field));
+            parts.addAll(conditions(negated.extras(), secrets));
+            all.add("not (" + String.join(", ", parts) + ")");
+        }
+        return all;
+    }
+
+    private static void add(List<String> conditions, String kind, List<String> alternatives) {
+        if (!alternatives.isEmpty()) {
+            conditions.add(kind + " " + String.join(" or ", alternatives));
+        }
     }
 
     private static RoutesReport.Route ofVersion(Api api, Api.Version version) {
@@ -79,6 +111,8 @@ public final class RouteResource implements AdminExtension {
                 List.of(),
                 List.of(),
                 0,
+                0,
+                List.of(),
                 List.of(),
                 policies,
                 version.to().describe(),

@@ -71,6 +71,14 @@ final class Explainer implements ExplainService {
             }
             String host =
                     request.authority().replaceAll("\\.?(:\\d*)?$|[\\[\\]]", "").toLowerCase(Locale.ROOT);
+            if (tls.passesThrough(request.listener(), host)) {
+                return runner.refused(
+                        request,
+                        "",
+                        0,
+                        "passthrough",
+                        "The connection is forwarded by passthrough without terminating TLS, so no route applies.");
+            }
             return tls.presented(request.listener(), host)
                     .map(shown -> shown.covers()
                             ? runner.run(request, shown.certificate())

@@ -235,6 +235,7 @@ final class WhatIf {
                 .map(name -> "the header " + name);
         Stream<String> others = candidate.routes().stream()
                 .map(Route::match)
+                .flatMap(match -> Stream.concat(Stream.of(match), match.extras().not().stream()))
                 .flatMap(match -> Stream.concat(
                         match.query().stream().map(field -> "the query parameter " + field.name()),
                         match.cookies().stream().map(field -> "the cookie " + field.name())));
@@ -242,7 +243,10 @@ final class WhatIf {
                 .map(Api::versioning)
                 .filter(versioning -> versioning.by() == Api.By.QUERY)
                 .map(versioning -> "the query parameter " + versioning.name());
-        return Stream.of(headers, others, versions)
+        Stream<String> uris = candidate.routes().stream()
+                .filter(route -> route.match().extras().uri().isPresent())
+                .map(route -> "the query");
+        return Stream.of(headers, others, versions, uris)
                 .flatMap(names -> names)
                 .distinct()
                 .limit(MAX_CHANGES)

@@ -6,6 +6,7 @@ import io.weir.node.testkit.TestBackend;
 import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.WireClient;
 import io.weir.node.testkit.WireMessage;
+import io.weir.protocol.admin.ExplainReport;
 import java.util.HashMap;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
@@ -209,6 +210,24 @@ class RouteConditionsTest {
 
         assertThat(response.status()).isEqualTo(204);
         assertThat(response.field("Access-Control-Allow-Origin").orElse("none")).isEqualTo(allowed ? origin : "none");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "/site, wild, the site is not wild",
+        "/ip, office, the client is not in 10.0.0.0/8",
+        "/tls, secure, the scheme is not https",
+        "/any/q, q, needs the query parameter d=1"
+    })
+    void explainNamesTheConditionThatFails(String path, String route, String reason) {
+        assertThat(SecretHeadersTest.explain(gateway, path).routes())
+                .contains(new ExplainReport.Candidate(route, false, reason));
+    }
+
+    @Test
+    void explainNamesAllItemsOfASplit() {
+        assertThat(SecretHeadersTest.explain(gateway, "/split/x").summary())
+                .contains("one draw among respond 500 (weight 1), b (weight 2), b (weight 1)");
     }
 
     @Test

@@ -61,13 +61,17 @@ final class SecretHeadersTest {
     }
 
     static ExplainReport explain(TestGateway gateway) {
+        return explain(gateway, "/api/v1/x");
+    }
+
+    static ExplainReport explain(TestGateway gateway, String path) {
         return gateway.plane()
                 .explainer(
                         unused(LimitQuery.class),
                         unused(RecentRequests.class),
                         new LocalCalls("one"),
                         config -> gateway.snapshots().current())
-                .explain(new ExplainService.Request("public", "GET", "a", "/api/v1/x", List.of(), "", "127.0.0.1", ""))
+                .explain(new ExplainService.Request("public", "GET", "a", path, List.of(), "", "127.0.0.1", ""))
                 .toCompletableFuture()
                 .join();
     }

@@ -15,6 +15,7 @@ public record RoutesReport(long revision, List<Route> routes) {
      * @param name the route name or {@code api/version}
      * @param versionBy how the version is selected, e.g. {@code header:X-Version}
      * @param headers {@code NAME}, {@code NAME=VALUE} or {@code NAME~REGEX}; likewise {@code query} and {@code cookies}
+     * @param conditions the others, e.g. {@code "site shop"}, {@code "scheme https"}, {@code "not (path /a, method POST)"}
      * @param to e.g. {@code "orders (weight 95)"}, {@code "redirect 308 /new"}, {@code "respond 204"}
      * @param deprecated ISO date
      * @param sunset ISO date
@@ -30,7 +31,9 @@ public record RoutesReport(long revision, List<Route> routes) {
             List<String> query,
             List<String> cookies,
             @JsonInclude(JsonInclude.Include.NON_DEFAULT) int priority,
+            @JsonInclude(JsonInclude.Include.NON_DEFAULT) int rank,
             List<String> listeners,
+            List<String> conditions,
             List<String> policies,
             List<String> to,
             String deprecated,

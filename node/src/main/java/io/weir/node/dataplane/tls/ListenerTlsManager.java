@@ -78,6 +78,10 @@ public final class ListenerTlsManager {
         live.forEach(front -> front.setTicketKeys(keys));
     }
 
+    public synchronized boolean passesThrough(String listener, String host) {
+        return live.stream().anyMatch(front -> front.listener().equals(listener) && front.passesThrough(host));
+    }
+
     /** @param covers whether it is valid for the host */
     public record Presented(String certificate, boolean covers) {}
 
