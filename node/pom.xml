@@ -92,6 +92,7 @@
     <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit-junit5</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.scalatest</groupId><artifactId>scalatest_${scala.binary}</artifactId><scope>test</scope></dependency>
     <dependency><groupId>co.helmethair</groupId><artifactId>scalatest-junit-runner</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>com.github.siom79.japicmp</groupId><artifactId>japicmp</artifactId><scope>test</scope></dependency>
   </dependencies>
 
   <build>

@@ -50,8 +50,8 @@ public record NodeSettings(
         DocumentMode documentMode,
         Role role,
         Duration maxLag,
-        Optional<Kubernetes> kubernetes) {
-
+        Optional<Kubernetes> kubernetes,
+        Optional<Path> pluginsDir) {
     /** Without a separate health endpoint or shutdown delay. */
     public NodeSettings(
             Profile profile,
@@ -87,9 +87,9 @@ public record NodeSettings(
                 DocumentMode.START,
                 Role.CORE,
                 Duration.ZERO,
+                Optional.empty(),
                 Optional.empty());
     }
-
     /** A copy for a standalone node, without peer discovery. */
     public NodeSettings standalone() {
         Cluster own = new Cluster(
@@ -122,7 +122,8 @@ public record NodeSettings(
                 documentMode,
                 role,
                 maxLag,
-                kubernetes);
+                kubernetes,
+                pluginsDir);
     }
 
     /**

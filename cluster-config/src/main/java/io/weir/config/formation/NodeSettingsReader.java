@@ -82,7 +82,8 @@ public final class NodeSettingsReader {
                 reader.constant("weir.node.document-mode", NodeSettings.DocumentMode.values()),
                 reader.constant("weir.node.role", NodeSettings.Role.values()),
                 reader.duration("weir.node.max-lag"),
-                kubernetes(reader));
+                kubernetes(reader),
+                reader.value("weir.plugins.dir", NodeSettingsReader::path, "a directory"));
         if (settings.kubernetes().isPresent() && settings.cluster().secretFile().isEmpty()) {
             problems.add(
                     "weir.cluster.secret-file: is missing (weir.kubernetes.enabled expects it, to encrypt the keys from Secrets)");

@@ -156,6 +156,7 @@ final class SettingLayers {
                 "weir.node.zone",
                 "weir.node.role",
                 "weir.node.max-lag",
+                "weir.plugins.dir",
                 "weir.usage.max-disk",
                 "weir.dns.servers",
                 "weir.dns.min-ttl",

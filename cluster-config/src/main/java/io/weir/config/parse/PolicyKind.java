@@ -13,6 +13,8 @@ import io.weir.config.model.RewritePolicy;
 import io.weir.config.model.WebSocketPolicy;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -20,9 +22,7 @@ import java.util.ServiceLoader;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
-import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -189,24 +189,48 @@ public record PolicyKind<P extends Policy>(
 
     /** A class of its own, because providers use {@link PolicyKind} while they are loaded. */
     private static final class Registry {
-        static final List<Provider> PROVIDERS =
-                ServiceLoader.load(Provider.class, PolicyKind.class.getClassLoader()).stream()
+        static volatile Registry current =
+                new Registry(ServiceLoader.load(Provider.class, PolicyKind.class.getClassLoader()).stream()
                         .sorted(Comparator.comparing(provider -> provider.type().getName()))
                         .map(ServiceLoader.Provider::get)
-                        .toList();
-        static final List<PolicyKind<?>> ALL = Stream.concat(
-                        CORE.stream(), PROVIDERS.stream().flatMap(provider -> provider.kinds().stream()))
-                .toList();
-        static final Map<Class<?>, PolicyKind<?>> BY_TYPE =
-                ALL.stream().collect(Collectors.toUnmodifiableMap(PolicyKind::type, Function.identity()));
+                        .toList());
+
+        final List<Provider> providers;
+        final List<PolicyKind<?>> all;
+        final Map<Class<?>, PolicyKind<?>> byType;
+
+        Registry(List<Provider> providers) {
+            this.providers = providers;
+            all = Stream.concat(CORE.stream(), providers.stream().flatMap(provider -> provider.kinds().stream()))
+                    .toList();
+            Set<String> words = new HashSet<>(Set.of("name"));
+            Map<Class<?>, PolicyKind<?>> types = new HashMap<>();
+            for (PolicyKind<?> kind : all) {
+                if (!words.add(kind.word) || types.put(kind.type, kind) != null) {
+                    throw new IllegalArgumentException(
+                            "the name or the class of the policy kind \"" + kind.word + "\" is in use");
+                }
+            }
+            byType = Map.copyOf(types);
+        }
     }
 
     public static List<PolicyKind<?>> all() {
-        return Registry.ALL;
+        return Registry.current.all;
     }
 
     public static List<Provider> providers() {
-        return Registry.PROVIDERS;
+        return Registry.current.providers;
+    }
+
+    /**
+     * Adds the kinds of a plugin, before any configuration is read.
+     *
+     * @throws IllegalArgumentException if one of them exists
+     */
+    public static synchronized void register(Provider provider) {
+        Registry.current = new Registry(
+                Stream.concat(providers().stream(), Stream.of(provider)).toList());
     }
 
     /** @param example shown in the error if the value is not a mapping */
@@ -238,7 +262,7 @@ public record PolicyKind<P extends Policy>(
     }
 
     public static PolicyKind<?> of(Policy policy) {
-        PolicyKind<?> kind = Registry.BY_TYPE.get(policy.getClass());
+        PolicyKind<?> kind = Registry.current.byType.get(policy.getClass());
         if (kind == null) {
             throw new IllegalArgumentException(policy.getClass() + " is not a registered kind of policy");
         }

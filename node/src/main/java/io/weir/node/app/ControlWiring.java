@@ -19,9 +19,11 @@ import io.weir.node.certificates.CertificateWiring;
 import io.weir.node.cluster.ClusterCalls;
 import io.weir.node.cluster.EdgeLink;
 import io.weir.node.cluster.EdgeRoster;
+import io.weir.node.cluster.Members;
 import io.weir.node.cluster.SentMessages;
 import io.weir.node.concurrency.ClusterConcurrency;
 import io.weir.node.configuration.ConfigControl;
+import io.weir.node.configuration.Stager;
 import io.weir.node.dataplane.DataPlane;
 import io.weir.node.discovery.ClusterDns;
 import io.weir.node.discovery.ClusterRegistrations;
@@ -33,6 +35,7 @@ import io.weir.node.maintenance.ClusterMaintenance;
 import io.weir.node.membership.Membership;
 import io.weir.node.membership.PauseDetector;
 import io.weir.node.outbound.OutboundCalls;
+import io.weir.node.plugins.Plugins;
 import io.weir.node.rollouts.ClusterRollouts;
 import io.weir.node.rollouts.RolloutCounters;
 import io.weir.node.secrets.LocalSecrets;
@@ -52,8 +55,12 @@ import io.weir.policy.api.StagingException;
 import io.weir.protocol.admin.NodeReport;
 import java.io.IOException;
 import java.time.InstantSource;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -123,6 +130,7 @@ final class ControlWiring {
 
         SentMessages.of(system).registerMetrics(telemetry);
         PeriodicWork.registerMetrics(telemetry);
+        Plugins.registerMetrics(telemetry);
         limits.registerMetrics(telemetry);
         concurrency.registerMetrics(telemetry);
         sessions.registerMetrics(telemetry);
@@ -157,6 +165,21 @@ final class ControlWiring {
         return kubernetes == null ? registered : kubernetes.whenCaughtUp().thenCompose(done -> registered);
     }
 
+    /** A revision that is decided is staged in any case, so that nodes can get a new jar one after the other. */
+    private Stager checkingPlugins(Stager stager) {
+        if (Plugins.roles().isEmpty()) {
+            return stager;
+        }
+        return (revision, hash, document, decided) -> {
+            Map<String, Set<String>> roles = new HashMap<>();
+            Members.of(system).expected().forEach(member -> roles.put(Members.name(member), member.getRoles()));
+            Optional<String> mismatch = decided ? Optional.empty() : Plugins.mismatch(document, roles);
+            return mismatch.isPresent()
+                    ? CompletableFuture.failedStage(new StagingException(mismatch.get()))
+                    : stager.stage(revision, hash, document, decided);
+        };
+    }
+
     /**
      * Loads the configuration, starts health checks and opens the admin API. Call once the node is a member. Blocks on
      * disk reads.
@@ -173,7 +196,11 @@ final class ControlWiring {
             throws IOException {
 
         ConfigControl config = ConfigControl.start(
-                system, settings.name(), settings.dataDir(), alerts.checkingReceivers(stager), document);
+                system,
+                settings.name(),
+                settings.dataDir(),
+                alerts.checkingReceivers(checkingPlugins(stager)),
+                document);
         config.watch(calls, usage);
         if (settings.role() == NodeSettings.Role.CORE) {
             EdgeRoster.announce(system, () -> config.live().revision());

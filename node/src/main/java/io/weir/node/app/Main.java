@@ -7,6 +7,7 @@ import io.weir.node.app.demo.DemoBackend.DemoBackendCommand;
 import io.weir.node.app.demo.DemoCommand;
 import io.weir.node.audit.AuditCheck;
 import io.weir.node.certificates.local.CertCommand;
+import io.weir.node.plugins.Plugins;
 import io.weir.policy.api.ConfigFiles;
 import io.weir.policy.api.PolicyModule;
 import java.io.IOException;
@@ -16,9 +17,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.IVersionProvider;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** The command line. Each subcommand is a class of its own. */
@@ -90,6 +94,9 @@ public final class Main {
         @Parameters(paramLabel = "FILE", description = "The configuration file, YAML or JSON.")
         private Path file = Path.of("weir.yaml");
 
+        @Mixin
+        private PluginsOption plugins = new PluginsOption();
+
         private ConfigChecker.Findings contracts(GatewayConfig document) {
             Path folder = file.toAbsolutePath().getParent();
             ConfigFiles files = new ConfigFiles(folder == null ? Path.of("") : folder);
@@ -105,7 +112,7 @@ public final class Main {
 
         @Override
         public Integer call() {
-            return ConfigChecker.run(file, System.out, this::contracts);
+            return !plugins.load() ? 2 : ConfigChecker.run(file, System.out, this::contracts);
         }
     }
 
@@ -115,10 +122,39 @@ public final class Main {
             description = "Prints the JSON Schema of the configuration, for editors.",
             mixinStandardHelpOptions = true)
     static final class SchemaCommand implements Callable<Integer> {
+        @Mixin
+        private PluginsOption plugins = new PluginsOption();
+
         @Override
         public Integer call() {
+            if (!plugins.load()) {
+                return 2;
+            }
             System.out.print(ConfigurationSchema.text());
             return 0;
+        }
+    }
+
+    /** For commands that read policies without a node. */
+    static final class PluginsOption {
+        @Option(
+                names = "--plugins",
+                paramLabel = "DIR",
+                defaultValue = "${env:WEIR_PLUGINS_DIR}",
+                description = "The folder with the jars of plugins. Default: WEIR_PLUGINS_DIR.")
+        private @Nullable Path folder;
+
+        /** False after it has printed an error. */
+        boolean load() {
+            try {
+                if (folder != null) {
+                    Plugins.load(folder);
+                }
+                return true;
+            } catch (IOException e) {
+                System.err.println("weir: " + e.getMessage());
+                return false;
+            }
         }
     }
 

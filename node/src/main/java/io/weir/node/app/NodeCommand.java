@@ -8,6 +8,7 @@ import io.weir.config.formation.NodeSettingsReader.SettingSources;
 import io.weir.config.formation.NodeSettingsReader.SettingsException;
 import io.weir.config.parse.Configuration;
 import io.weir.node.configuration.StartFile;
+import io.weir.node.plugins.Plugins;
 import io.weir.node.support.EssentialThreads;
 import io.weir.node.telemetry.Logging;
 import java.io.IOException;
@@ -97,6 +98,11 @@ final class NodeCommand implements Callable<Integer> {
                 System.err.println(
                         "weir: --form-cluster: an edge node cannot form a cluster (expected weir.node.role = core)");
                 return CALLED_WRONGLY;
+            }
+            if (settings.pluginsDir().isPresent()) {
+                Plugins.load(settings.pluginsDir().get());
+                Plugins.describe().forEach(plugin -> LoggerFactory.getLogger(NodeCommand.class)
+                        .info("plugin {}", plugin));
             }
             Optional<Configuration> document = StartFile.initial(settings);
             RejoinLoop node = new RejoinLoop(

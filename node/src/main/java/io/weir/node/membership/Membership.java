@@ -15,6 +15,7 @@ import io.weir.node.cluster.EdgeRoster;
 import io.weir.node.cluster.Members;
 import io.weir.node.cluster.ReplicatedValue;
 import io.weir.node.membership.DnsDiscovery.DnsNames;
+import io.weir.node.plugins.Plugins;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
@@ -162,6 +163,7 @@ public final class Membership {
         roles.add(Members.NAME_ROLE + settings.name());
         roles.add(Members.ZONE_ROLE + settings.zone());
         roles.addAll(CAPABILITIES);
+        roles.addAll(Plugins.roles());
         if (settings.kubernetes().isPresent()) {
             roles.add(Members.KUBERNETES_ROLE);
         }

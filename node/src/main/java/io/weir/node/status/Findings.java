@@ -136,6 +136,7 @@ final class Findings {
         List<Finding> found = new ArrayList<>();
         byNode.forEach((node, figures) -> {
             ofDisk(node, figures).ifPresent(found::add);
+            figures.blockingPlugins().forEach(plugin -> found.add(ofNode(WARNING, node, plugin)));
             NodeResources has = figures.dataPlane();
             ofShare(
                             node,

@@ -1,20 +1,24 @@
 package io.weir.node.status;
 
+import io.weir.node.plugins.Plugins;
 import io.weir.node.state.NodeResources;
 import java.nio.file.Path;
+import java.util.List;
 
 /**
  * What one node reports for the status.
  *
  * @param diskBytes the size of the data directory's file system; 0 if unknown
  */
-public record NodeFigures(NodeResources dataPlane, String dataDir, long freeDiskBytes, long diskBytes) {
+public record NodeFigures(
+        NodeResources dataPlane, String dataDir, long freeDiskBytes, long diskBytes, List<String> blockingPlugins) {
     /** Blocks on the disk, but needs no file descriptor. */
     static NodeFigures read(NodeResources dataPlane, Path dataDir) {
         return new NodeFigures(
                 dataPlane,
                 dataDir.toAbsolutePath().toString(),
                 dataDir.toFile().getUsableSpace(),
-                dataDir.toFile().getTotalSpace());
+                dataDir.toFile().getTotalSpace(),
+                Plugins.blocking());
     }
 }

@@ -56,7 +56,11 @@ class StatusResourceTest {
     })
     void namesANodeWhoseDiskIsFull(long freeMib, long totalMib, String expected) {
         NodeFigures figures = new NodeFigures(
-                new NodeResources(0, 1L << 30, 0, 100, 0, 100, false), "/data", freeMib << 20, totalMib << 20);
+                new NodeResources(0, 1L << 30, 0, 100, 0, 100, false),
+                "/data",
+                freeMib << 20,
+                totalMib << 20,
+                List.of());
         assertThat(Findings.ofResources(Map.of("a", figures)))
                 .map(finding -> finding.severity() + " " + finding.name() + ": " + finding.text())
                 .isEqualTo(expected.isEmpty() ? List.of() : List.of(expected));
@@ -68,11 +72,21 @@ class StatusResourceTest {
         Map<String, NodeFigures> nodes = new TreeMap<>(Map.of(
                 "calm",
                         new NodeFigures(
-                                new NodeResources(96 * mib, 128 * mib, 10, 1000, 10, 1000, false), "/data", 0, 0),
-                "crowded", new NodeFigures(new NodeResources(0, 128 * mib, 800, 1000, 900, 1000, false), "/data", 0, 0),
+                                new NodeResources(96 * mib, 128 * mib, 10, 1000, 10, 1000, false),
+                                "/data",
+                                0,
+                                0,
+                                List.of()),
+                "crowded",
+                        new NodeFigures(
+                                new NodeResources(0, 128 * mib, 800, 1000, 900, 1000, false), "/data", 0, 0, List.of()),
                 "full",
                         new NodeFigures(
-                                new NodeResources(120 * mib, 128 * mib, 10, 1000, 10, 1000, false), "/data", 0, 0)));
+                                new NodeResources(120 * mib, 128 * mib, 10, 1000, 10, 1000, false),
+                                "/data",
+                                0,
+                                0,
+                                List.of())));
         assertThat(Findings.ofResources(nodes))
                 .map(finding -> finding.severity() + " " + finding.name() + ": " + finding.text())
                 .containsExactly(

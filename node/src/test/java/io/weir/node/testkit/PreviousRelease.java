@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.File;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,9 +29,12 @@ public final class PreviousRelease {
                         entry.endsWith(".jar") && !Path.of(entry).startsWith(ROOT) && !entry.contains("/io/weir/"))
                 .toList();
         Path done = FOLDER.resolve("done");
-        if (!Files.exists(done)) {
-            build(String.join(File.pathSeparator, libraries));
-            Files.createFile(done);
+        try (FileChannel lock = ForkLock.open("previous-release")) {
+            lock.lock();
+            if (!Files.exists(done)) {
+                build(String.join(File.pathSeparator, libraries));
+                Files.createFile(done);
+            }
         }
         List<String> all = new ArrayList<>(List.of(FOLDER.resolve("classes").toString()));
         MODULES.forEach(
