@@ -106,10 +106,15 @@ public interface Policy {
     /**
      * @param tokens taken when a request is admitted
      * @param responseHeader has the whole cost, of which the rest is charged afterwards
+     * @param responseJson JSON pointers to numbers in the body, whose sum is the whole cost
      */
-    record Cost(int tokens, Optional<String> responseHeader) {
-        public static final Cost ONE = new Cost(1, Optional.empty());
+    record Cost(int tokens, Optional<String> responseHeader, List<String> responseJson) {
+        public static final Cost ONE = new Cost(1, Optional.empty(), List.of());
         public static final int MAX = 1_000_000_000;
+
+        public boolean isFixed() {
+            return responseHeader.isEmpty() && responseJson.isEmpty();
+        }
     }
 
     /** A number of requests in each calendar period of a time zone. */

@@ -11,14 +11,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /** Reads {@code rate-limit} of a policy. */
 final class RateLimitReader {
     private static final String RATE = "a rate such as 100/s, 10/m or 5000/h";
     private static final String PLAN = "a mapping such as { name: gold, rate: 1000/s }";
     private static final String QUOTA = "a mapping such as { requests: 1000000, per: month }";
-    private static final String COST =
-            "a whole number from 1 to " + Policy.Cost.MAX + ", or { response-header: X-Cost }";
+    private static final String COST = "a whole number from 1 to " + Policy.Cost.MAX
+            + ", { response-header: X-Cost } or { response-json: /usage/total_tokens }";
+    private static final Pattern POINTER = Pattern.compile("(/([^/~\"\\\\\\p{Cntrl}]|~[01]){1,200}){1,16}");
     private static final double FASTEST = 1e9;
     private static final long MAX_BURST = 1_000_000_000;
 
@@ -53,14 +55,22 @@ final class RateLimitReader {
     private static Policy.Cost cost(MappingReader fields) {
         if (fields.json("cost") instanceof SyntaxNode.Mapping) {
             MappingReader cost = fields.child("cost", COST).orElseThrow();
-            String header = cost.required("response-header", ValueParsers::headerName, ValueParsers.FIELD, "x");
+            Optional<String> header = cost.value("response-header", ValueParsers::headerName, ValueParsers.FIELD);
+            List<String> pointers = cost.oneOrMore(
+                    "response-json",
+                    "a JSON pointer such as /usage/total_tokens",
+                    text -> ValueParsers.matching(POINTER, text));
+            if (cost.has("response-header") == cost.has("response-json") || cost.isEmptyList("response-json")) {
+                cost.mistakes().add(cost.place(), "needs one of response-header and response-json", "exactly one");
+            }
             cost.end();
-            return new Policy.Cost(1, Optional.of(header));
+            return new Policy.Cost(1, header, pointers.stream().distinct().toList());
         }
         return new Policy.Cost(
                 fields.value("cost", text -> ValueParsers.integer(text, 1, Policy.Cost.MAX), COST)
                         .orElse(1),
-                Optional.empty());
+                Optional.empty(),
+                List.of());
     }
 
     /** @param inherited has the rate or the quota that {@code fields} leave out */

@@ -144,7 +144,7 @@ public final class ClusterLimits implements Limiters, LimitQuery {
             var unused = bucket(LimitSpec.of(policy), new byte[0], false);
         }
         // A cost from a response must reach the owner before the key's next request is decided.
-        boolean credit = policy.cost().responseHeader().isEmpty();
+        boolean credit = policy.cost().isFixed();
         return new ClusterLimiter(nodeLeases, nodeLeases.table(LimitSpec.of(policy)), credit, waiting, this::wakeAgent);
     }
 

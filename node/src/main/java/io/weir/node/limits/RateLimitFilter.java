@@ -110,7 +110,7 @@ public final class RateLimitFilter implements Filter {
                 return outcome;
             }
         }
-        if (own.costHeader != null) {
+        if (!own.cost.isFixed()) {
             new PendingRequest(exchange, own, Arrays.copyOfRange(key, start, end), own.meters.length).watchCost();
         }
         return Outcome.CONTINUE;
@@ -155,7 +155,10 @@ public final class RateLimitFilter implements Filter {
         /** The number of meters that have admitted it. */
         private int passed;
 
-        private long furtherCost;
+        /** The whole cost, as far as it is known, and the part of it that has been taken. */
+        private long cost = 1;
+
+        private long charged = 1;
 
         PendingRequest(FilterContext exchange, CompiledRateLimit terms, byte[] key, int passed) {
             this.exchange = exchange;
@@ -194,18 +197,23 @@ public final class RateLimitFilter implements Filter {
         void watchCost() {
             HeaderName header = terms.costHeader;
             if (header != null) {
-                CoreContext.of(exchange).onUpstreamHead(head -> {
-                    furtherCost = cost(head, header) - 1;
-                    charge();
-                });
+                CoreContext.of(exchange).onUpstreamHead(head -> onCost(cost(head, header)));
+            } else if (!terms.cost.isFixed()) {
+                CoreContext.of(exchange).meterResponse(() -> new BodyCost(terms.cost.responseJson(), this::onCost));
             }
         }
 
+        private void onCost(long whole) {
+            cost = Math.max(cost, whole);
+            charge();
+        }
+
         private void charge() {
-            if (furtherCost > 0 && passed == terms.meters.length) {
+            if (cost > charged && passed == terms.meters.length) {
                 for (Meter meter : terms.meters) {
-                    meter.limiter.charge(key, furtherCost);
+                    meter.limiter.charge(key, cost - charged);
                 }
+                charged = cost;
             }
         }
 
@@ -302,6 +310,7 @@ public final class RateLimitFilter implements Filter {
         private final String name;
         private final Limiters limiters;
         private final boolean shadow;
+        private final Policy.Cost cost;
         private final @Nullable HeaderName costHeader;
 
         /** The bucket comes first, so that requests which it denies do not use the quota. */
@@ -314,7 +323,8 @@ public final class RateLimitFilter implements Filter {
             this.limiters = limiters;
             name = policy.name();
             shadow = policy.shadow();
-            costHeader = policy.cost().responseHeader().map(HeaderName::of).orElse(null);
+            cost = policy.cost();
+            costHeader = cost.responseHeader().map(HeaderName::of).orElse(null);
             meters = meters(policy, limiters);
             plans = policy.plans().keySet().toArray(String[]::new);
             ofPlans = policy.plans().keySet().stream()

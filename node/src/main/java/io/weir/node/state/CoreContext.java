@@ -6,11 +6,13 @@ import io.weir.node.state.decide.LocationRewriter;
 import io.weir.node.state.decide.Slot;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
+import io.weir.policy.api.ResponseTranslation;
 import io.weir.protocol.grpc.GrpcCode;
 import io.weir.protocol.http.ParsedResponse;
 import io.weir.protocol.http.Problem;
 import java.time.Duration;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The context with the parts that only the node's own filters and the balancer use. */
@@ -42,6 +44,12 @@ public interface CoreContext extends FilterContext {
 
     /** Sets the timeouts of a WebSocket; a lifetime of zero is unlimited. */
     void limitTunnel(Duration idle, Duration lifetime);
+
+    /**
+     * Lets a translation read the response as the backend sends it, without a content coding. If the client leaves, the response is
+     * still read for ten minutes, unless it is passed through.
+     */
+    void meterResponse(Supplier<ResponseTranslation> meter);
 
     /** Calls {@code listener} with the head of the upstream response, unless the attempt is retried. */
     void onUpstreamHead(Consumer<ParsedResponse> listener);

@@ -318,6 +318,11 @@ public final class TestExchange implements StubContext, CoreContext {
     }
 
     @Override
+    public void meterResponse(Supplier<ResponseTranslation> meter) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
     public void onUpstreamHead(Consumer<ParsedResponse> listener) {
         throw new UnsupportedOperationException();
     }

@@ -38,6 +38,7 @@ import io.weir.policy.api.PeerDirectory;
 import io.weir.policy.api.PeerDirectory.PeerReplyListener;
 import io.weir.policy.api.RequestBody;
 import io.weir.policy.api.RequestIds;
+import io.weir.policy.api.ResponseTranslation;
 import io.weir.policy.api.RouteMatch;
 import io.weir.policy.api.ServedResponse;
 import io.weir.policy.api.StreamingResponse;
@@ -61,6 +62,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -803,7 +805,9 @@ public final class Exchange implements CoreContext, FilterContext.Background {
     /** The client's connection is closed, or it has reset the exchange. */
     public void onClientGone() {
         Phase at = phase;
-        if ((at == Phase.FORWARD || at == Phase.RESPOND) && isNeededByOthers() && body.ended()) {
+        if ((at == Phase.FORWARD || at == Phase.RESPOND)
+                && (isNeededByOthers() || response.isMeteredWithoutClient())
+                && body.ended()) {
             client = new DiscardingClientStream(this, client());
             forwarding.onClientWritable();
             return;
@@ -828,7 +832,7 @@ public final class Exchange implements CoreContext, FilterContext.Background {
 
     /** Whether neither a client nor an observer needs the rest of the response. */
     boolean isUnneeded() {
-        return client() instanceof DiscardingClientStream && !isNeededByOthers();
+        return client() instanceof DiscardingClientStream && !isNeededByOthers() && !response.isMeteredWithoutClient();
     }
 
     @Override
@@ -1051,6 +1055,11 @@ public final class Exchange implements CoreContext, FilterContext.Background {
     @Override
     public void extendWait(long nanos) {
         extraWaitNanos = nanos;
+    }
+
+    @Override
+    public void meterResponse(Supplier<ResponseTranslation> meter) {
+        response.meter(meter);
     }
 
     @Override

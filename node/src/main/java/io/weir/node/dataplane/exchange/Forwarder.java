@@ -291,6 +291,7 @@ final class Forwarder implements ConnectionRequester, RequestSource, ResponseSin
 
     /** Stops translating after the response head. */
     void withoutTranslation() {
+        exchange.response.metered = false;
         endTranslation();
     }
 

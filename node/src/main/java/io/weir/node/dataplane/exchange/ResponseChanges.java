@@ -20,6 +20,9 @@ import org.jspecify.annotations.Nullable;
 final class ResponseChanges implements ClientResponse {
     private static final HeaderName ACCEPT_ENCODING = HeaderName.of("accept-encoding");
 
+    /** A stream of events may have no end. */
+    private static final long METERED_NANOS = 600_000_000_000L;
+
     record LocalResponse(int status, String contentType, byte[] body) {}
 
     /** The first one is nearest to the client. */
@@ -50,6 +53,15 @@ final class ResponseChanges implements ClientResponse {
     boolean hasOwnRelocation;
 
     private final Exchange exchange;
+
+    /** How many of the last {@link #translations} must stay next to the backend. */
+    private int meters;
+
+    /** Whether a meter reads the response, or may do so. */
+    boolean metered;
+
+    private long meteredUntilNanos;
+
     private byte[] extra = new byte[256];
     private int extraLength;
 
@@ -59,6 +71,8 @@ final class ResponseChanges implements ClientResponse {
 
     void clear() {
         translations.clear();
+        meters = 0;
+        metered = false;
         local = null;
         hasOwnRelocation = false;
         watched = null;
@@ -132,7 +146,30 @@ final class ResponseChanges implements ClientResponse {
 
     @Override
     public void translate(Supplier<ResponseTranslation> translation) {
-        translations.add(translation);
+        translations.add(translations.size() - meters, translation);
+    }
+
+    /** See {@code CoreContext.meterResponse}. */
+    void meter(Supplier<ResponseTranslation> meter) {
+        int first = translations.size() - meters;
+        translate(meter);
+        if (meters == 0) {
+            decode(Long.MAX_VALUE);
+        }
+        meters = translations.size() - first;
+        metered = true;
+        meteredUntilNanos = 0;
+    }
+
+    /** Whether to go on reading for a meter. The first call says that the client has left. */
+    boolean isMeteredWithoutClient() {
+        if (!metered) {
+            return false;
+        }
+        if (meteredUntilNanos == 0) {
+            meteredUntilNanos = System.nanoTime() + METERED_NANOS;
+        }
+        return System.nanoTime() - meteredUntilNanos < 0;
     }
 
     @Override
