@@ -161,21 +161,22 @@ public interface Policy {
      * @param forwardCredentials passes the credentials on to backends
      * @param forward additional identity headers for backends, by name
      * @param guessing empty disables throttling of failed logins
+     * @param stripsElsewhere removes its credentials and identity headers on routes without it too
      */
     record Authenticate(
             String name,
             Requirement requirement,
             boolean forwardCredentials,
             Map<String, IdentityTemplate> forward,
-            Optional<FailedLoginLimit> guessing)
-            implements Policy {
+            Optional<FailedLoginLimit> guessing,
+ boolean stripsElsewhere) implements Policy {
         public Authenticate {
             forward = Collections.unmodifiableMap(new LinkedHashMap<>(forward));
         }
 
         /** With the defaults. */
         public static Authenticate of(String name, Requirement requirement) {
-            return new Authenticate(name, requirement, false, Map.of(), Optional.of(FailedLoginLimit.DEFAULT));
+            return new Authenticate(name, requirement, false, Map.of(), Optional.of(FailedLoginLimit.DEFAULT), true);
         }
     }
 

@@ -34,9 +34,10 @@ final class AuthenticateReader {
         }
         Map<String, IdentityTemplate> forwarded = forward(fields);
         Optional<FailedLoginLimit> guessing = failureLimit(fields);
+        boolean strips = fields.value("other-routes", ValueParsers.either("strip", "keep"), "strip or keep").orElse(true);
         fields.end();
         checkAnonymous(requirement, fields);
-        return new Policy.Authenticate(name, requirement, forward, forwarded, guessing);
+        return new Policy.Authenticate(name, requirement, forward, forwarded, guessing, strips);
     }
 
     private static Map<String, IdentityTemplate> forward(MappingReader fields) {

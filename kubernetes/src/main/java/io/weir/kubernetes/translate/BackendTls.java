@@ -22,8 +22,23 @@ import java.util.stream.Stream;
  * @param unresolved its first invalid reference
  */
 record BackendTls(ObjectNode fields, Fragment fragment, Optional<Problem> refused, Optional<Problem> unresolved) {
+    /** The {@code tls} of the upstream for a port, if a policy requires it. */
+    static Optional<ObjectNode> settings(Inputs inputs, Backends.Port port, Gateways.Parent parent, Fragment target) {
+        return policyFor(inputs, port).map(policy -> {
+            BackendTls tls = of(inputs, policy);
+            if (tls.refused.isPresent()) {
+                throw Problem.failure("InvalidBackendTLSPolicy", policy + " is invalid; see its status");
+            }
+            if (parent.unresolved().isPresent()) {
+                throw Problem.failure("InvalidClientCertificateRef", "the Gateway's certificate for backends is invalid");
+            }
+            target.addAll(tls.fragment);
+            return Json.with(tls.fields.deepCopy(), "certificate", parent.clientCertificate().map(one -> one.addTo(target)));
+        });
+    }
+
     /** The policy for a port. One that names the port wins over one for the whole Service. */
-    static Optional<ObjectKey> policyFor(Inputs inputs, Backends.Port port) {
+    private static Optional<ObjectKey> policyFor(Inputs inputs, Backends.Port port) {
         return Stream.of(port.name(), "")
                 .flatMap(section -> new PolicyTarget(port.service().key(), section)
                         .policies(inputs, Kind.BACKEND_TLS_POLICY).stream())

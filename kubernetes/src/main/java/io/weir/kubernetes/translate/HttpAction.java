@@ -196,10 +196,8 @@ final class HttpAction {
                             .contains(port.spec().path("appProtocol").asText())) {
                 settings.put("protocol", "h2");
             }
-            Optional<ObjectKey> policy = BackendTls.policyFor(inputs, port);
-            if (policy.isPresent()) {
-                settings.set("tls", tls(policy.get()));
-            } else if (port.spec().path("appProtocol").asText().equals("kubernetes.io/wss")) {
+            Json.with(settings, "tls", BackendTls.settings(inputs, port, attachment.parent(), fragment));
+            if (!settings.has("tls") && port.spec().path("appProtocol").asText().equals("kubernetes.io/wss")) {
                 throw Problem.failure(
                         "UnsupportedProtocol", port.service().key() + " requires TLS, but has no BackendTLSPolicy");
             }
@@ -208,21 +206,6 @@ final class HttpAction {
             unresolved.add(e.problem());
             return Optional.empty();
         }
-    }
-
-    private ObjectNode tls(ObjectKey policy) {
-        BackendTls tls = BackendTls.of(inputs, policy);
-        if (tls.refused().isPresent()) {
-            throw Problem.failure("InvalidBackendTLSPolicy", policy + " is invalid; see its status");
-        }
-        if (attachment.parent().unresolved().isPresent()) {
-            throw Problem.failure("InvalidClientCertificateRef", "the Gateway's certificate for backends is invalid");
-        }
-        fragment.addAll(tls.fragment());
-        return Json.with(
-                tls.fields().deepCopy(),
-                "certificate",
-                attachment.parent().clientCertificate().map(one -> one.addTo(fragment)));
     }
 
     private void timeouts(JsonNode rule, ObjectNode fields) {

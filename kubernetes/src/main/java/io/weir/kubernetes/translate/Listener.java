@@ -4,7 +4,6 @@ import static io.weir.kubernetes.translate.Json.items;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -13,7 +12,7 @@ import java.util.Set;
 /**
  * A listener of a Gateway or a ListenerSet, or a host of Ingresses.
  *
- * @param gateway the Gateway that it belongs to
+ * @param gateway the Gateway that it belongs to, or the oldest Ingress of the host
  * @param owner the object that declares it
  * @param port as clients see it
  * @param kinds of the routes that may attach
@@ -42,9 +41,27 @@ record Listener(
     enum Protocol {
         HTTP,
         HTTPS,
+        /** Passed through. */
         TLS,
+        /** Terminated, and forwarded without reading HTTP. */
+        TERMINATED_TLS,
         TCP,
         UNSUPPORTED;
+
+        static Protocol of(JsonNode listener) {
+            return switch (listener.path("protocol").asText()) {
+                case "HTTP" -> HTTP;
+                case "HTTPS" -> HTTPS;
+                case "TLS" -> listener.path("tls").path("mode").asText().equals("Passthrough") ? TLS : TERMINATED_TLS;
+                case "TCP" -> TCP;
+                default -> UNSUPPORTED;
+            };
+        }
+
+        boolean needsCertificate() {
+            return this == HTTPS || this == TERMINATED_TLS;
+        }
+
 
         boolean isHttp() {
             return this == HTTP || this == HTTPS;
@@ -58,7 +75,7 @@ record Listener(
         List<Kind> routeKinds() {
             return switch (this) {
                 case HTTP, HTTPS -> List.of(Kind.HTTP_ROUTE, Kind.GRPC_ROUTE);
-                case TLS -> List.of(Kind.TLS_ROUTE);
+                case TLS, TERMINATED_TLS -> List.of(Kind.TLS_ROUTE);
                 case TCP -> List.of(Kind.TCP_ROUTE);
                 case UNSUPPORTED -> List.of();
             };
@@ -80,30 +97,23 @@ record Listener(
     /** @param host to bind */
     static Listener read(Inputs inputs, Resource gateway, ObjectKey owner, JsonNode spec, Optional<String> host) {
         String word = spec.path("protocol").asText();
-        Protocol protocol = Arrays.stream(Protocol.values())
-                .filter(one -> one.name().equals(word))
-                .findFirst()
-                .orElse(Protocol.UNSUPPORTED);
+        Protocol protocol = Protocol.of(spec);
         int port = spec.path("port").asInt();
         String hostname =
                 protocol == Protocol.TCP ? Hosts.ANY : spec.path("hostname").asText(Hosts.ANY);
         List<Problem> refused = new ArrayList<>();
         List<Problem> unresolved = new ArrayList<>();
-        List<Kind> supported = protocol.routeKinds();
+        
         if (protocol == Protocol.UNSUPPORTED) {
             refused.add(new Problem(
                     "UnsupportedProtocol",
                     "the protocol " + word + " is not supported; expected HTTP, HTTPS, TLS or TCP"));
-        } else if (protocol == Protocol.TLS
-                && !spec.path("tls").path("mode").asText().equals("Passthrough")) {
-            refused.add(new Problem(
-                    Problem.UNSUPPORTED, "the protocol TLS needs tls.mode Passthrough; use HTTPS to terminate TLS"));
-            supported = List.of();
+        
         } else if (!Hosts.isValid(hostname) || port < 1 || port > 65_535) {
             refused.add(new Problem(Problem.UNSUPPORTED, "the hostname or the port is invalid"));
         }
-        Tls tls = protocol == Protocol.HTTPS ? tls(inputs, gateway, owner, spec, refused, unresolved) : Tls.NONE;
-        List<Kind> kinds = kinds(spec.path("allowedRoutes").path("kinds"), supported, unresolved);
+        Tls tls = protocol.needsCertificate() ? tls(inputs, gateway, owner, spec, refused, unresolved) : Tls.NONE;
+        List<Kind> kinds = kinds(spec.path("allowedRoutes").path("kinds"), protocol.routeKinds(), unresolved);
         return new Listener(
                 gateway.key(),
                 owner,
@@ -159,7 +169,7 @@ record Listener(
                 .findFirst()
                 .orElse(frontend.path("default"))
                 .path("validation");
-        if (!validation.isObject()) {
+        if (!validation.isObject() || Protocol.of(spec) != Protocol.HTTPS) {
             return new Tls(certificates, Optional.empty(), false);
         }
         Secrets.Authorities authorities = Secrets.authorities(
@@ -193,7 +203,7 @@ record Listener(
     /** Why its own specification keeps it from serving. */
     Optional<Problem> invalid() {
         return refused.or(
-                () -> protocol == Protocol.HTTPS && tls.certificates.isEmpty() ? unresolved : Optional.empty());
+                () -> protocol.needsCertificate() && tls.certificates.isEmpty() ? unresolved : Optional.empty());
     }
 
     boolean serves() {
@@ -207,6 +217,10 @@ record Listener(
 
     /** The name of the configuration's listener that it shares with the others on its socket. */
     String socketName(Settings settings) {
-        return settings.addressPool().isPresent() ? gateway.itemName(port) : "kubernetes_" + port;
+        return settings.addressPool().isPresent() && gateway.kind() == Kind.GATEWAY ? gateway.itemName(port) : sharedName(port);
+    }
+
+    static String sharedName(int port) {
+        return "kubernetes_" + port;
     }
 }

@@ -5,6 +5,7 @@ import static io.weir.kubernetes.translate.Json.mapping;
 import static io.weir.kubernetes.translate.Json.texts;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -21,7 +22,7 @@ import java.util.stream.IntStream;
  * A translated HTTPRoute, GRPCRoute, TLSRoute or TCPRoute.
  *
  * @param attached the hosts that it has at each listener, by {@link Listener#site}; only where it is accepted
- * @param gateways those that it is attached to
+ * @param gateways those that it is attached to and that would apply a BackendTLSPolicy
  * @param references the Services and WeirPolicies that it names
  * @param status present if it must change
  */
@@ -98,7 +99,8 @@ record Route(
                                     : relay(draft, attachment));
                     all.unresolved.addAll(found.unresolved);
                     all.invalidRules.putAll(found.invalidRules);
-                    gateways.add(parent.get().gateway());
+                    if (attachment.listener.protocol().isHttp() || attachment.listener.protocol().needsCertificate()) {
+ gateways.add(parent.get().gateway()); }
                     if (found.invalidRules.size() < draft.rules().size()) {
                         attached.put(attachment.listener.site(), attachment.hosts);
                         accepted = true;
@@ -186,7 +188,11 @@ record Route(
             for (JsonNode backend : rule.path("backendRefs")) {
                 String upstream;
                 try {
-                    upstream = Backends.upstream(draft.backend(backend), mapping(), upstreams);
+                    Backends.Port port = draft.backend(backend);
+                    Optional<ObjectNode> tls = listener.protocol() == Listener.Protocol.TERMINATED_TLS
+                            ? BackendTls.settings(draft.inputs, port, attachment.parent, upstreams)
+                            : Optional.empty();
+                    upstream = Backends.upstream(port, mapping("tls", tls), upstreams);
                 } catch (Problem.Failure e) {
                     findings.unresolved.add(e.problem());
                     upstream = Sockets.reject(key, upstreams);

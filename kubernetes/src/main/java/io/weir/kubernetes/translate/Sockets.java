@@ -50,8 +50,11 @@ final class Sockets {
                             .toList();
                     if (sites.isEmpty()) {
                         fields.set("tcp", mapping("to", others, "sni", targets));
+                        if (first.protocol().needsCertificate()) {
+                            fields.setAll(sites(sharing, part));
+                        }
                     } else {
-                        Json.with(fields.setAll(http(sites, part)), "passthrough", targets);
+                        Json.with(fields.setAll(sites(sites, part)), "passthrough", targets);
                     }
                     part.add(Item.LISTENERS, first.socketName(settings), first.gateway(), fields);
                 });
@@ -76,7 +79,7 @@ final class Sockets {
         return targets;
     }
 
-    private static ObjectNode http(List<Listener> listeners, Fragment part) {
+    private static ObjectNode sites(List<Listener> listeners, Fragment part) {
         Set<String> all = new LinkedHashSet<>();
         List<ObjectNode> sites = new ArrayList<>();
         for (Listener listener : listeners) {

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -30,7 +31,7 @@ public final class Translator {
         inputs.begin(objects, rejected, now);
         Fragment part = new Fragment();
         Map<ObjectKey, JsonNode> statuses = new LinkedHashMap<>();
-        List<Event> events = new ArrayList<>();
+        Set<Event> events = new LinkedHashSet<>();
         List<Route> routes = Stream.of(Kind.HTTP_ROUTE, Kind.GRPC_ROUTE, Kind.TLS_ROUTE, Kind.TCP_ROUTE)
                 .flatMap(kind -> inputs.all(kind).stream())
                 .sorted(Resource.OLDEST_FIRST)
@@ -49,8 +50,11 @@ public final class Translator {
         reportPolicies(routes, statuses);
         List<Listener> listeners = new ArrayList<>(gateways.listeners());
 
+        Ingresses ingresses = new Ingresses(inputs);
+        ingresses.addTo(part, listeners, relays, events, routes);
+        statuses.putAll(ingresses.statuses());
         Sockets.write(inputs.settings(), listeners, relays, part);
-        return part.translation(inputs.end(), statuses, events);
+        return part.translation(inputs.end(), statuses, List.copyOf(events));
     }
 
     private void reportPolicies(List<Route> routes, Map<ObjectKey, JsonNode> statuses) {
@@ -60,7 +64,7 @@ public final class Translator {
             for (ObjectKey reference : route.references()) {
                 if (reference.kind() == Kind.WEIR_POLICY) {
                     users.computeIfAbsent(reference, any -> new HashSet<>()).add(route.key());
-                } else if (!tlsPolicies.isEmpty() && route.relays().isEmpty()) {
+                } else if (!tlsPolicies.isEmpty() ) {
                     users.computeIfAbsent(reference, any -> new HashSet<>()).addAll(route.gateways());
                 }
             }

@@ -97,6 +97,10 @@ record WeirPolicy(ObjectKey key, String kind, Fragment fragment, Optional<Proble
                 kind,
                 secret -> Secrets.reference(
                         inputs, policy.key().sibling(Kind.SECRET, secret.group(1)), secret.group(2), fragment));
+        if (kind.equals("authenticate") && fields instanceof ObjectNode authenticate) {
+            // Otherwise it would remove headers from the requests of other namespaces.
+            authenticate.put("other-routes", "keep");
+        }
         fragment.add(Item.POLICIES, policy.key().itemName(), policy.key(), mapping(kind, fields));
         fragment.check(inputs);
         return new WeirPolicy(policy.key(), kind, fragment, Optional.empty());

@@ -27,17 +27,27 @@ public final class IdentityHeaders {
 
     private IdentityHeaders() {}
 
-    /** All identity headers; empty if no policy authenticates. */
+    /** The identity headers of all routes; empty if no policy authenticates. */
     public static HeaderName[] of(GatewayConfig document) {
         List<String> names = new ArrayList<>();
         for (Policy policy : document.policies()) {
             if (policy instanceof Policy.Authenticate authenticate) {
                 names.addAll(ALWAYS);
-                names.addAll(authenticate.forward().keySet());
-                authenticate.requirement().credentials().forEach(credential -> names.addAll(setBy(credential)));
+                names.addAll(authenticate.stripsElsewhere() ? setBy(authenticate) : List.of());
             }
         }
         return names.stream().distinct().map(HeaderName::loose).toArray(HeaderName[]::new);
+    }
+
+    /** The identity headers of the routes with a policy that does not strip its own elsewhere. */
+    public static HeaderName[] with(HeaderName[] ofAllRoutes, Policy.Authenticate policy) {
+        return Stream.concat(Stream.of(ofAllRoutes), setBy(policy).stream().map(HeaderName::loose)).toArray(HeaderName[]::new);
+    }
+
+    private static List<String> setBy(Policy.Authenticate policy) {
+        List<String> names = new ArrayList<>(policy.forward().keySet());
+        policy.requirement().credentials().forEach(credential -> names.addAll(setBy(credential)));
+        return names;
     }
 
     /** The headers that a login or an auth server passes to backends, except credentials, which clients may send themselves. */

@@ -41,7 +41,9 @@ public final class StripOtherCredentialsFilter implements Filter {
         others.forEach((policy, filter) -> {
             List<Credential> credentials = policy.requirement().credentials();
             for (int i = 0; i < credentials.size(); i++) {
-                if (isWithheld(credentials.get(i), own)) {
+                // Only the gateway can use a login session, so no backend gets it.
+                boolean strips = policy.stripsElsewhere() || credentials.get(i) instanceof Credential.Oidc;
+                if (strips && isWithheld(credentials.get(i), own)) {
                     withheld.putIfAbsent(credentials.get(i), filter.stripper(i));
                 }
             }

@@ -110,6 +110,7 @@ final class FilterChain implements PolicyModule.Gateway {
     private final Map<Set<String>, Optional<Filter>> withholding = new HashMap<>();
     private final Map<Set<String>, Optional<Filter>> referers = new HashMap<>();
     private final Filter dropIdentity;
+    private final Map<String, Filter> dropOwnIdentity = new HashMap<>();
     private final Filter denyWithoutRule = new DenyFilter(NO_RULE);
     private final boolean deniesWithoutRule;
 
@@ -176,7 +177,7 @@ final class FilterChain implements PolicyModule.Gateway {
         filters.perPolicy(Stage.CORS, BrowserPolicy.Cors.class, CorsFilter::new);
         filters.perPolicy(Stage.HTTPS, HttpsPolicy.Redirect.class, HttpsRedirectFilter::new);
         filters.perPolicy(Stage.HTTPS, HttpsPolicy.Hsts.class, HstsFilter::new);
-        filters.optional(Stage.SANITIZE, route -> dropIdentity());
+        filters.optional(Stage.SANITIZE, this::dropIdentity);
         filters.optional(Stage.SANITIZE, this::withheld);
         filters.optional(Stage.SANITIZE, this::referer);
         filters.perPolicy(Stage.PROTECT, ProtectionPolicy.Address.class, policy -> new AddressFilter(policy, files()));
@@ -248,6 +249,21 @@ final class FilterChain implements PolicyModule.Gateway {
         return identityFields.length > 0 ? Optional.of(dropIdentity) : Optional.empty();
     }
 
+    private Optional<Filter> dropIdentity(RouteFilters route) {
+        return confined(route)
+                .map(policy -> dropOwnIdentity.computeIfAbsent(policy.name(), name -> new StripIdentityHeadersFilter(identityFields(route))))
+                .or(this::dropIdentity);
+    }
+
+    private HeaderName[] identityFields(RouteFilters route) {
+        return confined(route).map(policy -> IdentityHeaders.with(identityFields, policy)).orElse(identityFields);
+    }
+
+    /** The route's authenticate policy, if its identity headers are not stripped on all routes. */
+    private Optional<Policy.Authenticate> confined(RouteFilters route) {
+        return of(route.policies(), Policy.Authenticate.class).stream().filter(policy -> !policy.stripsElsewhere()).findFirst();
+    }
+
     Optional<Filter> denyWithoutRule(RouteFilters route) {
         return deniesWithoutRule && of(route.policies(), Policy.Authorize.class).isEmpty()
                 ? Optional.of(denyWithoutRule)
@@ -284,7 +300,7 @@ final class FilterChain implements PolicyModule.Gateway {
                 of(route.policies(), Policy.Authenticate.class).stream().findFirst();
         return authorize.computeIfAbsent(
                 List.of(policy.name(), who.map(Policy::name).orElse("")),
-                name -> new AuthorizeFilter(decision, who.map(this::authenticator), identityFields));
+                name -> new AuthorizeFilter(decision, who.map(this::authenticator), identityFields(route)));
     }
 
     Optional<Filter> referer(RouteFilters route) {

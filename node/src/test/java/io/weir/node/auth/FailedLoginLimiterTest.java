@@ -187,7 +187,7 @@ final class FailedLoginLimiterTest {
                 new Credential.ApiKey(Credential.Place.HEADER, "X-Api-Key", Optional.empty()),
                 new Credential.Basic("weir", Optional.empty()));
         return AuthenticateFilter.of(
-                new Policy.Authenticate("in", either, false, Map.of(), guessing),
+                new Policy.Authenticate("in", either, false, Map.of(), guessing, true),
                 new ConsumerIndex(DECLARED, Revocations.NONE),
                 ports,
                 new AuthenticationState(ports));

@@ -1,0 +1,77 @@
+package io.weir.kubernetes.translate;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+
+/**
+ * A path of an Ingress at one host.
+ *
+ * @param index counts the paths of the Ingress
+ * @param backend missing for {@link Type#WWW}
+ */
+record IngressPath(ObjectKey ingress, int index, String host, Type type, String path, JsonNode backend) {
+    enum Type {
+        EXACT,
+        PREFIX,
+        /** {@code ImplementationSpecific}: in nginx, the start of the path, which may end within a segment. */
+        START,
+        /** The Ingress's {@code defaultBackend}. */
+        DEFAULT,
+        /** A redirect to the host in {@code path}. */
+        WWW
+    }
+
+    static List<IngressPath> all(Resource ingress) {
+        Annotations annotations = new Annotations(ingress);
+        ObjectKey key = ingress.key();
+        List<IngressPath> paths = new ArrayList<>();
+        Set<String> hosts = new LinkedHashSet<>();
+        for (JsonNode rule : ingress.spec().path("rules")) {
+            String host = rule.path("host").asText(Hosts.ANY);
+            hosts.add(host);
+            for (JsonNode one : rule.path("http").path("paths")) {
+                Type type = switch (one.path("pathType").asText()) {
+                    case "Exact" -> Type.EXACT;
+                    case "Prefix" -> Type.PREFIX;
+                    default -> Type.START;
+                };
+                paths.add(new IngressPath(key, paths.size(), host, type, Json.text(one.path("path")).orElse("/"), one.path("backend")));
+            }
+        }
+        if (ingress.spec().hasNonNull("defaultBackend")) {
+            for (String host : hosts.isEmpty() ? Set.of(Hosts.ANY) : hosts) {
+                paths.add(new IngressPath(key, paths.size(), host, Type.DEFAULT, "/", ingress.spec().path("defaultBackend")));
+            }
+        }
+        List<IngressPath> own = List.copyOf(paths);
+        for (String alias : annotations.list("server-alias", "")) {
+            own.forEach(one -> paths.add(new IngressPath(key, paths.size(), alias.toLowerCase(Locale.ROOT), one.type, one.path, one.backend)));
+        }
+        for (String host : hosts) {
+            if (annotations.flag("from-to-www-redirect", false) && !host.isEmpty() && !host.startsWith("*")) {
+                String other = host.startsWith("www.") ? host.substring(4) : "www." + host;
+                paths.add(new IngressPath(key, paths.size(), other, Type.WWW, host, MissingNode.getInstance()));
+            }
+        }
+        return paths;
+    }
+
+    /** Equal for a path and its canary. */
+    List<Object> place() {
+        return List.of(ingress.namespace(), type, path);
+    }
+
+    /** The host as a piece of a name. */
+    static String label(String host) {
+        return host.equals(Hosts.ANY) ? "any-host" : host.replace("*", "_");
+    }
+
+    String itemName(Object suffix) {
+        return ingress.itemName(label(host), index) + (suffix.equals("") ? "" : "_" + suffix);
+    }
+}

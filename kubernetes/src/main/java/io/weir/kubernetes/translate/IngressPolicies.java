@@ -1,0 +1,178 @@
+package io.weir.kubernetes.translate;
+
+import static io.weir.kubernetes.translate.Json.mapping;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.weir.config.model.PasswordHash;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/** Translates the annotations of an Ingress that become policies, for one of its paths. */
+final class IngressPolicies {
+    private static final Pattern SIZE = Pattern.compile("(?i)(\\d{1,9})([kmg]?)");
+    private static final String ACME = "/.well-known/acme-challenge";
+    private static final String CORS_METHODS = "GET,PUT,POST,DELETE,PATCH,OPTIONS";
+    private static final String CORS_HEADERS =
+            "DNT,Keep-Alive,User-Agent,X-Requested-With,If-Modified-Since,Cache-Control,Content-Type,Range,Authorization";
+
+    private final Inputs inputs;
+    private final IngressPath path;
+    private final Annotations annotations;
+    private final Fragment fragment;
+
+    IngressPolicies(Inputs inputs, IngressPath path, Annotations annotations, Fragment fragment) {
+        this.inputs = inputs;
+        this.path = path;
+        this.annotations = annotations;
+        this.fragment = fragment;
+    }
+
+    /**
+     * Adds the policies to the fragment.
+     *
+     * @param tls whether the host has TLS
+     * @param forwards whether the route has an upstream
+     */
+    List<String> names(boolean tls, boolean forwards, Optional<ObjectNode> rewrite) {
+        List<WeirPolicy> attached = WeirPolicy.attachedTo(inputs, path.ingress(), "");
+        Predicate<String> unset = kind -> attached.stream().noneMatch(one -> one.kind().equals(kind));
+        List<String> names = new ArrayList<>();
+        boolean redirects = annotations.flag("force-ssl-redirect", false) || (tls && annotations.flag("ssl-redirect", true));
+        if (redirects && !path.path().startsWith(ACME) && unset.test("https-redirect")) {
+            names.add(add("kubernetes_https-redirect", "https-redirect", mapping()));
+        }
+        if (tls && unset.test("hsts")) {
+            names.add(add("kubernetes_hsts", "hsts", mapping("include-subdomains", true)));
+        }
+        long body = annotations.value("proxy-body-size", IngressPolicies::bytes, "a size such as 8m").orElse(1L << 20);
+        if (body > 0) {
+            names.add(add("kubernetes_body_" + body, "request-limits", mapping("body", body + "B")));
+        }
+        cors().ifPresent(names::add);
+        ObjectNode ranges = mapping("allow", ranges(annotations.text("allowlist-source-range").isPresent() ? "allowlist-source-range" : "whitelist-source-range"), "deny", ranges("denylist-source-range"));
+        Json.unlessEmpty(ranges).ifPresent(fields -> names.add(own("address", "address", ranges)));
+        authentication().ifPresent(fields -> names.add(own(IngressPath.label(path.host()) + "_authenticate", "authenticate", fields)));
+        long multiplier = annotations.number("limit-burst-multiplier").filter(number -> number > 0).orElse(5);
+        for (String unit : List.of("s", "m")) {
+            annotations.limit("limit-rp" + unit).ifPresent(rate -> names.add(own(
+                    "limit-rp" + unit, "rate-limit", mapping("key", "address", "rate", rate + "/" + unit, "burst", rate * multiplier))));
+        }
+        annotations.limit("limit-connections").ifPresent(max -> names.add(own("limit-connections", "concurrency", mapping("key", "address", "max", max))));
+        rewrite.ifPresent(fields -> names.add(add(path.itemName("rewrite"), "rewrite", fields)));
+        attached.stream().filter(one -> forwards || !one.needsUpstream()).forEach(one -> names.add(one.addTo(fragment)));
+        return names;
+    }
+
+    private String add(String name, String kind, ObjectNode fields) {
+        return fragment.add(Item.POLICIES, name, path.ingress(), mapping(kind, fields));
+    }
+
+    /** Shared by the paths of the Ingress. */
+    private String own(String suffix, String kind, ObjectNode fields) {
+        return add(path.ingress().itemName(suffix), kind, fields);
+    }
+
+    private static Optional<Long> bytes(String text) {
+        Matcher size = SIZE.matcher(text);
+        return size.matches()
+                ? Optional.of(Long.parseLong(size.group(1)) << 10 * List.of("", "k", "m", "g").indexOf(size.group(2).toLowerCase(Locale.ROOT)))
+                : Optional.empty();
+    }
+
+    /** Only networks, as the policy would also read files. */
+    private List<String> ranges(String name) {
+        List<String> ranges = annotations.list(name, "");
+        if (!ranges.stream().allMatch(range -> range.matches("[0-9a-fA-F.:/]+")) || (ranges.isEmpty() && annotations.text(name).isPresent())) {
+            throw Annotations.invalid(name, "networks, separated by commas");
+        }
+        return ranges;
+    }
+
+    /** Without the policy browsers deny the access, so a mistake does not close the path. */
+    private Optional<String> cors() {
+        if (!annotations.flag("enable-cors", false)) {
+            return Optional.empty();
+        }
+        List<String> origins = annotations.list("cors-allow-origin", "*");
+        // ingress-nginx sends * as it is, for which browsers never send credentials.
+        ObjectNode fields = HttpFilters.cors(
+                origins,
+                annotations.list("cors-allow-methods", CORS_METHODS),
+                annotations.list("cors-allow-headers", CORS_HEADERS),
+                annotations.list("cors-expose-headers", ""),
+                annotations.number("cors-max-age").orElse(1_728_000),
+                annotations.flag("cors-allow-credentials", true) && !origins.contains("*"));
+        try {
+            Fragment trial = new Fragment();
+            trial.add(Item.POLICIES, path.ingress().itemName("cors"), path.ingress(), mapping("cors", fields));
+            trial.check(inputs);
+            return Optional.of(own("cors", "cors", fields));
+        } catch (Problem.Failure e) {
+            annotations.warn("InvalidAnnotation", "CORS is not enabled: " + e.getMessage());
+            return Optional.empty();
+        }
+    }
+
+    private Optional<ObjectNode> authentication() {
+        if (annotations.text("auth-secret").isPresent() && annotations.text("auth-type").isEmpty()) {
+            throw Annotations.invalid("auth-secret", "auth-type: basic beside it");
+        }
+        List<ObjectNode> credentials = new ArrayList<>();
+        annotations.text("auth-type").ifPresent(type -> credentials.add(mapping("basic", basic(type))));
+        annotations.text("auth-url").ifPresent(url -> credentials.add(mapping("forward-auth", external(url))));
+        // ingress-nginx removes the password of basic authentication, and keeps what an external server has checked.
+        return credentials.isEmpty()
+                ? Optional.empty()
+                : Optional.of(mapping("all-of", credentials, "forward-credentials", annotations.text("auth-type").isEmpty(), "other-routes", "keep"));
+    }
+
+    private ObjectNode basic(String type) {
+        if (!type.equals("basic")) {
+            throw Annotations.invalid("auth-type", "basic");
+        }
+        ObjectKey secret = annotations.secret("auth-secret").orElseThrow(() -> Annotations.invalid("auth-type", "auth-secret beside it"));
+        boolean map = annotations.text("auth-secret-type").orElse("").equals("auth-map");
+        String users = map
+                ? Secrets.find(inputs, secret).node().path("data").propertyStream()
+                        .map(user -> user.getKey() + ":" + Secrets.value(inputs, secret, user.getKey()).strip())
+                        .collect(Collectors.joining("\n"))
+                : Secrets.value(inputs, secret, "auth");
+        if (!users.lines().filter(line -> !line.isBlank() && !line.startsWith("#"))
+                .allMatch(line -> PasswordHash.parse(line.substring(line.indexOf(':') + 1).strip()).isPresent())) {
+            throw Problem.unsupported(secret + " has a password with a weak or unknown hash; expected bcrypt, from htpasswd -B");
+        }
+        return mapping("realm", annotations.text("auth-realm"), "users", fragment.addSecret(Secrets.id(inputs, secret, map ? "@map" : "auth"), users));
+    }
+
+    private ObjectNode external(String url) {
+        return mapping(
+                "url", Hosts.remoteUrl(withHost("auth-url", url)),
+                "timeout", "4s", "original-url", true,
+                "copy-response-headers", annotations.list("auth-response-headers", ""),
+                "login", annotations.text("auth-signin").map(this::login));
+    }
+
+    /** As in ingress-nginx, the address of the request is added as a parameter unless the URL has it. */
+    private String login(String url) {
+        String parameter = annotations.text("auth-signin-redirect-param").orElse("rd");
+        String text = url.replace("{", "%7B").replace("}", "%7D")
+                .replaceAll("=((\\$scheme|https?)(://|%3A%2F%2F)\\$(best_http_|http_)?host)?\\$(escaped_)?request_uri", "={url}");
+        boolean present = text.contains("?" + parameter + "=") || text.contains("&" + parameter + "=");
+        return withHost("auth-signin", present ? text : text + (text.contains("?") ? "&" : "?") + parameter + "={url}");
+    }
+
+    private String withHost(String annotation, String url) {
+        boolean known = !path.host().isEmpty() && !path.host().startsWith("*");
+        String text = known ? url.replaceAll("\\$(best_http_|http_)?host\\b", path.host()) : url;
+        if (text.contains("$")) {
+            throw Annotations.invalid(annotation, "a URL whose only variable is $host, in a rule with an exact host");
+        }
+        return text;
+    }
+}
