@@ -169,7 +169,8 @@ public interface Policy {
             boolean forwardCredentials,
             Map<String, IdentityTemplate> forward,
             Optional<FailedLoginLimit> guessing,
- boolean stripsElsewhere) implements Policy {
+            boolean stripsElsewhere)
+            implements Policy {
         public Authenticate {
             forward = Collections.unmodifiableMap(new LinkedHashMap<>(forward));
         }

@@ -34,7 +34,8 @@ final class AuthenticateReader {
         }
         Map<String, IdentityTemplate> forwarded = forward(fields);
         Optional<FailedLoginLimit> guessing = failureLimit(fields);
-        boolean strips = fields.value("other-routes", ValueParsers.either("strip", "keep"), "strip or keep").orElse(true);
+        boolean strips = fields.value("other-routes", ValueParsers.either("strip", "keep"), "strip or keep")
+                .orElse(true);
         fields.end();
         checkAnonymous(requirement, fields);
         return new Policy.Authenticate(name, requirement, forward, forwarded, guessing, strips);

@@ -17,23 +17,85 @@ final class Annotations {
 
     /** Supported, and they restrict access. */
     private static final Set<String> GUARDS = Set.of(
-            "allowlist-source-range", "auth-type", "auth-url", "denylist-source-range", "limit-connections", "limit-rpm", "limit-rps", "whitelist-source-range");
+            "allowlist-source-range",
+            "auth-type",
+            "auth-url",
+            "denylist-source-range",
+            "limit-connections",
+            "limit-rpm",
+            "limit-rps",
+            "whitelist-source-range");
 
     private static final Set<String> SUPPORTED = Set.of(
-            "affinity", "app-root", "auth-realm", "auth-response-headers", "auth-secret", "auth-secret-type", "auth-signin", "auth-signin-redirect-param",
-            "backend-protocol", "canary", "canary-by-cookie", "canary-by-header", "canary-by-header-pattern", "canary-by-header-value", "canary-weight",
-            "canary-weight-total", "cors-allow-credentials", "cors-allow-headers", "cors-allow-methods", "cors-allow-origin", "cors-expose-headers",
-            "cors-max-age", "enable-cors", "force-ssl-redirect", "from-to-www-redirect", "limit-burst-multiplier", "load-balance", "permanent-redirect",
-            "permanent-redirect-code", "proxy-body-size", "proxy-connect-timeout", "proxy-next-upstream", "proxy-next-upstream-tries", "proxy-read-timeout",
-            "proxy-send-timeout", "proxy-ssl-name", "proxy-ssl-secret", "proxy-ssl-server-name", "proxy-ssl-verify", "rewrite-target", "server-alias", "service-upstream",
-            "session-cookie-domain", "session-cookie-expires", "session-cookie-max-age", "session-cookie-name", "session-cookie-path",
-            "session-cookie-samesite", "ssl-passthrough", "ssl-redirect", "temporal-redirect", "temporal-redirect-code", "upstream-hash-by",
-            "upstream-vhost", "use-regex", "x-forwarded-prefix");
+            "affinity",
+            "app-root",
+            "auth-realm",
+            "auth-response-headers",
+            "auth-secret",
+            "auth-secret-type",
+            "auth-signin",
+            "auth-signin-redirect-param",
+            "backend-protocol",
+            "canary",
+            "canary-by-cookie",
+            "canary-by-header",
+            "canary-by-header-pattern",
+            "canary-by-header-value",
+            "canary-weight",
+            "canary-weight-total",
+            "cors-allow-credentials",
+            "cors-allow-headers",
+            "cors-allow-methods",
+            "cors-allow-origin",
+            "cors-expose-headers",
+            "cors-max-age",
+            "enable-cors",
+            "force-ssl-redirect",
+            "from-to-www-redirect",
+            "limit-burst-multiplier",
+            "load-balance",
+            "permanent-redirect",
+            "permanent-redirect-code",
+            "proxy-body-size",
+            "proxy-connect-timeout",
+            "proxy-next-upstream",
+            "proxy-next-upstream-tries",
+            "proxy-read-timeout",
+            "proxy-send-timeout",
+            "proxy-ssl-name",
+            "proxy-ssl-secret",
+            "proxy-ssl-server-name",
+            "proxy-ssl-verify",
+            "rewrite-target",
+            "server-alias",
+            "service-upstream",
+            "session-cookie-domain",
+            "session-cookie-expires",
+            "session-cookie-max-age",
+            "session-cookie-name",
+            "session-cookie-path",
+            "session-cookie-samesite",
+            "ssl-passthrough",
+            "ssl-redirect",
+            "temporal-redirect",
+            "temporal-redirect-code",
+            "upstream-hash-by",
+            "upstream-vhost",
+            "use-regex",
+            "x-forwarded-prefix");
 
     /** Values of other annotations that describe what Weir does anyway. */
     private static final Set<String> AS_IN_WEIR = Set.of(
-            "affinity-mode=persistent", "auth-method=GET", "auth-tls-verify-client=off", "enable-global-auth=false", "enable-modsecurity=false",
-            "enable-owasp-core-rules=false", "proxy-buffering=off", "proxy-http-version=1.1", "proxy-request-buffering=off", "satisfy=all");
+            "affinity-mode=persistent",
+            "auth-method=GET",
+            "auth-tls-verify-client=off",
+            "enable-global-auth=false",
+            "enable-modsecurity=false",
+            "enable-owasp-core-rules=false",
+            "proxy-buffering=off",
+            "proxy-http-version=1.1",
+            "proxy-request-buffering=off",
+            "satisfy=all");
 
     /** What may restrict access. A snippet can do anything, and an unknown name may be a misspelt restriction. */
     private static final Pattern RESTRICTS = Pattern.compile(
@@ -61,7 +123,10 @@ final class Annotations {
 
     /** Separated by commas. */
     List<String> list(String name, String normal) {
-        return Arrays.stream(text(name).orElse(normal).split(",")).map(String::strip).filter(item -> !item.isEmpty()).toList();
+        return Arrays.stream(text(name).orElse(normal).split(","))
+                .map(String::strip)
+                .filter(item -> !item.isEmpty())
+                .toList();
     }
 
     /** As in ingress-nginx, an invalid value counts as none. It causes an event. */
@@ -75,7 +140,12 @@ final class Annotations {
 
     /** With the spellings of Go's {@code ParseBool}. */
     boolean flag(String name, boolean normal) {
-        return value(name, text -> Optional.of(text).filter(one -> one.matches("(?i)true|false|[tf10]")).map(one -> one.matches("(?i)true|[t1]")), "true or false")
+        return value(
+                        name,
+                        text -> Optional.of(text)
+                                .filter(one -> one.matches("(?i)true|false|[tf10]"))
+                                .map(one -> one.matches("(?i)true|[t1]")),
+                        "true or false")
                 .orElse(normal);
     }
 
@@ -85,7 +155,9 @@ final class Annotations {
 
     /** A number above 0 that restricts access, so it cannot be ignored. */
     Optional<Integer> limit(String name) {
-        return text(name).map(text -> wholeNumber(text).orElseThrow(() -> invalid(name, "a whole number"))).filter(number -> number > 0);
+        return text(name)
+                .map(text -> wholeNumber(text).orElseThrow(() -> invalid(name, "a whole number")))
+                .filter(number -> number > 0);
     }
 
     private static Optional<Integer> wholeNumber(String text) {
@@ -95,7 +167,9 @@ final class Annotations {
     /** A Secret, written as {@code NAME} or {@code NAMESPACE/NAME}. */
     Optional<ObjectKey> secret(String name) {
         return text(name).map(text -> {
-            String own = text.startsWith(ingress.namespace() + "/") ? text.substring(ingress.namespace().length() + 1) : text;
+            String own = text.startsWith(ingress.namespace() + "/")
+                    ? text.substring(ingress.namespace().length() + 1)
+                    : text;
             if (own.contains("/")) {
                 throw invalid(name, "a Secret of the Ingress's namespace");
             }
@@ -118,13 +192,20 @@ final class Annotations {
 
     private Stream<String> unsupported() {
         return values.keySet().stream()
-                .filter(name -> !SUPPORTED.contains(name) && !GUARDS.contains(name) && !AS_IN_WEIR.contains(name + "=" + values.get(name)));
+                .filter(name -> !SUPPORTED.contains(name)
+                        && !GUARDS.contains(name)
+                        && !AS_IN_WEIR.contains(name + "=" + values.get(name)));
     }
 
     List<Event> unsupportedEvents() {
         return unsupported()
-                .map(name -> new Event(ingress, "UnsupportedAnnotation", PREFIX + name + " is not supported"
-                        + (RESTRICTS.matcher(name).matches() ? " and may restrict access, so the paths respond with 503" : " and has no effect")))
+                .map(name -> new Event(
+                        ingress,
+                        "UnsupportedAnnotation",
+                        PREFIX + name + " is not supported"
+                                + (RESTRICTS.matcher(name).matches()
+                                        ? " and may restrict access, so the paths respond with 503"
+                                        : " and has no effect")))
                 .toList();
     }
 

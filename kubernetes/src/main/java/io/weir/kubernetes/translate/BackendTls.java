@@ -30,10 +30,14 @@ record BackendTls(ObjectNode fields, Fragment fragment, Optional<Problem> refuse
                 throw Problem.failure("InvalidBackendTLSPolicy", policy + " is invalid; see its status");
             }
             if (parent.unresolved().isPresent()) {
-                throw Problem.failure("InvalidClientCertificateRef", "the Gateway's certificate for backends is invalid");
+                throw Problem.failure(
+                        "InvalidClientCertificateRef", "the Gateway's certificate for backends is invalid");
             }
             target.addAll(tls.fragment);
-            return Json.with(tls.fields.deepCopy(), "certificate", parent.clientCertificate().map(one -> one.addTo(target)));
+            return Json.with(
+                    tls.fields.deepCopy(),
+                    "certificate",
+                    parent.clientCertificate().map(one -> one.addTo(target)));
         });
     }
 

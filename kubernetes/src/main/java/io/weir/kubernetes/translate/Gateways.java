@@ -62,7 +62,8 @@ final class Gateways {
             "ListenerSet",
             "ReferenceGrant",
             "TCPRoute",
-            "TLSRoute", "TLSRouteModeTerminate");
+            "TLSRoute",
+            "TLSRouteModeTerminate");
 
     private static final String INVALID_PARAMETERS = "InvalidParameters";
     private static final String LISTENERS_NOT_VALID = "ListenersNotValid";

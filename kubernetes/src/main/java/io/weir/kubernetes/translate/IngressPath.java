@@ -35,22 +35,36 @@ record IngressPath(ObjectKey ingress, int index, String host, Type type, String 
             String host = rule.path("host").asText(Hosts.ANY);
             hosts.add(host);
             for (JsonNode one : rule.path("http").path("paths")) {
-                Type type = switch (one.path("pathType").asText()) {
-                    case "Exact" -> Type.EXACT;
-                    case "Prefix" -> Type.PREFIX;
-                    default -> Type.START;
-                };
-                paths.add(new IngressPath(key, paths.size(), host, type, Json.text(one.path("path")).orElse("/"), one.path("backend")));
+                Type type =
+                        switch (one.path("pathType").asText()) {
+                            case "Exact" -> Type.EXACT;
+                            case "Prefix" -> Type.PREFIX;
+                            default -> Type.START;
+                        };
+                paths.add(new IngressPath(
+                        key,
+                        paths.size(),
+                        host,
+                        type,
+                        Json.text(one.path("path")).orElse("/"),
+                        one.path("backend")));
             }
         }
         if (ingress.spec().hasNonNull("defaultBackend")) {
             for (String host : hosts.isEmpty() ? Set.of(Hosts.ANY) : hosts) {
-                paths.add(new IngressPath(key, paths.size(), host, Type.DEFAULT, "/", ingress.spec().path("defaultBackend")));
+                paths.add(new IngressPath(
+                        key,
+                        paths.size(),
+                        host,
+                        Type.DEFAULT,
+                        "/",
+                        ingress.spec().path("defaultBackend")));
             }
         }
         List<IngressPath> own = List.copyOf(paths);
         for (String alias : annotations.list("server-alias", "")) {
-            own.forEach(one -> paths.add(new IngressPath(key, paths.size(), alias.toLowerCase(Locale.ROOT), one.type, one.path, one.backend)));
+            own.forEach(one -> paths.add(new IngressPath(
+                    key, paths.size(), alias.toLowerCase(Locale.ROOT), one.type, one.path, one.backend)));
         }
         for (String host : hosts) {
             if (annotations.flag("from-to-www-redirect", false) && !host.isEmpty() && !host.startsWith("*")) {

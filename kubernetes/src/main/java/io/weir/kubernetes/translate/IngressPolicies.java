@@ -41,31 +41,56 @@ final class IngressPolicies {
      */
     List<String> names(boolean tls, boolean forwards, Optional<ObjectNode> rewrite) {
         List<WeirPolicy> attached = WeirPolicy.attachedTo(inputs, path.ingress(), "");
-        Predicate<String> unset = kind -> attached.stream().noneMatch(one -> one.kind().equals(kind));
+        Predicate<String> unset =
+                kind -> attached.stream().noneMatch(one -> one.kind().equals(kind));
         List<String> names = new ArrayList<>();
-        boolean redirects = annotations.flag("force-ssl-redirect", false) || (tls && annotations.flag("ssl-redirect", true));
+        boolean redirects =
+                annotations.flag("force-ssl-redirect", false) || (tls && annotations.flag("ssl-redirect", true));
         if (redirects && !path.path().startsWith(ACME) && unset.test("https-redirect")) {
             names.add(add("kubernetes_https-redirect", "https-redirect", mapping()));
         }
         if (tls && unset.test("hsts")) {
             names.add(add("kubernetes_hsts", "hsts", mapping("include-subdomains", true)));
         }
-        long body = annotations.value("proxy-body-size", IngressPolicies::bytes, "a size such as 8m").orElse(1L << 20);
+        long body = annotations
+                .value("proxy-body-size", IngressPolicies::bytes, "a size such as 8m")
+                .orElse(1L << 20);
         if (body > 0) {
             names.add(add("kubernetes_body_" + body, "request-limits", mapping("body", body + "B")));
         }
         cors().ifPresent(names::add);
-        ObjectNode ranges = mapping("allow", ranges(annotations.text("allowlist-source-range").isPresent() ? "allowlist-source-range" : "whitelist-source-range"), "deny", ranges("denylist-source-range"));
+        ObjectNode ranges = mapping(
+                "allow",
+                ranges(
+                        annotations.text("allowlist-source-range").isPresent()
+                                ? "allowlist-source-range"
+                                : "whitelist-source-range"),
+                "deny",
+                ranges("denylist-source-range"));
         Json.unlessEmpty(ranges).ifPresent(fields -> names.add(own("address", "address", ranges)));
-        authentication().ifPresent(fields -> names.add(own(IngressPath.label(path.host()) + "_authenticate", "authenticate", fields)));
-        long multiplier = annotations.number("limit-burst-multiplier").filter(number -> number > 0).orElse(5);
+        authentication()
+                .ifPresent(fields ->
+                        names.add(own(IngressPath.label(path.host()) + "_authenticate", "authenticate", fields)));
+        long multiplier = annotations
+                .number("limit-burst-multiplier")
+                .filter(number -> number > 0)
+                .orElse(5);
         for (String unit : List.of("s", "m")) {
-            annotations.limit("limit-rp" + unit).ifPresent(rate -> names.add(own(
-                    "limit-rp" + unit, "rate-limit", mapping("key", "address", "rate", rate + "/" + unit, "burst", rate * multiplier))));
+            annotations
+                    .limit("limit-rp" + unit)
+                    .ifPresent(rate -> names.add(own(
+                            "limit-rp" + unit,
+                            "rate-limit",
+                            mapping("key", "address", "rate", rate + "/" + unit, "burst", rate * multiplier))));
         }
-        annotations.limit("limit-connections").ifPresent(max -> names.add(own("limit-connections", "concurrency", mapping("key", "address", "max", max))));
+        annotations
+                .limit("limit-connections")
+                .ifPresent(max ->
+                        names.add(own("limit-connections", "concurrency", mapping("key", "address", "max", max))));
         rewrite.ifPresent(fields -> names.add(add(path.itemName("rewrite"), "rewrite", fields)));
-        attached.stream().filter(one -> forwards || !one.needsUpstream()).forEach(one -> names.add(one.addTo(fragment)));
+        attached.stream()
+                .filter(one -> forwards || !one.needsUpstream())
+                .forEach(one -> names.add(one.addTo(fragment)));
         return names;
     }
 
@@ -81,14 +106,16 @@ final class IngressPolicies {
     private static Optional<Long> bytes(String text) {
         Matcher size = SIZE.matcher(text);
         return size.matches()
-                ? Optional.of(Long.parseLong(size.group(1)) << 10 * List.of("", "k", "m", "g").indexOf(size.group(2).toLowerCase(Locale.ROOT)))
+                ? Optional.of(Long.parseLong(size.group(1))
+                        << 10 * List.of("", "k", "m", "g").indexOf(size.group(2).toLowerCase(Locale.ROOT)))
                 : Optional.empty();
     }
 
     /** Only networks, as the policy would also read files. */
     private List<String> ranges(String name) {
         List<String> ranges = annotations.list(name, "");
-        if (!ranges.stream().allMatch(range -> range.matches("[0-9a-fA-F.:/]+")) || (ranges.isEmpty() && annotations.text(name).isPresent())) {
+        if (!ranges.stream().allMatch(range -> range.matches("[0-9a-fA-F.:/]+"))
+                || (ranges.isEmpty() && annotations.text(name).isPresent())) {
             throw Annotations.invalid(name, "networks, separated by commas");
         }
         return ranges;
@@ -120,7 +147,8 @@ final class IngressPolicies {
     }
 
     private Optional<ObjectNode> authentication() {
-        if (annotations.text("auth-secret").isPresent() && annotations.text("auth-type").isEmpty()) {
+        if (annotations.text("auth-secret").isPresent()
+                && annotations.text("auth-type").isEmpty()) {
             throw Annotations.invalid("auth-secret", "auth-type: basic beside it");
         }
         List<ObjectNode> credentials = new ArrayList<>();
@@ -129,40 +157,69 @@ final class IngressPolicies {
         // ingress-nginx removes the password of basic authentication, and keeps what an external server has checked.
         return credentials.isEmpty()
                 ? Optional.empty()
-                : Optional.of(mapping("all-of", credentials, "forward-credentials", annotations.text("auth-type").isEmpty(), "other-routes", "keep"));
+                : Optional.of(mapping(
+                        "all-of",
+                        credentials,
+                        "forward-credentials",
+                        annotations.text("auth-type").isEmpty(),
+                        "other-routes",
+                        "keep"));
     }
 
     private ObjectNode basic(String type) {
         if (!type.equals("basic")) {
             throw Annotations.invalid("auth-type", "basic");
         }
-        ObjectKey secret = annotations.secret("auth-secret").orElseThrow(() -> Annotations.invalid("auth-type", "auth-secret beside it"));
+        ObjectKey secret = annotations
+                .secret("auth-secret")
+                .orElseThrow(() -> Annotations.invalid("auth-type", "auth-secret beside it"));
         boolean map = annotations.text("auth-secret-type").orElse("").equals("auth-map");
         String users = map
-                ? Secrets.find(inputs, secret).node().path("data").propertyStream()
-                        .map(user -> user.getKey() + ":" + Secrets.value(inputs, secret, user.getKey()).strip())
+                ? Secrets.find(inputs, secret)
+                        .node()
+                        .path("data")
+                        .propertyStream()
+                        .map(user -> user.getKey() + ":"
+                                + Secrets.value(inputs, secret, user.getKey()).strip())
                         .collect(Collectors.joining("\n"))
                 : Secrets.value(inputs, secret, "auth");
-        if (!users.lines().filter(line -> !line.isBlank() && !line.startsWith("#"))
-                .allMatch(line -> PasswordHash.parse(line.substring(line.indexOf(':') + 1).strip()).isPresent())) {
-            throw Problem.unsupported(secret + " has a password with a weak or unknown hash; expected bcrypt, from htpasswd -B");
+        if (!users.lines()
+                .filter(line -> !line.isBlank() && !line.startsWith("#"))
+                .allMatch(line -> PasswordHash.parse(
+                                line.substring(line.indexOf(':') + 1).strip())
+                        .isPresent())) {
+            throw Problem.unsupported(
+                    secret + " has a password with a weak or unknown hash; expected bcrypt, from htpasswd -B");
         }
-        return mapping("realm", annotations.text("auth-realm"), "users", fragment.addSecret(Secrets.id(inputs, secret, map ? "@map" : "auth"), users));
+        return mapping(
+                "realm",
+                annotations.text("auth-realm"),
+                "users",
+                fragment.addSecret(Secrets.id(inputs, secret, map ? "@map" : "auth"), users));
     }
 
     private ObjectNode external(String url) {
         return mapping(
-                "url", Hosts.remoteUrl(withHost("auth-url", url)),
-                "timeout", "4s", "original-url", true,
-                "copy-response-headers", annotations.list("auth-response-headers", ""),
-                "login", annotations.text("auth-signin").map(this::login));
+                "url",
+                Hosts.remoteUrl(withHost("auth-url", url)),
+                "timeout",
+                "4s",
+                "original-url",
+                true,
+                "copy-response-headers",
+                annotations.list("auth-response-headers", ""),
+                "login",
+                annotations.text("auth-signin").map(this::login));
     }
 
     /** As in ingress-nginx, the address of the request is added as a parameter unless the URL has it. */
     private String login(String url) {
         String parameter = annotations.text("auth-signin-redirect-param").orElse("rd");
-        String text = url.replace("{", "%7B").replace("}", "%7D")
-                .replaceAll("=((\\$scheme|https?)(://|%3A%2F%2F)\\$(best_http_|http_)?host)?\\$(escaped_)?request_uri", "={url}");
+        String text = url.replace("{", "%7B")
+                .replace("}", "%7D")
+                .replaceAll(
+                        "=((\\$scheme|https?)(://|%3A%2F%2F)\\$(best_http_|http_)?host)?\\$(escaped_)?request_uri",
+                        "={url}");
         boolean present = text.contains("?" + parameter + "=") || text.contains("&" + parameter + "=");
         return withHost("auth-signin", present ? text : text + (text.contains("?") ? "&" : "?") + parameter + "={url}");
     }

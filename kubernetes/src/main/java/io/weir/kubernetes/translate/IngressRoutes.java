@@ -22,12 +22,20 @@ import java.util.regex.Pattern;
  * @param first whether it is the first path of its Ingress at this host
  */
 record IngressRoutes(
-        IngressPath path, Optional<IngressPath> canary, List<String> sites, boolean tls, boolean regex, boolean hostClosed, boolean addsSlash, boolean first) {
+        IngressPath path,
+        Optional<IngressPath> canary,
+        List<String> sites,
+        boolean tls,
+        boolean regex,
+        boolean hostClosed,
+        boolean addsSlash,
+        boolean first) {
     /** The ranks of one path: its own, and one for each of the four conditions of a canary. */
     private static final int RANKS = 5;
 
     private static final int MAX_RANK = 1_000_000_000;
-    private static final Pattern GROUP = Pattern.compile("\\\\.|\\[\\^?]?(?:\\\\.|[^]\\\\])*+]|(\\((?!\\?)|\\(\\?P?<\\w)");
+    private static final Pattern GROUP =
+            Pattern.compile("\\\\.|\\[\\^?]?(?:\\\\.|[^]\\\\])*+]|(\\((?!\\?)|\\(\\?P?<\\w)");
 
     record Result(Fragment fragment, Set<Event> events) {}
 
@@ -36,7 +44,8 @@ record IngressRoutes(
 
     Result translate(Inputs inputs) {
         return inputs.derived(this, () -> {
-            Annotations annotations = new Annotations(inputs.find(path.ingress()).orElseThrow());
+            Annotations annotations =
+                    new Annotations(inputs.find(path.ingress()).orElseThrow());
             Fragment fragment = new Fragment();
             Map<String, ObjectNode> routes;
             try {
@@ -45,7 +54,12 @@ record IngressRoutes(
             } catch (Problem.Failure e) {
                 fragment = new Fragment();
                 routes = closed(inputs, annotations);
-                annotations.warn("PathClosed", path.host() + path.path() + (routes.isEmpty() ? " is left out: " : " responds with 503: ") + e.getMessage());
+                annotations.warn(
+                        "PathClosed",
+                        path.host()
+                                + path.path()
+                                + (routes.isEmpty() ? " is left out: " : " responds with 503: ")
+                                + e.getMessage());
             }
             for (Map.Entry<String, ObjectNode> route : routes.entrySet()) {
                 Json.with(route.getValue().withObjectProperty("match"), "sites", sites);
@@ -65,12 +79,15 @@ record IngressRoutes(
     /** If the path itself is invalid and restricts access, all paths with its plain start are closed. */
     private Map<String, ObjectNode> closed(Inputs inputs, Annotations annotations) {
         List<JsonNode> attempts = new ArrayList<>(List.of(pattern()));
-        if (annotations.restrictsAccess() || !WeirPolicy.attachedTo(inputs, path.ingress(), "").isEmpty()) {
-            String start = path.path().replaceFirst("(?s)(.[?*{]|[^\\w/-]).*", "").replaceAll("/+", "/");
+        if (annotations.restrictsAccess()
+                || !WeirPolicy.attachedTo(inputs, path.ingress(), "").isEmpty()) {
+            String start =
+                    path.path().replaceFirst("(?s)(.[?*{]|[^\\w/-]).*", "").replaceAll("/+", "/");
             attempts.add(mapping("regex", "(?i)^" + start.substring(0, Math.min(start.length(), 1000))));
         }
         for (JsonNode pattern : attempts) {
-            Map<String, ObjectNode> routes = Map.of("closed", route(pattern, rank(), mapping("respond", mapping("status", 503))));
+            Map<String, ObjectNode> routes =
+                    Map.of("closed", route(pattern, rank(), mapping("respond", mapping("status", 503))));
             try {
                 check(inputs, new Fragment(), routes);
                 return routes;
@@ -90,7 +107,8 @@ record IngressRoutes(
             return routes;
         }
         if (annotations.closesPaths() || hostClosed) {
-            throw Problem.unsupported("an annotation of this " + (annotations.closesPaths() ? "Ingress" : "host") + " may restrict access and is not supported");
+            throw Problem.unsupported("an annotation of this " + (annotations.closesPaths() ? "Ingress" : "host")
+                    + " may restrict access and is not supported");
         }
         IngressPolicies policies = new IngressPolicies(work.inputs, path, annotations, work.fragment);
         Optional<ObjectNode> redirect = redirect(annotations);
@@ -99,11 +117,16 @@ record IngressRoutes(
             routes.put("", route(pattern(), rank(), guards.deepCopy().set("redirect", redirect.get())));
         } else {
             Optional<String> prefix = annotations.text("x-forwarded-prefix");
-            Optional<ObjectNode> rewrite = annotations.text("rewrite-target").filter(target -> !target.equals(path.path())).map(this::rewrite);
+            Optional<ObjectNode> rewrite = annotations
+                    .text("rewrite-target")
+                    .filter(target -> !target.equals(path.path()))
+                    .map(this::rewrite);
             ObjectNode forward = mapping(
                     "policies", policies.names(tls, true, rewrite),
                     "host", annotations.text("upstream-vhost").map(host -> plain("upstream-vhost", host)),
-                    "request-headers", prefix.map(text -> mapping("set", mapping("X-Forwarded-Prefix", plain("x-forwarded-prefix", text)))),
+                    "request-headers",
+                            prefix.map(text ->
+                                    mapping("set", mapping("X-Forwarded-Prefix", plain("x-forwarded-prefix", text)))),
                     "redirects", "keep");
             String main = new IngressUpstream(work.inputs, annotations, work.fragment).http(path, annotations);
             routes.put("", route(pattern(), rank(), forward.deepCopy().put("to", main)));
@@ -111,19 +134,38 @@ record IngressRoutes(
         }
         if (!regex && path.type() == IngressPath.Type.START && !path.path().matches("[\\w/.~-]*|.*/")) {
             // Weir ranks a regex by its plain start, which ends before other characters.
-            Map.copyOf(routes).entrySet().stream().sorted(Map.Entry.comparingByKey()).forEach(route -> {
-                ObjectNode copy = route.getValue().deepCopy();
-                copy.withObjectProperty("match").set("path", Literals.below(Literals.prefix(path.path())));
-                routes.put(route.getKey() + "below", copy);
-            });
+            Map.copyOf(routes).entrySet().stream()
+                    .sorted(Map.Entry.comparingByKey())
+                    .forEach(route -> {
+                        ObjectNode copy = route.getValue().deepCopy();
+                        copy.withObjectProperty("match").set("path", Literals.below(Literals.prefix(path.path())));
+                        routes.put(route.getKey() + "below", copy);
+                    });
         }
         if (addsSlash) {
             ObjectNode slash = mapping("status", 301, "location", "{path}/?{query}");
-            routes.put("slash", route(Literals.exactly(Literals.prefix(path.path())), 1, guards.deepCopy().set("redirect", slash)));
+            routes.put(
+                    "slash",
+                    route(
+                            Literals.exactly(Literals.prefix(path.path())),
+                            1,
+                            guards.deepCopy().set("redirect", slash)));
         }
-        annotations.value("app-root", root -> Optional.of(root).filter(one -> one.matches("/[^/$][^$]*")), "a path other than /")
+        annotations
+                .value(
+                        "app-root",
+                        root -> Optional.of(root).filter(one -> one.matches("/[^/$][^$]*")),
+                        "a path other than /")
                 .filter(any -> first)
-                .ifPresent(root -> routes.put("root", route(Json.node("/"), MAX_RANK, guards.deepCopy().set("redirect", mapping("status", 302, "location", location("app-root", root))))));
+                .ifPresent(root -> routes.put(
+                        "root",
+                        route(
+                                Json.node("/"),
+                                MAX_RANK,
+                                guards.deepCopy()
+                                        .set(
+                                                "redirect",
+                                                mapping("status", 302, "location", location("app-root", root))))));
         return routes;
     }
 
@@ -132,13 +174,19 @@ record IngressRoutes(
         // The site has the host. Its wildcard also covers several labels, and that of an Ingress only one.
         Optional<Object> hosts = host.equals(Hosts.ANY)
                 ? Optional.empty()
-                : Optional.of(host.startsWith("*.") ? mapping("regex", "^[^.]+" + Literals.regex(host.substring(1)) + "$") : List.of(host));
-        return mapping("match", mapping("hosts", hosts, "path", pattern), "rank", rank).setAll(fields);
+                : Optional.of(
+                        host.startsWith("*.")
+                                ? mapping("regex", "^[^.]+" + Literals.regex(host.substring(1)) + "$")
+                                : List.of(host));
+        return mapping("match", mapping("hosts", hosts, "path", pattern), "rank", rank)
+                .setAll(fields);
     }
 
     /** The longest path wins, as in nginx. */
     private int rank() {
-        return path.type() == IngressPath.Type.DEFAULT ? 1 : 1 + RANKS * path.path().length();
+        return path.type() == IngressPath.Type.DEFAULT
+                ? 1
+                : 1 + RANKS * path.path().length();
     }
 
     private JsonNode pattern() {
@@ -158,25 +206,44 @@ record IngressRoutes(
     private Optional<ObjectNode> redirect(Annotations annotations) {
         for (String kind : List.of("temporal-redirect", "permanent-redirect")) {
             if (annotations.text(kind).isPresent()) {
-                int status = annotations.number(kind + "-code").filter(Set.of(301, 302, 303, 307, 308)::contains).orElse(kind.startsWith("t") ? 302 : 301);
-                return Optional.of(mapping("status", status, "location", location(kind, annotations.text(kind).get())));
+                int status = annotations
+                        .number(kind + "-code")
+                        .filter(Set.of(301, 302, 303, 307, 308)::contains)
+                        .orElse(kind.startsWith("t") ? 302 : 301);
+                return Optional.of(mapping(
+                        "status",
+                        status,
+                        "location",
+                        location(kind, annotations.text(kind).get())));
             }
         }
-        return annotations.text("rewrite-target")
+        return annotations
+                .text("rewrite-target")
                 .filter(target -> target.matches("https?://.*"))
-                .map(target -> mapping("status", 302, "location", location("rewrite-target", target) + (target.contains("?") ? "" : "?{query}")));
+                .map(target -> mapping(
+                        "status",
+                        302,
+                        "location",
+                        location("rewrite-target", target) + (target.contains("?") ? "" : "?{query}")));
     }
 
     private String location(String annotation, String text) {
-        return plain(annotation, groups(text.replace("{", "%7B").replace("}", "%7D")).replace("$request_uri", "{path}?{query}"));
+        return plain(
+                annotation,
+                groups(text.replace("{", "%7B").replace("}", "%7D")).replace("$request_uri", "{path}?{query}"));
     }
 
     /** Replaces {@code $1} to {@code $9}. In nginx, a group that the path lacks is empty. */
     private String groups(String text) {
         long count = regex && path.type() != IngressPath.Type.DEFAULT
-                ? GROUP.matcher(path.path()).results().filter(token -> token.group(1) != null).count()
+                ? GROUP.matcher(path.path())
+                        .results()
+                        .filter(token -> token.group(1) != null)
+                        .count()
                 : 0;
-        return Pattern.compile("\\$([1-9])").matcher(text).replaceAll(group -> Integer.parseInt(group.group(1)) <= count ? "{match." + group.group(1) + "}" : "");
+        return Pattern.compile("\\$([1-9])")
+                .matcher(text)
+                .replaceAll(group -> Integer.parseInt(group.group(1)) <= count ? "{match." + group.group(1) + "}" : "");
     }
 
     private static String plain(String annotation, String text) {
@@ -195,19 +262,29 @@ record IngressRoutes(
             if (parameter.length < 2 || pair.contains("%")) {
                 throw Annotations.invalid("rewrite-target", "NAME=VALUE without escapes in the query");
             }
-            query.put(parameter[0], plain("rewrite-target", groups(parameter[1].replace("{", "{{").replace("}", "}}"))));
+            query.put(
+                    parameter[0],
+                    plain(
+                            "rewrite-target",
+                            groups(parameter[1].replace("{", "{{").replace("}", "}}"))));
         }
         String template = plain("rewrite-target", groups(Literals.path(pieces[0])));
-        return mapping("request", mapping("path", template.isEmpty() ? "/" : template, "query", Json.unlessEmpty(mapping("add", query))));
+        return mapping(
+                "request",
+                mapping("path", template.isEmpty() ? "/" : template, "query", Json.unlessEmpty(mapping("add", query))));
     }
 
     /** The canary has the annotations of the main Ingress, except for balancing. Its mistakes leave that one alone. */
-    private void addCanary(Work work, IngressPath other, ObjectNode forward, String main, Map<String, ObjectNode> routes) {
+    private void addCanary(
+            Work work, IngressPath other, ObjectNode forward, String main, Map<String, ObjectNode> routes) {
         Annotations own = new Annotations(work.inputs.find(other.ingress()).orElseThrow());
         try {
-            if (own.closesPaths() || !work.annotations.guardsInclude(own) || !WeirPolicy.attachedTo(work.inputs, other.ingress(), "").stream()
-                    .allMatch(WeirPolicy.attachedTo(work.inputs, path.ingress(), "")::contains)) {
-                throw Problem.unsupported("it restricts access differently from the main Ingress, whose rules apply to both");
+            if (own.closesPaths()
+                    || !work.annotations.guardsInclude(own)
+                    || !WeirPolicy.attachedTo(work.inputs, other.ingress(), "").stream()
+                            .allMatch(WeirPolicy.attachedTo(work.inputs, path.ingress(), "")::contains)) {
+                throw Problem.unsupported(
+                        "it restricts access differently from the main Ingress, whose rules apply to both");
             }
             Fragment needs = new Fragment();
             needs.addAll(work.fragment);
@@ -216,16 +293,22 @@ record IngressRoutes(
             int total = Math.max(1, own.number("canary-weight-total").orElse(100));
             int weight = Math.min(total, own.number("canary-weight").orElse(0));
             if (weight > 0 && !upstream.equals(main)) {
-                List<ObjectNode> split = List.of(mapping("upstream", main, "weight", total - weight), mapping("upstream", upstream, "weight", weight));
+                List<ObjectNode> split = List.of(
+                        mapping("upstream", main, "weight", total - weight),
+                        mapping("upstream", upstream, "weight", weight));
                 added.put("", route(pattern(), rank(), Json.with(forward.deepCopy(), "to", split)));
             }
-            Optional<JsonNode> value = own.text("canary-by-header-value").map(Json::node)
+            Optional<JsonNode> value = own.text("canary-by-header-value")
+                    .map(Json::node)
                     .or(() -> own.text("canary-by-header-pattern").map(pattern -> mapping("regex", pattern)));
             for (String kind : List.of("cookie", "header")) {
                 Optional<String> name = own.text("canary-by-" + kind);
                 boolean custom = kind.equals("header") && value.isPresent();
-                for (String side : name.isEmpty() ? List.<String>of() : custom ? List.of("always") : List.of("never", "always")) {
-                    ObjectNode route = route(pattern(), rank() + (kind.equals("header") ? 3 : 1) + (side.equals("always") ? 1 : 0),
+                for (String side :
+                        name.isEmpty() ? List.<String>of() : custom ? List.of("always") : List.of("never", "always")) {
+                    ObjectNode route = route(
+                            pattern(),
+                            rank() + (kind.equals("header") ? 3 : 1) + (side.equals("always") ? 1 : 0),
                             forward.deepCopy().put("to", side.equals("always") ? upstream : main));
                     route.withObjectProperty("match").set(kind + "s", mapping(name.get(), custom ? value.get() : side));
                     added.put(kind + "-" + side, route);
@@ -235,7 +318,9 @@ record IngressRoutes(
             work.fragment.addAll(needs);
             routes.putAll(added);
         } catch (Problem.Failure e) {
-            own.warn("CanaryIgnored", "the canary of " + path.host() + path.path() + " gets no requests: " + e.getMessage());
+            own.warn(
+                    "CanaryIgnored",
+                    "the canary of " + path.host() + path.path() + " gets no requests: " + e.getMessage());
         }
         work.annotations.events().addAll(own.events());
     }

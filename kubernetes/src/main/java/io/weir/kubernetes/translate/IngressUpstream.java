@@ -52,14 +52,23 @@ final class IngressUpstream {
                 "connect", seconds("proxy-connect-timeout").map(seconds -> seconds + "s"),
                 "response", Optional.of(read + "s").filter(any -> read != 60),
                 "idle", Optional.of(idle + "s").filter(any -> idle != 60));
-        return add(path, Json.with(
-                Backends.http(),
-                "protocol", Optional.of("h2").filter(any -> protocol.startsWith("GRPC")),
-                "tls", protocol.endsWith("S") ? Optional.of(tls()) : Optional.empty(),
-                "timeouts", Json.unlessEmpty(timeouts),
-                "retry", retry(),
-                "balance", balance(balancing),
-                "sticky", sticky(path, balancing)), fragment);
+        return add(
+                path,
+                Json.with(
+                        Backends.http(),
+                        "protocol",
+                        Optional.of("h2").filter(any -> protocol.startsWith("GRPC")),
+                        "tls",
+                        protocol.endsWith("S") ? Optional.of(tls()) : Optional.empty(),
+                        "timeouts",
+                        Json.unlessEmpty(timeouts),
+                        "retry",
+                        retry(),
+                        "balance",
+                        balance(balancing),
+                        "sticky",
+                        sticky(path, balancing)),
+                fragment);
     }
 
     /** At most a year, which is the longest duration. */
@@ -72,17 +81,24 @@ final class IngressUpstream {
         if (!backend.isObject()) {
             throw Problem.unsupported("the backend must be a Service");
         }
-        Resource service = Backends.service(inputs, path.ingress().sibling(Kind.SERVICE, backend.path("name").asText()));
+        Resource service = Backends.service(
+                inputs,
+                path.ingress().sibling(Kind.SERVICE, backend.path("name").asText()));
         Optional<String> portName = Json.text(backend.path("port").path("name"));
         JsonNode number = backend.path("port").path("number");
         Optional<String> external = Backends.externalName(service);
         if (external.filter(Hosts::isLocal).isPresent()) {
-            throw Problem.unsupported("the externalName of " + service.key() + " is the node itself or a link-local address");
+            throw Problem.unsupported(
+                    "the externalName of " + service.key() + " is the node itself or a link-local address");
         }
         Backends.Port port = portName.map(name -> Backends.port(service, "name", name))
-                .orElseGet(() -> external.isPresent() ? new Backends.Port(service, mapping("port", number)) : Backends.port(service, "port", number.asText()));
-        external.or(() -> Json.text(service.spec().path("clusterIP")).filter(ip -> !ip.equals("None") && annotations.flag("service-upstream", false)))
-                .ifPresent(host -> Json.with(settings, "endpoints", List.of(new Addresses.Socket(host, port.number()))));
+                .orElseGet(() -> external.isPresent()
+                        ? new Backends.Port(service, mapping("port", number))
+                        : Backends.port(service, "port", number.asText()));
+        external.or(() -> Json.text(service.spec().path("clusterIP"))
+                        .filter(ip -> !ip.equals("None") && annotations.flag("service-upstream", false)))
+                .ifPresent(
+                        host -> Json.with(settings, "endpoints", List.of(new Addresses.Socket(host, port.number()))));
         return Backends.upstream(port, settings, target);
     }
 
@@ -95,17 +111,26 @@ final class IngressUpstream {
         }
         ObjectNode tls = mapping(
                 "server-name", annotations.text("proxy-ssl-name"),
-                "certificate", secret.filter(key -> Secrets.find(inputs, key).node().path("data").has("tls.key"))
-                        .map(key -> Secrets.certificate(inputs, key).addTo(fragment)));
+                "certificate",
+                        secret.filter(key -> Secrets.find(inputs, key)
+                                        .node()
+                                        .path("data")
+                                        .has("tls.key"))
+                                .map(key -> Secrets.certificate(inputs, key).addTo(fragment)));
         return verify.equals("off")
                 ? tls.put("verify", false)
-                : Json.with(tls, "trust", secret.map(key -> Secrets.trust(key, Secrets.requireCertificates(inputs, key, "ca.crt")).addTo(fragment)));
+                : Json.with(tls, "trust", secret.map(key -> Secrets.trust(
+                                key, Secrets.requireCertificates(inputs, key, "ca.crt"))
+                        .addTo(fragment)));
     }
 
     /** By default three tries, after errors and timeouts. */
     private ObjectNode retry() {
-        List<String> conditions = annotations.value("proxy-next-upstream",
-                        text -> Optional.of(List.of(text.split("\\s+"))).filter(words -> words.stream().allMatch(word -> word.matches("error|timeout|invalid_header|http_[45]\\d\\d|off"))),
+        List<String> conditions = annotations
+                .value(
+                        "proxy-next-upstream",
+                        text -> Optional.of(List.of(text.split("\\s+"))).filter(words -> words.stream()
+                                .allMatch(word -> word.matches("error|timeout|invalid_header|http_[45]\\d\\d|off"))),
                         "error, timeout, invalid_header, http_NNN or off")
                 .orElse(List.of("error", "timeout"));
         int tries = annotations.number("proxy-next-upstream-tries").orElse(3);
@@ -124,9 +149,14 @@ final class IngressUpstream {
     }
 
     private static Optional<Object> balance(Annotations balancing) {
-        return balancing.value("upstream-hash-by", IngressUpstream::key, "$remote_addr, $http_NAME, $cookie_NAME or $arg_NAME")
+        return balancing
+                .value("upstream-hash-by", IngressUpstream::key, "$remote_addr, $http_NAME, $cookie_NAME or $arg_NAME")
                 .<Object>map(key -> mapping("hash", key))
-                .or(() -> balancing.value("load-balance", name -> Optional.ofNullable(Map.of("ewma", "peak-ewma", "round_robin", "round-robin").get(name)), "round_robin or ewma"));
+                .or(() -> balancing.value(
+                        "load-balance",
+                        name -> Optional.ofNullable(Map.of("ewma", "peak-ewma", "round_robin", "round-robin")
+                                .get(name)),
+                        "round_robin or ewma"));
     }
 
     private static Optional<String> key(String variable) {
@@ -134,22 +164,36 @@ final class IngressUpstream {
         if (!named.matches()) {
             return Optional.of("address").filter(any -> variable.matches("\\$(binary_)?remote_addr"));
         }
-        return Optional.of(switch (named.group(1)) {
-            case "http" -> "header:" + named.group(2).replace('_', '-');
-            case "cookie" -> "cookie:" + named.group(2);
-            default -> "query:" + named.group(2);
-        });
+        return Optional.of(
+                switch (named.group(1)) {
+                    case "http" -> "header:" + named.group(2).replace('_', '-');
+                    case "cookie" -> "cookie:" + named.group(2);
+                    default -> "query:" + named.group(2);
+                });
     }
 
     private static Optional<ObjectNode> sticky(IngressPath path, Annotations balancing) {
         String ownPath = path.path().matches("/[\\w/.~-]*") ? path.path() : "/";
-        return balancing.value("affinity", type -> Optional.of(type).filter("cookie"::equals), "cookie")
-                .map(any -> mapping("cookie", mapping(
-                        "name", balancing.text("session-cookie-name").orElse("INGRESSCOOKIE"),
-                        "path", balancing.text("session-cookie-path").orElse(ownPath),
-                        "domain", balancing.text("session-cookie-domain").map(domain -> domain.replaceFirst("^\\.", "")),
-                        "same-site", balancing.text("session-cookie-samesite").map(value -> value.toLowerCase(Locale.ROOT)),
-                        "max-age", balancing.number("session-cookie-max-age").or(() -> balancing.number("session-cookie-expires"))
-                                .filter(seconds -> seconds > 0).map(seconds -> Math.min(seconds, 365 * 86_400) + "s"))));
+        return balancing
+                .value("affinity", type -> Optional.of(type).filter("cookie"::equals), "cookie")
+                .map(any -> mapping(
+                        "cookie",
+                        mapping(
+                                "name", balancing.text("session-cookie-name").orElse("INGRESSCOOKIE"),
+                                "path", balancing.text("session-cookie-path").orElse(ownPath),
+                                "domain",
+                                        balancing
+                                                .text("session-cookie-domain")
+                                                .map(domain -> domain.replaceFirst("^\\.", "")),
+                                "same-site",
+                                        balancing
+                                                .text("session-cookie-samesite")
+                                                .map(value -> value.toLowerCase(Locale.ROOT)),
+                                "max-age",
+                                        balancing
+                                                .number("session-cookie-max-age")
+                                                .or(() -> balancing.number("session-cookie-expires"))
+                                                .filter(seconds -> seconds > 0)
+                                                .map(seconds -> Math.min(seconds, 365 * 86_400) + "s"))));
     }
 }

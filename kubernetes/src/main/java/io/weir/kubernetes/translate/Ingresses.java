@@ -35,7 +35,8 @@ final class Ingresses {
      * @param byHost the paths, the oldest Ingress first
      * @param statuses those that must change
      */
-    private record Index(Map<String, List<IngressPath>> byHost, List<Event> events, Map<ObjectKey, JsonNode> statuses) {}
+    private record Index(
+            Map<String, List<IngressPath>> byHost, List<Event> events, Map<ObjectKey, JsonNode> statuses) {}
 
     /** Identifies a host's translation, by the sockets that are free for it. */
     private record Host(String name, Optional<Addresses.Socket> http, Optional<Addresses.Socket> https) {}
@@ -57,13 +58,16 @@ final class Ingresses {
     private static Index index(Inputs inputs) {
         return inputs.derived(Kind.INGRESS, () -> {
             Index index = new Index(new TreeMap<>(), new ArrayList<>(), new HashMap<>());
-            List<ObjectNode> addresses = new Addresses(inputs).ofIngresses().published().stream()
-                    .map(address -> mapping(Addresses.isIp(address) ? "ip" : "hostname", address))
-                    .toList();
+            List<ObjectNode> addresses = new Addresses(inputs)
+                    .ofIngresses().published().stream()
+                            .map(address -> mapping(Addresses.isIp(address) ? "ip" : "hostname", address))
+                            .toList();
             List<Resource> classes = inputs.all(Kind.INGRESS_CLASS);
             for (Resource ingress : inputs.all(Kind.INGRESS)) {
                 if (isOurs(ingress, classes, inputs.settings())) {
-                    IngressPath.all(ingress).forEach(path -> index.byHost.computeIfAbsent(path.host(), any -> new ArrayList<>()).add(path));
+                    IngressPath.all(ingress).forEach(path -> index.byHost
+                            .computeIfAbsent(path.host(), any -> new ArrayList<>())
+                            .add(path));
                     index.events.addAll(new Annotations(ingress).unsupportedEvents());
                     new Statuses(ingress, inputs.now())
                             .with(mapping("loadBalancer", mapping("ingress", Json.node(addresses))))
@@ -81,11 +85,20 @@ final class Ingresses {
         return name.map(settings.ingressClass()::equals).orElseGet(() -> classes.stream()
                 .anyMatch(one -> one.key().name().equals(settings.ingressClass())
                         && one.spec().path("controller").asText().equals(CONTROLLER)
-                        && one.metadata().path("annotations").path("ingressclass.kubernetes.io/is-default-class").asText().equals("true")));
+                        && one.metadata()
+                                .path("annotations")
+                                .path("ingressclass.kubernetes.io/is-default-class")
+                                .asText()
+                                .equals("true")));
     }
 
     /** @param listeners has those of the Gateways */
-    void addTo(Fragment part, List<Listener> listeners, List<Sockets.Relay> relays, Set<Event> events, List<Route> routes) {
+    void addTo(
+            Fragment part,
+            List<Listener> listeners,
+            List<Sockets.Relay> relays,
+            Set<Event> events,
+            List<Route> routes) {
         events.addAll(index.events);
         if (index.byHost.isEmpty()) {
             return;
@@ -98,7 +111,8 @@ final class Ingresses {
             part.addAll(served.fragment);
             listeners.addAll(served.listeners);
             relays.addAll(served.relays);
-            events.addAll(served.events); }
+            events.addAll(served.events);
+        }
     }
 
     /** What Gateways leave of a port. */
@@ -116,7 +130,9 @@ final class Ingresses {
                 if (listener.refused().isPresent() || !listener.socket().equals(Optional.of(socket))) {
                     continue;
                 }
-                usable &= listener.port() == port && listener.protocol().onTheWire() == protocol && listener.tls().clientTrust().isEmpty();
+                usable &= listener.port() == port
+                        && listener.protocol().onTheWire() == protocol
+                        && listener.tls().clientTrust().isEmpty();
                 if (listener.hostname().equals(Hosts.ANY)) {
                     hasAnyHost = true;
                     String site = listener.site();
@@ -139,8 +155,8 @@ final class Ingresses {
     private static Served serve(Inputs inputs, Host host) {
         Served served = new Served(new ArrayList<>(), new ArrayList<>(), new Fragment(), new LinkedHashSet<>());
         Map<ObjectKey, Annotations> annotations = new LinkedHashMap<>();
-        Function<IngressPath, Annotations> of =
-                path -> annotations.computeIfAbsent(path.ingress(), key -> new Annotations(inputs.find(key).orElseThrow()));
+        Function<IngressPath, Annotations> of = path -> annotations.computeIfAbsent(
+                path.ingress(), key -> new Annotations(inputs.find(key).orElseThrow()));
         List<IngressPath> paths = new ArrayList<>();
         Map<List<Object>, IngressPath> canaries = new LinkedHashMap<>();
         for (IngressPath path : inputs.read(() -> index(inputs).byHost.getOrDefault(host.name, List.of()))) {
@@ -166,27 +182,36 @@ final class Ingresses {
     }
 
     /** Returns whether the host is meant to have TLS, even if its certificate is missing. */
-    private static boolean listen(Inputs inputs, Host host, List<IngressPath> paths, Function<IngressPath, Annotations> of, Served served) {
+    private static boolean listen(
+            Inputs inputs, Host host, List<IngressPath> paths, Function<IngressPath, Annotations> of, Served served) {
         IngressPath oldest = paths.get(0);
-        host.http.ifPresent(socket -> served.listeners.add(listener(oldest, Listener.Protocol.HTTP, socket, Listener.Tls.NONE)));
+        host.http.ifPresent(
+                socket -> served.listeners.add(listener(oldest, Listener.Protocol.HTTP, socket, Listener.Tls.NONE)));
         Optional<IngressPath> passthrough = paths.stream()
-                .filter(path -> path.ingress().namespace().equals(oldest.ingress().namespace()))
-                .filter(path -> of.apply(path).flag("ssl-passthrough", false) && path.path().equals("/") && !host.name.isEmpty())
+                .filter(path ->
+                        path.ingress().namespace().equals(oldest.ingress().namespace()))
+                .filter(path -> of.apply(path).flag("ssl-passthrough", false)
+                        && path.path().equals("/")
+                        && !host.name.isEmpty())
                 .findFirst();
         boolean tls = passthrough.isPresent();
         if (tls && host.https.isPresent()) {
             Listener listener = listener(oldest, Listener.Protocol.TLS, host.https.get(), Listener.Tls.NONE);
             served.listeners.add(listener);
-            boolean restricted = paths.stream().anyMatch(path -> of.apply(path).restrictsAccess()
-                    || !WeirPolicy.attachedTo(inputs, path.ingress(), "").isEmpty());
+            boolean restricted = paths.stream()
+                    .anyMatch(path -> of.apply(path).restrictsAccess()
+                            || !WeirPolicy.attachedTo(inputs, path.ingress(), "")
+                                    .isEmpty());
             try {
                 if (restricted) {
                     throw Problem.unsupported("access cannot be restricted with ssl-passthrough");
                 }
-                String upstream = new IngressUpstream(inputs, of.apply(passthrough.get()), served.fragment).relay(passthrough.get());
+                String upstream = new IngressUpstream(inputs, of.apply(passthrough.get()), served.fragment)
+                        .relay(passthrough.get());
                 served.relays.add(new Sockets.Relay(listener.site(), host.name, Json.node(upstream)));
             } catch (Problem.Failure e) {
-                of.apply(passthrough.get()).warn("PathClosed", "TLS connections for " + host.name + " are rejected: " + e.getMessage());
+                of.apply(passthrough.get())
+                        .warn("PathClosed", "TLS connections for " + host.name + " are rejected: " + e.getMessage());
             }
         } else {
             for (IngressPath path : paths) {
@@ -194,26 +219,38 @@ final class Ingresses {
                 tls |= entry.isPresent();
                 try {
                     if (entry.isPresent() && host.https.isPresent()) {
-                        ObjectKey secret = path.ingress().sibling(Kind.SECRET, Json.text(entry.get().path("secretName"))
-                                .orElseThrow(() -> Problem.unsupported("tls has no secretName")));
-                        Listener.Tls settings = new Listener.Tls(List.of(Secrets.certificate(inputs, secret)), Optional.empty(), false);
+                        ObjectKey secret = path.ingress()
+                                .sibling(
+                                        Kind.SECRET,
+                                        Json.text(entry.get().path("secretName"))
+                                                .orElseThrow(() -> Problem.unsupported("tls has no secretName")));
+                        Listener.Tls settings =
+                                new Listener.Tls(List.of(Secrets.certificate(inputs, secret)), Optional.empty(), false);
                         served.listeners.add(listener(oldest, Listener.Protocol.HTTPS, host.https.get(), settings));
                         break;
                     }
                 } catch (Problem.Failure e) {
-                    of.apply(path).warn("InvalidCertificate", "there is no certificate for " + host.name + ": " + e.getMessage());
+                    of.apply(path)
+                            .warn(
+                                    "InvalidCertificate",
+                                    "there is no certificate for " + host.name + ": " + e.getMessage());
                 }
             }
         }
         if (host.http.isEmpty() || (tls && host.https.isEmpty())) {
-            paths.forEach(path -> of.apply(path).warn("HostUnavailable", "\"" + host.name + "\" is not served on port "
-                    + (host.http.isEmpty() ? HTTP_PORT : HTTPS_PORT) + ": a Gateway has the host or the port, or a node cannot listen on it"));
+            paths.forEach(path -> of.apply(path)
+                    .warn(
+                            "HostUnavailable",
+                            "\"" + host.name + "\" is not served on port "
+                                    + (host.http.isEmpty() ? HTTP_PORT : HTTPS_PORT)
+                                    + ": a Gateway has the host or the port, or a node cannot listen on it"));
         }
         return tls;
     }
 
     private static Optional<JsonNode> tlsEntry(Inputs inputs, IngressPath path) {
-        List<JsonNode> entries = items(inputs.find(path.ingress()).orElseThrow().spec().path("tls"));
+        List<JsonNode> entries =
+                items(inputs.find(path.ingress()).orElseThrow().spec().path("tls"));
         return Stream.<Predicate<List<String>>>of(
                         hosts -> hosts.contains(path.host()),
                         hosts -> hosts.contains(path.host().replaceFirst("^[^.]+", "*")),
@@ -222,18 +259,45 @@ final class Ingresses {
                 .findFirst();
     }
 
-    private static Listener listener(IngressPath path, Listener.Protocol protocol, Addresses.Socket socket, Listener.Tls tls) {
+    private static Listener listener(
+            IngressPath path, Listener.Protocol protocol, Addresses.Socket socket, Listener.Tls tls) {
         int port = protocol == Listener.Protocol.HTTP ? HTTP_PORT : HTTPS_PORT;
         ObjectKey owner = new ObjectKey(Kind.INGRESS, "host", IngressPath.label(path.host()));
-        return new Listener(path.ingress(), owner, String.valueOf(port), protocol, port, path.host(), List.of(), MissingNode.getInstance(), tls, Optional.of(socket), Optional.empty(), Optional.empty());
+        return new Listener(
+                path.ingress(),
+                owner,
+                String.valueOf(port),
+                protocol,
+                port,
+                path.host(),
+                List.of(),
+                MissingNode.getInstance(),
+                tls,
+                Optional.of(socket),
+                Optional.empty(),
+                Optional.empty());
     }
 
     /** Removes the canaries that it uses. */
     private static void addRoutes(
-            Inputs inputs, boolean tls, List<IngressPath> paths, Map<List<Object>, IngressPath> canaries, Function<IngressPath, Annotations> of, Served served) {
-        List<String> sites = served.listeners.stream().filter(one -> one.protocol().isHttp()).map(Listener::site).toList();
-        boolean regex = paths.stream().map(of).anyMatch(one -> one.flag("use-regex", false) || one.text("rewrite-target").isPresent());
-        Set<String> closed = paths.stream().filter(path -> of.apply(path).closesHost()).map(path -> path.ingress().namespace()).collect(Collectors.toSet());
+            Inputs inputs,
+            boolean tls,
+            List<IngressPath> paths,
+            Map<List<Object>, IngressPath> canaries,
+            Function<IngressPath, Annotations> of,
+            Served served) {
+        List<String> sites = served.listeners.stream()
+                .filter(one -> one.protocol().isHttp())
+                .map(Listener::site)
+                .toList();
+        boolean regex = paths.stream()
+                .map(of)
+                .anyMatch(one -> one.flag("use-regex", false)
+                        || one.text("rewrite-target").isPresent());
+        Set<String> closed = paths.stream()
+                .filter(path -> of.apply(path).closesHost())
+                .map(path -> path.ingress().namespace())
+                .collect(Collectors.toSet());
         Set<String> spelt = paths.stream().map(IngressPath::path).collect(Collectors.toSet());
         Set<List<Object>> seen = new HashSet<>();
         Set<ObjectKey> ingresses = new HashSet<>();
@@ -242,9 +306,19 @@ final class Ingresses {
             if (!seen.add(List.of(path.type(), path.path()))) {
                 of.apply(path).warn("PathConflict", "an earlier rule has " + path.host() + path.path());
             } else if (!sites.isEmpty()) {
-                boolean addsSlash = !regex && path.path().matches(".+/") && !spelt.contains(path.path().substring(0, path.path().length() - 1));
+                boolean addsSlash = !regex
+                        && path.path().matches(".+/")
+                        && !spelt.contains(path.path().substring(0, path.path().length() - 1));
                 IngressRoutes.Result result = new IngressRoutes(
-                        path, canary, sites, tls, regex, closed.contains(path.ingress().namespace()), addsSlash, ingresses.add(path.ingress())).translate(inputs);
+                                path,
+                                canary,
+                                sites,
+                                tls,
+                                regex,
+                                closed.contains(path.ingress().namespace()),
+                                addsSlash,
+                                ingresses.add(path.ingress()))
+                        .translate(inputs);
                 served.fragment.addAll(result.fragment());
                 served.events.addAll(result.events());
             }

@@ -62,7 +62,6 @@ record Listener(
             return this == HTTPS || this == TERMINATED_TLS;
         }
 
-
         boolean isHttp() {
             return this == HTTP || this == HTTPS;
         }
@@ -103,12 +102,12 @@ record Listener(
                 protocol == Protocol.TCP ? Hosts.ANY : spec.path("hostname").asText(Hosts.ANY);
         List<Problem> refused = new ArrayList<>();
         List<Problem> unresolved = new ArrayList<>();
-        
+
         if (protocol == Protocol.UNSUPPORTED) {
             refused.add(new Problem(
                     "UnsupportedProtocol",
                     "the protocol " + word + " is not supported; expected HTTP, HTTPS, TLS or TCP"));
-        
+
         } else if (!Hosts.isValid(hostname) || port < 1 || port > 65_535) {
             refused.add(new Problem(Problem.UNSUPPORTED, "the hostname or the port is invalid"));
         }
@@ -217,7 +216,9 @@ record Listener(
 
     /** The name of the configuration's listener that it shares with the others on its socket. */
     String socketName(Settings settings) {
-        return settings.addressPool().isPresent() && gateway.kind() == Kind.GATEWAY ? gateway.itemName(port) : sharedName(port);
+        return settings.addressPool().isPresent() && gateway.kind() == Kind.GATEWAY
+                ? gateway.itemName(port)
+                : sharedName(port);
     }
 
     static String sharedName(int port) {

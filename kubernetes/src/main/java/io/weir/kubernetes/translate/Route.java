@@ -99,8 +99,10 @@ record Route(
                                     : relay(draft, attachment));
                     all.unresolved.addAll(found.unresolved);
                     all.invalidRules.putAll(found.invalidRules);
-                    if (attachment.listener.protocol().isHttp() || attachment.listener.protocol().needsCertificate()) {
- gateways.add(parent.get().gateway()); }
+                    if (attachment.listener.protocol().isHttp()
+                            || attachment.listener.protocol().needsCertificate()) {
+                        gateways.add(parent.get().gateway());
+                    }
                     if (found.invalidRules.size() < draft.rules().size()) {
                         attached.put(attachment.listener.site(), attachment.hosts);
                         accepted = true;

@@ -64,7 +64,7 @@ public final class Translator {
             for (ObjectKey reference : route.references()) {
                 if (reference.kind() == Kind.WEIR_POLICY) {
                     users.computeIfAbsent(reference, any -> new HashSet<>()).add(route.key());
-                } else if (!tlsPolicies.isEmpty() ) {
+                } else if (!tlsPolicies.isEmpty()) {
                     users.computeIfAbsent(reference, any -> new HashSet<>()).addAll(route.gateways());
                 }
             }

@@ -41,7 +41,8 @@ public final class IdentityHeaders {
 
     /** The identity headers of the routes with a policy that does not strip its own elsewhere. */
     public static HeaderName[] with(HeaderName[] ofAllRoutes, Policy.Authenticate policy) {
-        return Stream.concat(Stream.of(ofAllRoutes), setBy(policy).stream().map(HeaderName::loose)).toArray(HeaderName[]::new);
+        return Stream.concat(Stream.of(ofAllRoutes), setBy(policy).stream().map(HeaderName::loose))
+                .toArray(HeaderName[]::new);
     }
 
     private static List<String> setBy(Policy.Authenticate policy) {

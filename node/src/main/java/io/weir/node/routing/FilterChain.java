@@ -251,17 +251,22 @@ final class FilterChain implements PolicyModule.Gateway {
 
     private Optional<Filter> dropIdentity(RouteFilters route) {
         return confined(route)
-                .map(policy -> dropOwnIdentity.computeIfAbsent(policy.name(), name -> new StripIdentityHeadersFilter(identityFields(route))))
+                .map(policy -> dropOwnIdentity.computeIfAbsent(
+                        policy.name(), name -> new StripIdentityHeadersFilter(identityFields(route))))
                 .or(this::dropIdentity);
     }
 
     private HeaderName[] identityFields(RouteFilters route) {
-        return confined(route).map(policy -> IdentityHeaders.with(identityFields, policy)).orElse(identityFields);
+        return confined(route)
+                .map(policy -> IdentityHeaders.with(identityFields, policy))
+                .orElse(identityFields);
     }
 
     /** The route's authenticate policy, if its identity headers are not stripped on all routes. */
     private Optional<Policy.Authenticate> confined(RouteFilters route) {
-        return of(route.policies(), Policy.Authenticate.class).stream().filter(policy -> !policy.stripsElsewhere()).findFirst();
+        return of(route.policies(), Policy.Authenticate.class).stream()
+                .filter(policy -> !policy.stripsElsewhere())
+                .findFirst();
     }
 
     Optional<Filter> denyWithoutRule(RouteFilters route) {

@@ -315,6 +315,10 @@ public final class TestGateway implements AutoCloseable {
         return start(new TestGateway(Transport.AUTO, 2, FakePorts.NO_LIMITS, tls(Certificates.NONE), change), document);
     }
 
+    public static TestGateway start(TlsResources tls, UnaryOperator<CompilerPorts> change, String document) {
+        return start(new TestGateway(Transport.AUTO, 1, FakePorts.NO_LIMITS, tls, change), document);
+    }
+
     private static TestGateway start(TestGateway gateway, String document) {
         try {
             gateway.change(document);

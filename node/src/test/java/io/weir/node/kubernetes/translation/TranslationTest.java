@@ -1,0 +1,198 @@
+package io.weir.node.kubernetes.translation;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.weir.kubernetes.translate.Item;
+import io.weir.kubernetes.translate.ObjectKey;
+import io.weir.kubernetes.translate.Translation;
+import io.weir.policy.api.testkit.Await;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.assertj.core.api.SoftAssertions;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Runs the tables in {@code resources/kubernetes/translation}. Their lines, which continue on indented ones:
+ *
+ * <pre>
+ * == TITLE                             starts with {@link #BASE}; "(shared)" in the title: without an address pool
+ * KIND [NAMESPACE/]NAME: YAML          see {@link Cluster#put}
+ * delete KIND NAME
+ * reject SECTION NAME                  as a node does
+ * status KIND NAME[#ENTRY] => FACTS    the entry is a listener's name, or the index of a parent or ancestor
+ * events KIND NAME => FACTS
+ * part => FACTS                        pieces of its text, without quotes
+ * [N times] METHOD URL … => FACTS      see {@link Traffic#send}; the facts of all responses together
+ * requests SERVICE => MIN MAX
+ * </pre>
+ *
+ * A fact with a leading {@code !} must be the start of none.
+ */
+final class TranslationTest {
+    private static final String BASE = """
+            Gateway gw: {gatewayClassName: weir, listeners: [{name: http, port: 80, protocol: HTTP}]}
+            Namespace app: {labels: {team: app}}
+            Namespace other: {labels: {team: other}}
+            """;
+
+    /** Abbreviations, by regex. */
+    private static final Map<String, String> MACROS = Map.of(
+            "\\bON\\b", "parentRefs: [{name: gw}]",
+            "\\bTO\\((\\w+)\\)", "backendRefs: [{name: $1, port: 80}]",
+            "\\bAT\\(([^)]*)\\)", "matches: [{path: {value: '$1'}}]",
+            "\\bAPI\\b", "group: gateway.networking.k8s.io",
+            "\\bPOLICY\\((\\w+)\\)", "{type: ExtensionRef, extensionRef: {group: weir.io, kind: WeirPolicy, name: $1}}",
+            "\\bHTTPS\\((\\w+)\\)", "protocol: HTTPS, tls: {certificateRefs: [{name: $1}]}",
+            "\\b(Prefix|Exact|ImplementationSpecific)\\((\\S+) (\\w+)\\)", "{pathType: $1, path: '$2', backend: {service: {name: $3, port: {number: 80}}}}",
+            "\\bHOST\\(([^)]*)\\)=(\\[.*?])(?=[,}] |}$)", "ingressClassName: weir, rules: [{host: '$1', http: {paths: $2}}]");
+
+    static Stream<Arguments> tables() throws IOException {
+        List<Arguments> tables = new ArrayList<>();
+        for (String file : List.of("gateways", "http-routes", "tls", "other-routes", "policies", "ingresses")) {
+            try (InputStream in = Objects.requireNonNull(TranslationTest.class.getResourceAsStream("/kubernetes/translation/" + file + ".txt"))) {
+                Stream.of(new String(in.readAllBytes(), StandardCharsets.UTF_8).split("(?m)^== "))
+                        .skip(1)
+                        .map(table -> table.split("\n", 2))
+                        .forEach(table -> tables.add(Arguments.of(table[0], table[1])));
+            }
+        }
+        return tables.stream();
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @MethodSource("tables")
+    void holds(String title, String lines) {
+        Cluster cluster = new Cluster(title.contains("(shared)") ? Cluster.SHARED : Cluster.POOL);
+        for (String service : List.of("a", "b", "c", "tls", "mtls", "other/d", "other/e")) {
+            cluster.put("Service " + service, "{ports: [{name: web, port: 80}]}");
+        }
+        SoftAssertions softly = new SoftAssertions();
+        try (Run run = new Run(cluster, softly)) {
+            (BASE + lines).replaceAll("\n +", " ").lines().filter(line -> !line.isBlank() && !line.startsWith("#")).forEach(run::step);
+        }
+        softly.assertAll();
+    }
+
+    private static final class Run implements AutoCloseable {
+        private final Cluster cluster;
+        private final SoftAssertions softly;
+        private @Nullable Translation translation;
+        private @Nullable Traffic traffic;
+
+        Run(Cluster cluster, SoftAssertions softly) {
+            this.cluster = cluster;
+            this.softly = softly;
+        }
+
+        void step(String line) {
+            String[] sides = line.split(" +=> +", 2);
+            List<String> words = List.of(sides[0].split(" +"));
+            if (sides.length == 1) {
+                close();
+                change(words, line);
+            } else if (words.get(0).equals("requests")) {
+                int[] range = Stream.of(sides[1].split(" ")).mapToInt(Integer::parseInt).toArray();
+                Await.until(() -> line, () -> traffic().requestsAt(words.get(1)) >= range[0]);
+                softly.assertThat(traffic().requestsAt(words.get(1))).as(line).isLessThanOrEqualTo(range[1]);
+            } else {
+                List<String> facts = facts(words);
+                boolean pieces = words.get(0).matches("part|events");
+                for (String fact : sides[1].split(" +")) {
+                    boolean absent = fact.startsWith("!");
+                    String text = absent ? fact.substring(1) : fact;
+                    softly.assertThat(facts.stream().anyMatch(one -> pieces ? one.contains(text) : absent ? one.startsWith(text) : one.equals(text)))
+                            .withFailMessage("%s: not %s in %s", sides[0], fact, facts)
+                            .isEqualTo(!absent);
+                }
+            }
+        }
+
+        private void change(List<String> words, String line) {
+            switch (words.get(0)) {
+                case "delete" -> cluster.objects.remove(Cluster.key(words.get(1) + " " + words.get(2)));
+                case "reject" -> cluster.rejected.put(new Item(words.get(1), words.get(2)), "by-the-node");
+                default -> {
+                    String yaml = line.substring(line.indexOf(':') + 1).strip();
+                    for (Map.Entry<String, String> macro : new TreeMap<>(MACROS).entrySet()) {
+                        yaml = yaml.replaceAll(macro.getKey(), macro.getValue());
+                    }
+                    cluster.put(line.substring(0, line.indexOf(':')), yaml);
+                }
+            }
+        }
+
+        private List<String> facts(List<String> words) {
+            Translation current = translation();
+            if (words.get(0).equals("part")) {
+                return List.of(current.part().replace("\"", ""));
+            } else if (words.get(0).equals("events")) {
+                ObjectKey key = Cluster.key(words.get(1) + " " + words.get(2));
+                return current.events().stream().filter(event -> event.object().equals(key)).map(event -> event.reason() + ":" + event.message()).toList();
+            } else if (words.get(0).equals("status")) {
+                String[] name = (words.get(1) + " " + words.get(2) + "#").split("#", -1);
+                return status(cluster.get(name[0]), name[1]);
+            }
+            int times = words.get(1).equals("times") ? Integer.parseInt(words.get(0)) : 1;
+            return IntStream.range(0, times)
+                    .boxed()
+                    .flatMap(any -> traffic().send(words.subList(times == 1 ? 0 : 2, words.size())).stream())
+                    .distinct()
+                    .toList();
+        }
+
+        /** {@code TYPE=STATUS}, {@code TYPE=STATUS/REASON}, the words of messages, and {@code FIELD=VALUE}. */
+        private List<String> status(JsonNode object, String entry) {
+            JsonNode status = object.path("status");
+            JsonNode entries = status.has("parents") ? status.get("parents") : status.path("ancestors");
+            JsonNode holder = entries.isArray()
+                    ? entries.path(entry.isEmpty() ? 0 : Integer.parseInt(entry))
+                    : status.path("listeners").valueStream().filter(one -> one.path("name").asText().equals(entry)).findFirst()
+                            .orElse(entry.isEmpty() ? status : status.path("none"));
+            List<String> facts = new ArrayList<>();
+            holder.forEachEntry((field, value) -> facts.add(field + "=" + value.toString().replaceAll("\"(group\":\"[^\"]*\",)?", "")));
+            holder.path("supportedFeatures").forEach(feature -> facts.add(feature.path("name").asText()));
+            for (JsonNode condition : holder.path("conditions")) {
+                String fact = condition.path("type").asText() + "=" + condition.path("status").asText();
+                facts.addAll(List.of(fact, fact + "/" + condition.path("reason").asText(), fact + "@" + condition.path("lastTransitionTime").asText()));
+                facts.addAll(List.of(condition.path("message").asText().split("[ :;]+")));
+                if (!condition.path("reason").asText().equals("Foreign")) {
+                    softly.assertThat(condition.path("observedGeneration").asInt()).as(fact).isEqualTo(object.at("/metadata/generation").asInt());
+                }
+            }
+            return facts.isEmpty() ? List.of("none") : facts;
+        }
+
+        private Translation translation() {
+            if (translation == null) {
+                translation = cluster.settle();
+            }
+            return translation;
+        }
+
+        private Traffic traffic() {
+            if (traffic == null) {
+                traffic = new Traffic(cluster, translation());
+            }
+            return traffic;
+        }
+
+        @Override
+        public void close() {
+            if (traffic != null) {
+                traffic.close();
+            }
+            traffic = null;
+            translation = null;
+        }
+    }
+}
