@@ -377,6 +377,7 @@ public record Upstream(
      * @param budgetPercent limits retries to this percentage of active requests; 3 concurrent retries are always allowed
      * @param perTry limits each attempt until its response head; zero means none
      * @param backoff the first delay between attempts; it doubles up to {@code maxBackoff}
+     * @param sameEndpoint whether every retried failure and status goes to a tried endpoint when there is no other
      */
     public record Retry(
             int attempts,
@@ -386,7 +387,7 @@ public record Upstream(
             int budgetPercent,
             Duration perTry,
             Duration backoff,
-            Duration maxBackoff) {
+            Duration maxBackoff, boolean sameEndpoint) {
         /** Two retries on other endpoints, after a connect failure or a reset before the response. */
         public static final Retry DEFAULT =
                 new Retry(2, Set.of(Condition.CONNECT_FAILURE, Condition.RESET), Set.of(), Set.of(), 20);
@@ -406,7 +407,7 @@ public record Upstream(
                     budgetPercent,
                     Duration.ZERO,
                     Duration.ofMillis(25),
-                    Duration.ofMillis(250));
+                    Duration.ofMillis(250), false);
         }
 
         public Retry {

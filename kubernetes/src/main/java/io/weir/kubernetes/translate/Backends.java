@@ -13,7 +13,9 @@ final class Backends {
     static final String NOT_FOUND = "BackendNotFound";
     static final String INVALID_KIND = "InvalidKind";
 
-    /** @param spec the entry in the Service's {@code ports} */
+    private static final int MAX_WEIGHT = 1_000_000;
+
+/** @param spec the entry in the Service's {@code ports} */
     record Port(Resource service, JsonNode spec) {
         String name() {
             return spec.path("name").asText("");
@@ -61,6 +63,11 @@ final class Backends {
                 .findFirst()
                 .map(port -> new Port(service, port))
                 .orElseThrow(() -> Problem.failure(NOT_FOUND, service.key() + " has no TCP port " + value));
+    }
+
+    /** For two references to one backend. */
+    static int addWeights(int one, int other) {
+        return Math.min(MAX_WEIGHT, one + other);
     }
 
     /** The settings of every upstream that gets HTTP. Kubernetes matches paths exactly. */

@@ -79,7 +79,7 @@ final class HttpAction {
                 default -> {
                     if (path.path("type").asText().equals(HttpFilters.FULL_PATH)) {
                         policies.add(
-                                own(index, "rewrite", mapping("request", mapping("path", HttpFilters.fullPath(path)))));
+                                own(index, "rewrite", mapping("request", mapping("path", Literals.template(HttpFilters.fullPath(path))))));
                         filter = filter.deepCopy();
                         filter.withObjectProperty("urlRewrite").remove("path");
                     }
@@ -147,7 +147,7 @@ final class HttpAction {
     }
 
     private List<ObjectNode> targets(JsonNode rule) {
-        List<ObjectNode> targets = new ArrayList<>();
+        Map<ObjectNode, Integer> weights = new LinkedHashMap<>();
         for (JsonNode backend : rule.path("backendRefs")) {
             ObjectNode target = mapping();
             backend.path("filters").forEach(filter -> HttpFilters.apply(filter, match, attachment.listener(), target));
@@ -160,10 +160,10 @@ final class HttpAction {
                 target.removeAll().setAll(closed());
             }
             if (backend.path("weight").asInt(1) > 0) {
-                targets.add(target.put("weight", backend.path("weight").asInt(1)));
+                weights.merge(target, backend.path("weight").asInt(1), Backends::addWeights);
             }
         }
-        return targets;
+        return weights.entrySet().stream().map(one -> one.getKey().deepCopy().put("weight", one.getValue())).toList();
     }
 
     private void mirror(JsonNode mirror, Map<String, ObjectNode> mirrors) {
@@ -222,7 +222,7 @@ final class HttpAction {
                             "attempts",
                                     Math.min(
                                             MAX_ATTEMPTS, retry.path("attempts").asInt(2)),
-                            "on", on,
+                            "on", on, "same-endpoint", true,
                             "per-try", backend.map(HttpAction::millis),
                             "backoff",
                                     duration(retry.path("backoff"))

@@ -82,7 +82,7 @@ record IngressPath(ObjectKey ingress, int index, String host, Type type, String 
 
     /** The host as a piece of a name. */
     static String label(String host) {
-        return host.equals(Hosts.ANY) ? "any-host" : host.replace("*", "_");
+        return host.equals(Hosts.ANY) ? "_any" : host.replace("*", "_");
     }
 
     String itemName(Object suffix) {

@@ -160,7 +160,7 @@ final class Ingresses {
         List<IngressPath> paths = new ArrayList<>();
         Map<List<Object>, IngressPath> canaries = new LinkedHashMap<>();
         for (IngressPath path : inputs.read(() -> index(inputs).byHost.getOrDefault(host.name, List.of()))) {
-            if (!Hosts.isValid(host.name)) {
+            if (!Hosts.isValid(host.name) || !host.name.matches("[a-z0-9*.-]*")) {
                 of.apply(path).warn("InvalidHost", "\"" + host.name + "\" is not a host name");
             } else if (!of.apply(path).flag("canary", false)) {
                 paths.add(path);

@@ -52,6 +52,11 @@ final class Literals {
         return prefix.contains("*") ? mapping("prefix", prefix) : Json.node(prefix + "/**");
     }
 
+    /** A {@link #path} for the policy {@code rewrite}. */
+    static String template(String path) {
+        return path.replace("*", "%2A");
+    }
+
     static String regex(String text) {
         return text.replaceAll("[\\\\.+*?()|\\[\\]{}^$]", "\\\\$0");
     }

@@ -200,7 +200,7 @@ record Route(
                     upstream = Sockets.reject(key, upstreams);
                 }
                 weights.merge(
-                        upstream, backend.path("weight").asInt(1), (one, other) -> Math.min(1_000_000, one + other));
+                        upstream, backend.path("weight").asInt(1), Backends::addWeights);
             }
         }
         weights.values().removeIf(weight -> weight <= 0);

@@ -67,7 +67,9 @@ record WeirPolicy(ObjectKey key, String kind, Fragment fragment, Optional<Proble
     /** With its own discovery, a namespace could issue sessions in the name of another's provider. */
     private static final String OIDC_DISCOVERY = ".oidc.discovery";
 
-    static WeirPolicy of(Inputs inputs, ObjectKey key) {
+    private static final int MAX_DEPTH = 50;
+
+static WeirPolicy of(Inputs inputs, ObjectKey key) {
         return inputs.derived(key, () -> {
             try {
                 return read(inputs, inputs.find(key).orElseThrow(() -> Problem.unsupported("it does not exist")));
@@ -93,8 +95,7 @@ record WeirPolicy(ObjectKey key, String kind, Fragment fragment, Optional<Proble
         String kind = kinds.get(0);
         Fragment fragment = new Fragment();
         JsonNode fields = confined(
-                policy.spec().path(kind),
-                kind,
+                policy.spec().path(kind), kind, 1,
                 secret -> Secrets.reference(
                         inputs, policy.key().sibling(Kind.SECRET, secret.group(1)), secret.group(2), fragment));
         if (kind.equals("authenticate") && fields instanceof ObjectNode authenticate) {
@@ -107,18 +108,19 @@ record WeirPolicy(ObjectKey key, String kind, Fragment fragment, Optional<Proble
     }
 
     /** A copy in which references to Secrets are resolved. */
-    private static JsonNode confined(JsonNode value, String path, Function<Matcher, String> secrets) {
+    private static JsonNode confined(JsonNode value, String path, int depth, Function<Matcher, String> secrets) {
         if (FORBIDDEN.contains(path) || path.endsWith(OIDC_DISCOVERY)) {
             throw Problem.unsupported(path + " is not available in a WeirPolicy; remove it");
         }
-        if (value.isArray()) {
-            return Json.node(items(value).stream()
-                    .map(item -> confined(item, path, secrets))
+        if (depth > MAX_DEPTH) {
+            throw Problem.unsupported("spec is nested too deeply; expected at most " + MAX_DEPTH + " levels");
+        }
+        if (value.isArray()) { return Json.node(items(value).stream().map(item -> confined(item, path, depth + 1, secrets))
                     .toList());
         }
         if (value.isObject()) {
             ObjectNode copy = mapping();
-            value.forEachEntry((name, item) -> copy.set(name, confined(item, path + "." + name, secrets)));
+            value.forEachEntry((name, item) -> copy.set(name, confined(item, path + "." + name, depth + 1, secrets)));
             return copy;
         }
         String field = path.substring(path.lastIndexOf('.') + 1);

@@ -232,6 +232,11 @@ final class FilterChain implements PolicyModule.Gateway {
         return identityFields.clone();
     }
 
+    @Override
+    public HeaderName[] identityHeaders(RouteRules route) {
+        return identityFields(route.policies().stream().map(Policy::name).toList()).clone();
+    }
+
     /** In the order of {@link Stage}. */
     Filter[] filters(List<String> names, String route, List<String> hosts, UpstreamPlan[] targets, RouteRules rules) {
         return filters(new RouteFilters(this, names, route, hosts, targets, rules, Optional.empty(), List.of()));
@@ -250,21 +255,18 @@ final class FilterChain implements PolicyModule.Gateway {
     }
 
     private Optional<Filter> dropIdentity(RouteFilters route) {
-        return confined(route)
-                .map(policy -> dropOwnIdentity.computeIfAbsent(
-                        policy.name(), name -> new StripIdentityHeadersFilter(identityFields(route))))
+        return confined(route.policies()).map(policy -> dropOwnIdentity.computeIfAbsent(
+                        policy.name(), name -> new StripIdentityHeadersFilter(identityFields(route.policies()))))
                 .or(this::dropIdentity);
     }
 
-    private HeaderName[] identityFields(RouteFilters route) {
-        return confined(route)
+    private HeaderName[] identityFields(List<String> names) { return confined(names)
                 .map(policy -> IdentityHeaders.with(identityFields, policy))
                 .orElse(identityFields);
     }
 
     /** The route's authenticate policy, if its identity headers are not stripped on all routes. */
-    private Optional<Policy.Authenticate> confined(RouteFilters route) {
-        return of(route.policies(), Policy.Authenticate.class).stream()
+    private Optional<Policy.Authenticate> confined(List<String> names) { return of(names, Policy.Authenticate.class).stream()
                 .filter(policy -> !policy.stripsElsewhere())
                 .findFirst();
     }
@@ -305,7 +307,7 @@ final class FilterChain implements PolicyModule.Gateway {
                 of(route.policies(), Policy.Authenticate.class).stream().findFirst();
         return authorize.computeIfAbsent(
                 List.of(policy.name(), who.map(Policy::name).orElse("")),
-                name -> new AuthorizeFilter(decision, who.map(this::authenticator), identityFields(route)));
+                name -> new AuthorizeFilter(decision, who.map(this::authenticator), identityFields(route.policies())));
     }
 
     Optional<Filter> referer(RouteFilters route) {

@@ -59,5 +59,10 @@ public interface PolicyModule extends PolicyKind.Provider {
 
         /** The headers in which backends get the client's identity. */
         HeaderName[] identityHeaders();
+
+        /** These, and those that only the policies of one route set. */
+        default HeaderName[] identityHeaders(RouteRules route) {
+            return identityHeaders();
+        }
     }
 }

@@ -106,6 +106,10 @@ public final class RetryRules {
         return onReset && attempts > 0;
     }
 
+    public boolean repeatsAtSameEndpoint() {
+        return settings.sameEndpoint();
+    }
+
     public int budgetPercent() {
         return settings.budgetPercent();
     }

@@ -181,13 +181,14 @@ final class RetryState {
 
     /** A backend that restarts refuses or drops connections for a moment. With {@code per-try}, a slow attempt is repeated too. */
     private boolean triesSameAgain(UpstreamFailure failure) {
-        boolean passing = failure == UpstreamFailure.CONNECT
+        boolean passing = failure == UpstreamFailure.CONNECT || retries().repeatsAtSameEndpoint()
                 || Long.bitCount(excluded) <= 1
                         && (failure == UpstreamFailure.RESET
                                 || failure == UpstreamFailure.TIMEOUT && rules().perTryNanos > 0);
-        if (!passing || !takesBudget()) {
-            return false;
-        }
+        return passing && takesBudget() && startsOver();
+    }
+
+    private boolean startsOver() {
         excluded = 0;
         backsOff = true;
         return pick(rules().plan) != null; // picked again after the delay, when the name may have moved
@@ -213,7 +214,7 @@ final class RetryState {
             return false;
         }
         excluded |= rules().plan.bit(endpoint);
-        return wanted && takesBudget() && findsAnother();
+        return wanted && takesBudget() && (findsAnother() || retries().repeatsAtSameEndpoint() && startsOver());
     }
 
     /** Honours gRPC retry pushback, which may delay or forbid a retry. The delay may not exceed the response timeout. */

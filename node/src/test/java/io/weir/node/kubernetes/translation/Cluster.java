@@ -15,6 +15,7 @@ import io.weir.kubernetes.translate.Translator;
 import io.weir.node.testkit.TestCa;
 import io.weir.node.testkit.TestCertificate;
 import io.weir.node.testkit.TestCertificates;
+import io.weir.node.testkit.TestLeaf;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Base64;
@@ -82,7 +83,9 @@ final class Cluster {
         Map<String, String> data = new HashMap<>();
         spec.path("data").forEachEntry((field, value) -> data.put(field, value.asText().equals("CA") ? CA.pem() : value.asText()));
         if (key.kind() == Kind.SECRET && spec.has("hosts")) {
-            TestCertificate certificate = CA.leaf(key.name()).hosts(spec.get("hosts").asText().split(" ")).issue();
+            String hosts = spec.get("hosts").asText();
+TestLeaf leaf = CA.leaf(key.name()).hosts(hosts.split(" "));
+TestCertificate certificate = (hosts.startsWith("client.") ? leaf.client() : leaf).issue();
             data.putAll(Map.of("tls.crt", certificate.chainPem(), "tls.key", certificate.keyPem()));
             certificates.put("secret_" + key.namespace() + "_" + key.name(), certificate);
         }

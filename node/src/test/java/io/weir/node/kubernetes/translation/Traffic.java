@@ -97,7 +97,7 @@ final class Traffic implements AutoCloseable {
                 ((ExtendedSSLSession) tls.getSession()).getRequestedServerNames().forEach(sni -> facts.add("sni=" + ((SNIHostName) sni).getAsciiName()));
             }
             String body = String.join(" ", facts);
-            connection.write("HTTP/1.1 " + how + " OK\r\nConnection: close\r\nX-One: backend\r\nX-Two: backend\r\nX-Three: backend\r\nContent-Length: "
+            connection.write("HTTP/1.1 " + how + " OK\r\n" + (request.target().endsWith("cacheable") ? "Cache-Control: max-age=60\r\n" : "") + "Connection: close\r\nX-One: backend\r\nX-Two: backend\r\nX-Three: backend\r\nContent-Length: "
                     + body.length() + "\r\n\r\n" + (request.method().equals("HEAD") ? "" : body));
         }
     }

@@ -1,6 +1,10 @@
 package io.weir.node.kubernetes.translation;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.TextNode;
+import io.weir.config.parse.ConfigReader;
 import io.weir.kubernetes.translate.Item;
 import io.weir.kubernetes.translate.ObjectKey;
 import io.weir.kubernetes.translate.Translation;
@@ -12,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -45,6 +50,11 @@ final class TranslationTest {
             Namespace other: {labels: {team: other}}
             """;
 
+    private static final int ROUNDS = Boolean.getBoolean("weir.long") ? 600 : 10;
+    private static final List<String> ODD_VALUES = List.of(
+            "", "0", "-1", "999999999", "99999999999999999999", "*", "*.", "a..b", "/", "//", "/../x", "/%zz", "/{x}/**", "/(", "/a b/", "/ä\0", "$1$", "a\r\nb",
+            "file:x", "https://", "/" + "[a".repeat(2000), "a".repeat(5000));
+
     /** Abbreviations, by regex. */
     private static final Map<String, String> MACROS = Map.of(
             "\\bON\\b", "parentRefs: [{name: gw}]",
@@ -72,15 +82,54 @@ final class TranslationTest {
     @ParameterizedTest(name = "{0}")
     @MethodSource("tables")
     void holds(String title, String lines) {
+        SoftAssertions softly = new SoftAssertions();
+        try (Run run = new Run(cluster(title), softly)) {
+            steps(lines).forEach(run::step);
+        }
+        softly.assertAll();
+    }
+
+    /** Names and protocols stay, as the API server validates them. */
+    @ParameterizedTest(name = "{0}")
+    @MethodSource("tables")
+    void aDamagedObjectLeavesThePartValid(String title, String lines) {
+        Cluster cluster = cluster(title);
+        try (Run run = new Run(cluster, new SoftAssertions())) {
+            steps(lines).filter(line -> !line.contains("=>")).forEach(run::step);
+        }
+        List<ObjectKey> keys = cluster.objects.keySet().stream().filter(key -> !key.kind().group().isEmpty()).sorted().toList();
+        Random random = new Random(title.hashCode());
+        for (int round = 0; round < ROUNDS; round++) {
+            ObjectKey key = keys.get(random.nextInt(keys.size()));
+            JsonNode intact = Objects.requireNonNull(cluster.objects.get(key));
+            JsonNode damaged = intact.deepCopy();
+            List<Map.Entry<String, JsonNode>> values = new ArrayList<>();
+            collectValues(damaged.path("spec"), values);
+            collectValues(damaged.at("/metadata/annotations"), values);
+            if (!values.isEmpty()) {
+                values.get(random.nextInt(values.size())).setValue(TextNode.valueOf(ODD_VALUES.get(random.nextInt(ODD_VALUES.size()))));
+                cluster.objects.put(key, damaged);
+                assertThat(ConfigReader.read(cluster.translate().part(), "part.json").mistakes()).as("%s", damaged).isEmpty();
+                cluster.objects.put(key, intact);
+            }
+        }
+    }
+
+    private static void collectValues(JsonNode node, List<Map.Entry<String, JsonNode>> values) {
+        node.propertyStream().filter(field -> field.getValue().isValueNode() && !field.getKey().equals("name")).forEach(values::add);
+        node.forEach(child -> collectValues(child, values));
+    }
+
+    private static Cluster cluster(String title) {
         Cluster cluster = new Cluster(title.contains("(shared)") ? Cluster.SHARED : Cluster.POOL);
         for (String service : List.of("a", "b", "c", "tls", "mtls", "other/d", "other/e")) {
             cluster.put("Service " + service, "{ports: [{name: web, port: 80}]}");
         }
-        SoftAssertions softly = new SoftAssertions();
-        try (Run run = new Run(cluster, softly)) {
-            (BASE + lines).replaceAll("\n +", " ").lines().filter(line -> !line.isBlank() && !line.startsWith("#")).forEach(run::step);
-        }
-        softly.assertAll();
+        return cluster;
+    }
+
+    private static Stream<String> steps(String lines) {
+        return (BASE + lines).replaceAll("\n +", " ").lines().filter(line -> !line.isBlank());
     }
 
     private static final class Run implements AutoCloseable {

@@ -36,10 +36,10 @@ public final class CacheModule implements PolicyModule {
             return;
         }
         CachedPaths cached = new CachedPaths(gateway.configuration());
-        HeaderName[] identityHeaders = gateway.identityHeaders();
+        
         filters.perRoute(Stage.CACHE, CachePolicy.class, (policy, route) -> {
             RouteKey key = RouteKey.of(route.name(), route.digest(), route.inputs(), route.changeResponses());
-            return new CacheFilter(policy, stores, key, sameResource(route), identityHeaders);
+            return new CacheFilter(policy, stores, key, sameResource(route), gateway.identityHeaders(route));
         });
         filters.anyRoute(
                 Stage.CACHE,

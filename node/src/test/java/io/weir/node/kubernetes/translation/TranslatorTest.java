@@ -1,0 +1,71 @@
+package io.weir.node.kubernetes.translation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.weir.kubernetes.translate.Item;
+import io.weir.kubernetes.translate.ServicePort;
+import io.weir.kubernetes.translate.Settings;
+import io.weir.kubernetes.translate.Translation;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What the controller needs from a translation besides the part. */
+final class TranslatorTest {
+    private final Cluster cluster = new Cluster(Cluster.POOL);
+
+    private void addRoute(String name) {
+        cluster.put("Service " + name, "{ports: [{name: web, port: 80}]}");
+        cluster.put("HTTPRoute " + name, "{parentRefs: [{name: gw}], rules: [{backendRefs: [{name: " + name + ", port: 80}]}]}");
+    }
+
+    private static List<String> lines(Translation translation) {
+        return translation.part().lines().map(line -> line.replaceFirst(",$", "")).toList();
+    }
+
+    @Test
+    void aNewRouteChangesNothingElse() {
+        cluster.put("Gateway gw", "{gatewayClassName: weir, listeners: [{name: l, port: 80, protocol: HTTP}]}");
+        List.of("a", "z").forEach(this::addRoute);
+        List<String> before = lines(cluster.settle());
+        addRoute("m");
+        Translation after = cluster.settle();
+        assertThat(lines(after)).containsSubsequence(before).hasSize(before.size() + 2);
+        assertThat(after.statuses()).containsOnlyKeys(Cluster.key("HTTPRoute m"), Cluster.key("Gateway gw"));
+        assertThat(after.servicePorts()).hasSize(3).contains(new ServicePort("app", "m", "web"));
+        assertThat(after.origin(new Item("routes", "httproute_app_m_0_0"))).contains(Cluster.key("HTTPRoute m"));
+        assertThat(after.origin(new Item("listeners", "gateway_app_gw_80"))).contains(Cluster.key("Gateway gw"));
+    }
+
+    @Test
+    void needsOnlyPermittedSecretsAndGivesNewContentANewId() {
+        cluster.put("Gateway gw", """
+                {gatewayClassName: weir, listeners: [{name: l, port: 443, protocol: HTTPS,
+                  tls: {certificateRefs: [{name: cert}, {name: missing}, {name: cert, namespace: other}]}}]}""");
+        cluster.put("Secret cert", "{hosts: x.test}");
+        Translation first = cluster.settle();
+        assertThat(first.needed()).containsOnly(Cluster.key("Secret cert"), Cluster.key("Secret missing"));
+        assertThat(first.secrets()).hasSize(2);
+        cluster.put("Secret cert", "{hosts: x.test}");
+        assertThat(cluster.settle().secrets().keySet()).hasSize(2).doesNotContainAnyElementsOf(first.secrets().keySet());
+    }
+
+    @Test
+    void aFullPoolLeavesAGatewayWithoutAddress() {
+        Cluster small = new Cluster(new Settings(Optional.of("127.0.10.4/30"), Optional.empty(), "0.0.0.0", "weir"));
+        for (String name : List.of("first", "second")) {
+            small.put("Gateway " + name, "{gatewayClassName: weir, listeners: [{name: l, port: 80, protocol: HTTP}]}");
+        }
+        assertThat(small.settle().part()).contains("127.0.10.6:80").doesNotContain("second");
+        assertThat(small.get("Gateway second").path("status").toString()).contains("AddressNotAssigned");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"127.0.10.0", "127.0.10.0/31", "127.0.300.0/24", "::1/24"})
+    void rejectsAPoolThatIsNoNetwork(String pool) {
+        assertThatThrownBy(() -> new Settings(Optional.of(pool), Optional.empty(), "0.0.0.0", "weir")).hasMessageContaining(pool);
+    }
+}
