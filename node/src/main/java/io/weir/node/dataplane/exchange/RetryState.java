@@ -185,13 +185,14 @@ final class RetryState {
                 || Long.bitCount(excluded) <= 1
                         && (failure == UpstreamFailure.RESET
                                 || failure == UpstreamFailure.TIMEOUT && rules().perTryNanos > 0);
-        return passing && takesBudget() && startsOver();
+        return passing && takesBudget() && startOver() != null; // picked again after the delay, when the name may have moved
     }
 
-    private boolean startsOver() {
+    /** Makes all endpoints eligible again, after a delay. */
+    private @Nullable EndpointPlan startOver() {
         excluded = 0;
         backsOff = true;
-        return pick(rules().plan) != null; // picked again after the delay, when the name may have moved
+        return pick(rules().plan);
     }
 
     void remember(UpstreamFailure failure) {
@@ -214,7 +215,13 @@ final class RetryState {
             return false;
         }
         excluded |= rules().plan.bit(endpoint);
-        return wanted && takesBudget() && (findsAnother() || retries().repeatsAtSameEndpoint() && startsOver());
+        if (!wanted || !takesBudget()) {
+            return false;
+        }
+        if (!findsAnother() && retries().repeatsAtSameEndpoint()) {
+            next = startOver();
+        }
+        return next != null;
     }
 
     /** Honours gRPC retry pushback, which may delay or forbid a retry. The delay may not exceed the response timeout. */
