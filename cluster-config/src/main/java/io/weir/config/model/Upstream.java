@@ -387,7 +387,8 @@ public record Upstream(
             int budgetPercent,
             Duration perTry,
             Duration backoff,
-            Duration maxBackoff, boolean sameEndpoint) {
+            Duration maxBackoff,
+            boolean sameEndpoint) {
         /** Two retries on other endpoints, after a connect failure or a reset before the response. */
         public static final Retry DEFAULT =
                 new Retry(2, Set.of(Condition.CONNECT_FAILURE, Condition.RESET), Set.of(), Set.of(), 20);
@@ -407,7 +408,8 @@ public record Upstream(
                     budgetPercent,
                     Duration.ZERO,
                     Duration.ofMillis(25),
-                    Duration.ofMillis(250), false);
+                    Duration.ofMillis(250),
+                    false);
         }
 
         public Retry {

@@ -326,7 +326,8 @@ final class UpstreamReader {
                 fields.percent("budget", normal.budgetPercent()),
                 perTry,
                 backoff,
-                fields.duration("max-backoff", backoff.multipliedBy(10), backoff), fields.flag("same-endpoint", false));
+                fields.duration("max-backoff", backoff.multipliedBy(10), backoff),
+                fields.flag("same-endpoint", false));
         fields.elsewhere("hedge", "hedge of a route").end();
         return retry;
     }

@@ -15,7 +15,7 @@ final class Backends {
 
     private static final int MAX_WEIGHT = 1_000_000;
 
-/** @param spec the entry in the Service's {@code ports} */
+    /** @param spec the entry in the Service's {@code ports} */
     record Port(Resource service, JsonNode spec) {
         String name() {
             return spec.path("name").asText("");

@@ -78,8 +78,10 @@ final class HttpAction {
                 }
                 default -> {
                     if (path.path("type").asText().equals(HttpFilters.FULL_PATH)) {
-                        policies.add(
-                                own(index, "rewrite", mapping("request", mapping("path", Literals.template(HttpFilters.fullPath(path))))));
+                        policies.add(own(
+                                index,
+                                "rewrite",
+                                mapping("request", mapping("path", Literals.template(HttpFilters.fullPath(path))))));
                         filter = filter.deepCopy();
                         filter.withObjectProperty("urlRewrite").remove("path");
                     }
@@ -163,7 +165,9 @@ final class HttpAction {
                 weights.merge(target, backend.path("weight").asInt(1), Backends::addWeights);
             }
         }
-        return weights.entrySet().stream().map(one -> one.getKey().deepCopy().put("weight", one.getValue())).toList();
+        return weights.entrySet().stream()
+                .map(one -> one.getKey().deepCopy().put("weight", one.getValue()))
+                .toList();
     }
 
     private void mirror(JsonNode mirror, Map<String, ObjectNode> mirrors) {
@@ -220,14 +224,17 @@ final class HttpAction {
                     "retry",
                     mapping(
                             "attempts",
-                                    Math.min(
-                                            MAX_ATTEMPTS, retry.path("attempts").asInt(2)),
-                            "on", on, "same-endpoint", true,
-                            "per-try", backend.map(HttpAction::millis),
+                            Math.min(MAX_ATTEMPTS, retry.path("attempts").asInt(2)),
+                            "on",
+                            on,
+                            "same-endpoint",
+                            true,
+                            "per-try",
+                            backend.map(HttpAction::millis),
                             "backoff",
-                                    duration(retry.path("backoff"))
-                                            .filter(one -> !one.isZero())
-                                            .map(one -> millis(one.multipliedBy(2)))));
+                            duration(retry.path("backoff"))
+                                    .filter(one -> !one.isZero())
+                                    .map(one -> millis(one.multipliedBy(2)))));
         }
         if (request.isPresent() || backend.isPresent()) {
             Duration total = backend.filter(one -> !retry.isObject() && !one.isZero())

@@ -271,7 +271,11 @@ record IngressRoutes(
         String template = plain("rewrite-target", groups(Literals.template(Literals.path(pieces[0]))));
         return mapping(
                 "request",
-                mapping("path", template.startsWith("/") ? template : "/" + template, "query", Json.unlessEmpty(mapping("add", query))));
+                mapping(
+                        "path",
+                        template.startsWith("/") ? template : "/" + template,
+                        "query",
+                        Json.unlessEmpty(mapping("add", query))));
     }
 
     /** The canary has the annotations of the main Ingress, except for balancing. Its mistakes leave that one alone. */

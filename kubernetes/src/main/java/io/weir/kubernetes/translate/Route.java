@@ -199,8 +199,7 @@ record Route(
                     findings.unresolved.add(e.problem());
                     upstream = Sockets.reject(key, upstreams);
                 }
-                weights.merge(
-                        upstream, backend.path("weight").asInt(1), Backends::addWeights);
+                weights.merge(upstream, backend.path("weight").asInt(1), Backends::addWeights);
             }
         }
         weights.values().removeIf(weight -> weight <= 0);

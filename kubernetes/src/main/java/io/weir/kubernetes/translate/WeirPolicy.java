@@ -69,7 +69,7 @@ record WeirPolicy(ObjectKey key, String kind, Fragment fragment, Optional<Proble
 
     private static final int MAX_DEPTH = 50;
 
-static WeirPolicy of(Inputs inputs, ObjectKey key) {
+    static WeirPolicy of(Inputs inputs, ObjectKey key) {
         return inputs.derived(key, () -> {
             try {
                 return read(inputs, inputs.find(key).orElseThrow(() -> Problem.unsupported("it does not exist")));
@@ -95,7 +95,9 @@ static WeirPolicy of(Inputs inputs, ObjectKey key) {
         String kind = kinds.get(0);
         Fragment fragment = new Fragment();
         JsonNode fields = confined(
-                policy.spec().path(kind), kind, 1,
+                policy.spec().path(kind),
+                kind,
+                1,
                 secret -> Secrets.reference(
                         inputs, policy.key().sibling(Kind.SECRET, secret.group(1)), secret.group(2), fragment));
         if (kind.equals("authenticate") && fields instanceof ObjectNode authenticate) {
@@ -115,7 +117,9 @@ static WeirPolicy of(Inputs inputs, ObjectKey key) {
         if (depth > MAX_DEPTH) {
             throw Problem.unsupported("spec is nested too deeply; expected at most " + MAX_DEPTH + " levels");
         }
-        if (value.isArray()) { return Json.node(items(value).stream().map(item -> confined(item, path, depth + 1, secrets))
+        if (value.isArray()) {
+            return Json.node(items(value).stream()
+                    .map(item -> confined(item, path, depth + 1, secrets))
                     .toList());
         }
         if (value.isObject()) {

@@ -24,8 +24,17 @@ final class EndpointSlicesTest {
     private static JsonNode slice(String endpoint) {
         String[] parts = endpoint.split("=", -1);
         return mapping(
-                "ports", List.of(mapping("name", "web", "port", 8080), mapping("port", 9090), mapping("name", "dns", "port", 53, "protocol", "UDP")),
-                "endpoints", List.of(mapping("addresses", List.of(parts[0]), "conditions", Objects.requireNonNull(CONDITIONS.get(parts[1])))));
+                "ports",
+                        List.of(
+                                mapping("name", "web", "port", 8080),
+                                mapping("port", 9090),
+                                mapping("name", "dns", "port", 53, "protocol", "UDP")),
+                "endpoints",
+                        List.of(mapping(
+                                "addresses",
+                                List.of(parts[0]),
+                                "conditions",
+                                Objects.requireNonNull(CONDITIONS.get(parts[1])))));
     }
 
     @ParameterizedTest
@@ -38,9 +47,15 @@ final class EndpointSlicesTest {
         "web, a=ending a=ready b=ready,     a:8080 b:8080"
     })
     void usesReadyEndpointsAndDrainsTerminatingOnes(String port, String slices, String expected) {
-        assertThat(EndpointSlices.endpoints(Stream.of(slices.split(" ")).map(EndpointSlicesTest::slice).toList(), port).stream()
-                        .map(one -> one.host() + ":" + one.port() + (one.draining() ? "/draining" : ""))
-                        .collect(Collectors.joining(" ")))
+        assertThat(
+                        EndpointSlices.endpoints(
+                                        Stream.of(slices.split(" "))
+                                                .map(EndpointSlicesTest::slice)
+                                                .toList(),
+                                        port)
+                                .stream()
+                                .map(one -> one.host() + ":" + one.port() + (one.draining() ? "/draining" : ""))
+                                .collect(Collectors.joining(" ")))
                 .isEqualTo(expected);
     }
 }

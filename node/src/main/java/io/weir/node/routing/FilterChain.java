@@ -234,7 +234,8 @@ final class FilterChain implements PolicyModule.Gateway {
 
     @Override
     public HeaderName[] identityHeaders(RouteRules route) {
-        return identityFields(route.policies().stream().map(Policy::name).toList()).clone();
+        return identityFields(route.policies().stream().map(Policy::name).toList())
+                .clone();
     }
 
     /** In the order of {@link Stage}. */
@@ -255,18 +256,21 @@ final class FilterChain implements PolicyModule.Gateway {
     }
 
     private Optional<Filter> dropIdentity(RouteFilters route) {
-        return confined(route.policies()).map(policy -> dropOwnIdentity.computeIfAbsent(
+        return confined(route.policies())
+                .map(policy -> dropOwnIdentity.computeIfAbsent(
                         policy.name(), name -> new StripIdentityHeadersFilter(identityFields(route.policies()))))
                 .or(this::dropIdentity);
     }
 
-    private HeaderName[] identityFields(List<String> names) { return confined(names)
+    private HeaderName[] identityFields(List<String> names) {
+        return confined(names)
                 .map(policy -> IdentityHeaders.with(identityFields, policy))
                 .orElse(identityFields);
     }
 
     /** The route's authenticate policy, if its identity headers are not stripped on all routes. */
-    private Optional<Policy.Authenticate> confined(List<String> names) { return of(names, Policy.Authenticate.class).stream()
+    private Optional<Policy.Authenticate> confined(List<String> names) {
+        return of(names, Policy.Authenticate.class).stream()
                 .filter(policy -> !policy.stripsElsewhere())
                 .findFirst();
     }

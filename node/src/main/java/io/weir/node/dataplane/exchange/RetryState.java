@@ -181,11 +181,14 @@ final class RetryState {
 
     /** A backend that restarts refuses or drops connections for a moment. With {@code per-try}, a slow attempt is repeated too. */
     private boolean triesSameAgain(UpstreamFailure failure) {
-        boolean passing = failure == UpstreamFailure.CONNECT || retries().repeatsAtSameEndpoint()
+        boolean passing = failure == UpstreamFailure.CONNECT
+                || retries().repeatsAtSameEndpoint()
                 || Long.bitCount(excluded) <= 1
                         && (failure == UpstreamFailure.RESET
                                 || failure == UpstreamFailure.TIMEOUT && rules().perTryNanos > 0);
-        return passing && takesBudget() && startOver() != null; // picked again after the delay, when the name may have moved
+        return passing
+                && takesBudget()
+                && startOver() != null; // picked again after the delay, when the name may have moved
     }
 
     /** Makes all endpoints eligible again, after a delay. */

@@ -54,8 +54,12 @@ final class Cluster {
     /** From {@code KIND NAME} or {@code KIND NAMESPACE/NAME}. The default namespace is {@code app}. */
     static ObjectKey key(String text) {
         String[] words = text.split("[ /]", -1);
-        Kind kind = Stream.of(Kind.values()).filter(one -> one.kind().equals(words[0])).findFirst().orElseThrow();
-        return new ObjectKey(kind, words.length == 3 ? words[1] : kind.namespaced() ? "app" : "", words[words.length - 1]);
+        Kind kind = Stream.of(Kind.values())
+                .filter(one -> one.kind().equals(words[0]))
+                .findFirst()
+                .orElseThrow();
+        return new ObjectKey(
+                kind, words.length == 3 ? words[1] : kind.namespaced() ? "app" : "", words[words.length - 1]);
     }
 
     /**
@@ -75,22 +79,33 @@ final class Cluster {
                 .put("name", key.name())
                 .put("generation", old.at("/metadata/generation").asInt() + 1)
                 .put("resourceVersion", String.valueOf(++clock))
-                .put("creationTimestamp", old.at("/metadata/creationTimestamp").asText(START.plusSeconds(clock).toString()));
+                .put(
+                        "creationTimestamp",
+                        old.at("/metadata/creationTimestamp")
+                                .asText(START.plusSeconds(clock).toString()));
         metadata.set("labels", spec.get("labels"));
         ObjectNode annotations = metadata.putObject("annotations");
         spec.path("annotations").forEachEntry(annotations::set);
-        spec.path("nginx").forEachEntry((field, value) -> annotations.put("nginx.ingress.kubernetes.io/" + field, value.asText()));
+        spec.path("nginx")
+                .forEachEntry(
+                        (field, value) -> annotations.put("nginx.ingress.kubernetes.io/" + field, value.asText()));
         Map<String, String> data = new HashMap<>();
-        spec.path("data").forEachEntry((field, value) -> data.put(field, value.asText().equals("CA") ? CA.pem() : value.asText()));
+        spec.path("data")
+                .forEachEntry(
+                        (field, value) -> data.put(field, value.asText().equals("CA") ? CA.pem() : value.asText()));
         if (key.kind() == Kind.SECRET && spec.has("hosts")) {
             String hosts = spec.get("hosts").asText();
-TestLeaf leaf = CA.leaf(key.name()).hosts(hosts.split(" "));
-TestCertificate certificate = (hosts.startsWith("client.") ? leaf.client() : leaf).issue();
+            TestLeaf leaf = CA.leaf(key.name()).hosts(hosts.split(" "));
+            TestCertificate certificate = (hosts.startsWith("client.") ? leaf.client() : leaf).issue();
             data.putAll(Map.of("tls.crt", certificate.chainPem(), "tls.key", certificate.keyPem()));
             certificates.put("secret_" + key.namespace() + "_" + key.name(), certificate);
         }
         data.forEach((field, value) -> object.withObjectProperty("data")
-                .put(field, key.kind() == Kind.SECRET ? Base64.getEncoder().encodeToString(value.getBytes(StandardCharsets.UTF_8)) : value));
+                .put(
+                        field,
+                        key.kind() == Kind.SECRET
+                                ? Base64.getEncoder().encodeToString(value.getBytes(StandardCharsets.UTF_8))
+                                : value));
         object.set("status", spec.has("status") ? spec.get("status") : old.get("status"));
         object.set("spec", spec.without(List.of("labels", "annotations", "nginx", "data", "status")));
         objects.put(key, object);
@@ -103,17 +118,22 @@ TestCertificate certificate = (hosts.startsWith("client.") ? leaf.client() : lea
     /** One run, whose statuses are written. */
     Translation translate() {
         Translation translation = translator.translate(objects, rejected, START.plusSeconds(++clock));
-        translation.statuses().forEach((key, status) -> objects.computeIfPresent(
-                key, (same, object) -> object.<ObjectNode>deepCopy().set("status", status)));
+        translation
+                .statuses()
+                .forEach((key, status) -> objects.computeIfPresent(
+                        key, (same, object) -> object.<ObjectNode>deepCopy().set("status", status)));
         return translation;
     }
 
     /** Translates, and checks what holds for all input. */
     Translation settle() {
         Translation first = translate();
-        assertThat(ConfigReader.read(first.part(), "part.json").mistakes()).as(first.part()).isEmpty();
+        assertThat(ConfigReader.read(first.part(), "part.json").mistakes())
+                .as(first.part())
+                .isEmpty();
         assertThat(first.part()).doesNotContain("PRIVATE KEY");
-        for (Translation again : List.of(translate(), new Translator(settings).translate(objects, rejected, Instant.EPOCH))) {
+        for (Translation again :
+                List.of(translate(), new Translator(settings).translate(objects, rejected, Instant.EPOCH))) {
             assertThat(again.statuses()).as("statuses that are written again").isEmpty();
             assertThat(again.part()).isEqualTo(first.part());
             assertThat(again.needed()).isEqualTo(first.needed());

@@ -49,9 +49,11 @@ final class Traffic implements AutoCloseable {
 
     Traffic(Cluster cluster, Translation translation) {
         part = SERVICE.matcher(translation.part())
-                .replaceAll(service -> backends.computeIfAbsent(service.group(1), this::backend).address())
+                .replaceAll(service -> backends.computeIfAbsent(service.group(1), this::backend)
+                        .address())
                 .replaceAll("\"address\":\"[^\"]+\"", "\"address\":\"127.0.0.1:0\"");
-        Secrets secrets = reference -> Objects.requireNonNull(translation.secrets().get(reference.name()));
+        Secrets secrets =
+                reference -> Objects.requireNonNull(translation.secrets().get(reference.name()));
         gateway = TestGateway.start(
                 new TlsResources(TlsEngine::best, cluster.certificates, TicketKeys.NODE_LOCAL, secrets),
                 FakePorts.asking(Traffic::authorize, secrets, Revocations.NONE, Runnable::run),
@@ -60,9 +62,17 @@ final class Traffic implements AutoCloseable {
 
     /** An external authentication server, which knows one cookie. */
     private static CompletionStage<HttpCalls.Reply> authorize(HttpCalls.Call call) {
-        return CompletableFuture.completedFuture(call.fields().containsValue("user=ann")
-                ? new HttpCalls.Reply(200, Map.of("x-user", List.of("ann"), "x-asked", List.of(call.uri().getHost())), new byte[0])
-                : new HttpCalls.Reply(401, Map.of(), new byte[0]));
+        return CompletableFuture.completedFuture(
+                call.fields().containsValue("user=ann")
+                        ? new HttpCalls.Reply(
+                                200,
+                                Map.of(
+                                        "x-user",
+                                        List.of("ann"),
+                                        "x-asked",
+                                        List.of(call.uri().getHost())),
+                                new byte[0])
+                        : new HttpCalls.Reply(401, Map.of(), new byte[0]));
     }
 
     /** The name of a Service decides its protocol. */
@@ -74,8 +84,13 @@ final class Traffic implements AutoCloseable {
         } else if (!name.contains("tls")) {
             return TestBackend.playing(connection -> echo(name, connection));
         }
-        TestCertificate certificate = Cluster.CA.leaf(name).hosts("backend.test").uris("spiffe://test/backend").issue();
-        TestBackend backend = TestBackend.secure(Cluster.CA.trusting(certificate), connection -> echo(name, connection));
+        TestCertificate certificate = Cluster.CA
+                .leaf(name)
+                .hosts("backend.test")
+                .uris("spiffe://test/backend")
+                .issue();
+        TestBackend backend =
+                TestBackend.secure(Cluster.CA.trusting(certificate), connection -> echo(name, connection));
         return name.equals("mtls") ? backend.needingCertificates() : backend;
     }
 
@@ -83,7 +98,10 @@ final class Traffic implements AutoCloseable {
     private void echo(String name, TestBackend.Connection connection) throws IOException {
         WireMessage request = connection.request();
         Matcher fail = Pattern.compile("fail=(\\d+)&with=(\\w+)").matcher(request.target());
-        String how = fail.find() && attempts.computeIfAbsent(request.target(), any -> new AtomicInteger()).incrementAndGet() <= Integer.parseInt(fail.group(1))
+        String how = fail.find()
+                        && attempts.computeIfAbsent(request.target(), any -> new AtomicInteger())
+                                        .incrementAndGet()
+                                <= Integer.parseInt(fail.group(1))
                 ? fail.group(2)
                 : "200";
         if (how.equals("reset")) {
@@ -94,10 +112,14 @@ final class Traffic implements AutoCloseable {
             List<String> facts = new ArrayList<>(List.of(name, request.target()));
             facts.addAll(headers(">", request));
             if (connection.socket() instanceof SSLSocket tls) {
-                ((ExtendedSSLSession) tls.getSession()).getRequestedServerNames().forEach(sni -> facts.add("sni=" + ((SNIHostName) sni).getAsciiName()));
+                ((ExtendedSSLSession) tls.getSession())
+                        .getRequestedServerNames()
+                        .forEach(sni -> facts.add("sni=" + ((SNIHostName) sni).getAsciiName()));
             }
             String body = String.join(" ", facts);
-            connection.write("HTTP/1.1 " + how + " OK\r\n" + (request.target().endsWith("cacheable") ? "Cache-Control: max-age=60\r\n" : "") + "Connection: close\r\nX-One: backend\r\nX-Two: backend\r\nX-Three: backend\r\nContent-Length: "
+            connection.write("HTTP/1.1 " + how + " OK\r\n"
+                    + (request.target().endsWith("cacheable") ? "Cache-Control: max-age=60\r\n" : "")
+                    + "Connection: close\r\nX-One: backend\r\nX-Two: backend\r\nX-Three: backend\r\nContent-Length: "
                     + body.length() + "\r\n\r\n" + (request.method().equals("HEAD") ? "" : body));
         }
     }
@@ -106,7 +128,8 @@ final class Traffic implements AutoCloseable {
         return message.fields().stream()
                 .map(line -> line.substring(0, line.indexOf(':')).toLowerCase(Locale.ROOT))
                 .distinct()
-                .map(name -> mark + name + "=" + String.join(",", message.values(name)).replace(" ", ""))
+                .map(name -> mark + name + "="
+                        + String.join(",", message.values(name)).replace(" ", ""))
                 .toList();
     }
 
@@ -124,8 +147,9 @@ final class Traffic implements AutoCloseable {
         URI url = URI.create(words.get(1));
         boolean secure = url.getScheme().equals("https");
         Map<String, String> options = new HashMap<>();
-        StringBuilder head = new StringBuilder(words.get(0) + " " + url.getRawPath()
-                + (url.getRawQuery() == null ? "" : "?" + url.getRawQuery()) + " HTTP/1.1\r\nHost: " + url.getAuthority() + "\r\n");
+        StringBuilder head = new StringBuilder(
+                words.get(0) + " " + url.getRawPath() + (url.getRawQuery() == null ? "" : "?" + url.getRawQuery())
+                        + " HTTP/1.1\r\nHost: " + url.getAuthority() + "\r\n");
         for (String word : words.subList(2, words.size())) {
             if (word.matches("[a-z]+=.*")) {
                 options.put(word.substring(0, word.indexOf('=')), word.substring(word.indexOf('=') + 1));
@@ -134,14 +158,17 @@ final class Traffic implements AutoCloseable {
             }
         }
         int port = url.getPort() > 0 ? url.getPort() : secure ? 443 : 80;
-        Optional<String> listener = Stream.of("gateway_app_" + options.getOrDefault("via", "gw") + "_" + port, "kubernetes_" + port)
+        Optional<String> listener = Stream.of(
+                        "gateway_app_" + options.getOrDefault("via", "gw") + "_" + port, "kubernetes_" + port)
                 .filter(name -> part.contains("\"name\":\"" + name + "\""))
                 .findFirst();
         if (listener.isEmpty()) {
             return List.of("closed");
         }
         InetSocketAddress address = gateway.address(listener.get());
-        try (WireClient client = secure ? secure(address, options.getOrDefault("sni", url.getHost()), options.getOrDefault("client", "")) : new WireClient(address)) {
+        try (WireClient client = secure
+                ? secure(address, options.getOrDefault("sni", url.getHost()), options.getOrDefault("client", ""))
+                : new WireClient(address)) {
             client.send(head + "\r\n");
             WireMessage response = words.get(0).equals("HEAD") ? client.answerToHead() : client.answer();
             List<String> facts = new ArrayList<>(List.of(String.valueOf(response.status())));
@@ -159,8 +186,11 @@ final class Traffic implements AutoCloseable {
     private static WireClient secure(InetSocketAddress address, String serverName, String client) {
         // With the same name, so that the client offers the certificate.
         TestCa issuer = client.equals("foreign") ? TestCa.root("kubernetes") : Cluster.CA;
-        TestCertificate own = client.isEmpty() ? null : issuer.leaf("client").hosts("client.test").client().issue();
-        return WireClient.secure(address, Cluster.CA.trusting(own), serverName, wishes -> wishes.setEndpointIdentificationAlgorithm(""));
+        TestCertificate own = client.isEmpty()
+                ? null
+                : issuer.leaf("client").hosts("client.test").client().issue();
+        return WireClient.secure(
+                address, Cluster.CA.trusting(own), serverName, wishes -> wishes.setEndpointIdentificationAlgorithm(""));
     }
 
     @Override

@@ -44,7 +44,8 @@ import org.junit.jupiter.params.provider.MethodSource;
  * A fact with a leading {@code !} must be the start of none.
  */
 final class TranslationTest {
-    private static final String BASE = """
+    private static final String BASE =
+            """
             Gateway gw: {gatewayClassName: weir, listeners: [{name: http, port: 80, protocol: HTTP}]}
             Namespace app: {labels: {team: app}}
             Namespace other: {labels: {team: other}}
@@ -52,8 +53,28 @@ final class TranslationTest {
 
     private static final int ROUNDS = Boolean.getBoolean("weir.long") ? 600 : 10;
     private static final List<String> ODD_VALUES = List.of(
-            "", "0", "-1", "999999999", "99999999999999999999", "*", "*.", "a..b", "/", "//", "/../x", "/%zz", "/{x}/**", "/(", "/a b/", "/ä\0", "$1$", "a\r\nb",
-            "file:x", "https://", "/" + "[a".repeat(2000), "a".repeat(5000));
+            "",
+            "0",
+            "-1",
+            "999999999",
+            "99999999999999999999",
+            "*",
+            "*.",
+            "a..b",
+            "/",
+            "//",
+            "/../x",
+            "/%zz",
+            "/{x}/**",
+            "/(",
+            "/a b/",
+            "/ä\0",
+            "$1$",
+            "a\r\nb",
+            "file:x",
+            "https://",
+            "/" + "[a".repeat(2000),
+            "a".repeat(5000));
 
     /** Abbreviations, by regex. */
     private static final Map<String, String> MACROS = Map.of(
@@ -63,13 +84,16 @@ final class TranslationTest {
             "\\bAPI\\b", "group: gateway.networking.k8s.io",
             "\\bPOLICY\\((\\w+)\\)", "{type: ExtensionRef, extensionRef: {group: weir.io, kind: WeirPolicy, name: $1}}",
             "\\bHTTPS\\((\\w+)\\)", "protocol: HTTPS, tls: {certificateRefs: [{name: $1}]}",
-            "\\b(Prefix|Exact|ImplementationSpecific)\\((\\S+) (\\w+)\\)", "{pathType: $1, path: '$2', backend: {service: {name: $3, port: {number: 80}}}}",
-            "\\bHOST\\(([^)]*)\\)=(\\[.*?])(?=[,}] |}$)", "ingressClassName: weir, rules: [{host: '$1', http: {paths: $2}}]");
+            "\\b(Prefix|Exact|ImplementationSpecific)\\((\\S+) (\\w+)\\)",
+                    "{pathType: $1, path: '$2', backend: {service: {name: $3, port: {number: 80}}}}",
+            "\\bHOST\\(([^)]*)\\)=(\\[.*?])(?=[,}] |}$)",
+                    "ingressClassName: weir, rules: [{host: '$1', http: {paths: $2}}]");
 
     static Stream<Arguments> tables() throws IOException {
         List<Arguments> tables = new ArrayList<>();
         for (String file : List.of("gateways", "http-routes", "tls", "other-routes", "policies", "ingresses")) {
-            try (InputStream in = Objects.requireNonNull(TranslationTest.class.getResourceAsStream("/kubernetes/translation/" + file + ".txt"))) {
+            try (InputStream in = Objects.requireNonNull(
+                    TranslationTest.class.getResourceAsStream("/kubernetes/translation/" + file + ".txt"))) {
                 Stream.of(new String(in.readAllBytes(), StandardCharsets.UTF_8).split("(?m)^== "))
                         .skip(1)
                         .map(table -> table.split("\n", 2))
@@ -97,7 +121,10 @@ final class TranslationTest {
         try (Run run = new Run(cluster, new SoftAssertions())) {
             steps(lines).filter(line -> !line.contains("=>")).forEach(run::step);
         }
-        List<ObjectKey> keys = cluster.objects.keySet().stream().filter(key -> !key.kind().group().isEmpty()).sorted().toList();
+        List<ObjectKey> keys = cluster.objects.keySet().stream()
+                .filter(key -> !key.kind().group().isEmpty())
+                .sorted()
+                .toList();
         Random random = new Random(title.hashCode());
         for (int round = 0; round < ROUNDS; round++) {
             ObjectKey key = keys.get(random.nextInt(keys.size()));
@@ -107,16 +134,23 @@ final class TranslationTest {
             collectValues(damaged.path("spec"), values);
             collectValues(damaged.at("/metadata/annotations"), values);
             if (!values.isEmpty()) {
-                values.get(random.nextInt(values.size())).setValue(TextNode.valueOf(ODD_VALUES.get(random.nextInt(ODD_VALUES.size()))));
+                values.get(random.nextInt(values.size()))
+                        .setValue(TextNode.valueOf(ODD_VALUES.get(random.nextInt(ODD_VALUES.size()))));
                 cluster.objects.put(key, damaged);
-                assertThat(ConfigReader.read(cluster.translate().part(), "part.json").mistakes()).as("%s", damaged).isEmpty();
+                assertThat(ConfigReader.read(cluster.translate().part(), "part.json")
+                                .mistakes())
+                        .as("%s", damaged)
+                        .isEmpty();
                 cluster.objects.put(key, intact);
             }
         }
     }
 
     private static void collectValues(JsonNode node, List<Map.Entry<String, JsonNode>> values) {
-        node.propertyStream().filter(field -> field.getValue().isValueNode() && !field.getKey().equals("name")).forEach(values::add);
+        node.propertyStream()
+                .filter(field ->
+                        field.getValue().isValueNode() && !field.getKey().equals("name"))
+                .forEach(values::add);
         node.forEach(child -> collectValues(child, values));
     }
 
@@ -150,7 +184,9 @@ final class TranslationTest {
                 close();
                 change(words, line);
             } else if (words.get(0).equals("requests")) {
-                int[] range = Stream.of(sides[1].split(" ")).mapToInt(Integer::parseInt).toArray();
+                int[] range = Stream.of(sides[1].split(" "))
+                        .mapToInt(Integer::parseInt)
+                        .toArray();
                 Await.until(() -> line, () -> traffic().requestsAt(words.get(1)) >= range[0]);
                 softly.assertThat(traffic().requestsAt(words.get(1))).as(line).isLessThanOrEqualTo(range[1]);
             } else {
@@ -159,7 +195,10 @@ final class TranslationTest {
                 for (String fact : sides[1].split(" +")) {
                     boolean absent = fact.startsWith("!");
                     String text = absent ? fact.substring(1) : fact;
-                    softly.assertThat(facts.stream().anyMatch(one -> pieces ? one.contains(text) : absent ? one.startsWith(text) : one.equals(text)))
+                    softly.assertThat(facts.stream()
+                                    .anyMatch(one -> pieces
+                                            ? one.contains(text)
+                                            : absent ? one.startsWith(text) : one.equals(text)))
                             .withFailMessage("%s: not %s in %s", sides[0], fact, facts)
                             .isEqualTo(!absent);
                 }
@@ -186,7 +225,10 @@ final class TranslationTest {
                 return List.of(current.part().replace("\"", ""));
             } else if (words.get(0).equals("events")) {
                 ObjectKey key = Cluster.key(words.get(1) + " " + words.get(2));
-                return current.events().stream().filter(event -> event.object().equals(key)).map(event -> event.reason() + ":" + event.message()).toList();
+                return current.events().stream()
+                        .filter(event -> event.object().equals(key))
+                        .map(event -> event.reason() + ":" + event.message())
+                        .toList();
             } else if (words.get(0).equals("status")) {
                 String[] name = (words.get(1) + " " + words.get(2) + "#").split("#", -1);
                 return status(cluster.get(name[0]), name[1]);
@@ -205,17 +247,28 @@ final class TranslationTest {
             JsonNode entries = status.has("parents") ? status.get("parents") : status.path("ancestors");
             JsonNode holder = entries.isArray()
                     ? entries.path(entry.isEmpty() ? 0 : Integer.parseInt(entry))
-                    : status.path("listeners").valueStream().filter(one -> one.path("name").asText().equals(entry)).findFirst()
+                    : status.path("listeners")
+                            .valueStream()
+                            .filter(one -> one.path("name").asText().equals(entry))
+                            .findFirst()
                             .orElse(entry.isEmpty() ? status : status.path("none"));
             List<String> facts = new ArrayList<>();
-            holder.forEachEntry((field, value) -> facts.add(field + "=" + value.toString().replaceAll("\"(group\":\"[^\"]*\",)?", "")));
-            holder.path("supportedFeatures").forEach(feature -> facts.add(feature.path("name").asText()));
+            holder.forEachEntry((field, value) ->
+                    facts.add(field + "=" + value.toString().replaceAll("\"(group\":\"[^\"]*\",)?", "")));
+            holder.path("supportedFeatures")
+                    .forEach(feature -> facts.add(feature.path("name").asText()));
             for (JsonNode condition : holder.path("conditions")) {
-                String fact = condition.path("type").asText() + "=" + condition.path("status").asText();
-                facts.addAll(List.of(fact, fact + "/" + condition.path("reason").asText(), fact + "@" + condition.path("lastTransitionTime").asText()));
+                String fact = condition.path("type").asText() + "="
+                        + condition.path("status").asText();
+                facts.addAll(List.of(
+                        fact,
+                        fact + "/" + condition.path("reason").asText(),
+                        fact + "@" + condition.path("lastTransitionTime").asText()));
                 facts.addAll(List.of(condition.path("message").asText().split("[ :;]+")));
                 if (!condition.path("reason").asText().equals("Foreign")) {
-                    softly.assertThat(condition.path("observedGeneration").asInt()).as(fact).isEqualTo(object.at("/metadata/generation").asInt());
+                    softly.assertThat(condition.path("observedGeneration").asInt())
+                            .as(fact)
+                            .isEqualTo(object.at("/metadata/generation").asInt());
                 }
             }
             return facts.isEmpty() ? List.of("none") : facts;

@@ -19,11 +19,17 @@ final class TranslatorTest {
 
     private void addRoute(String name) {
         cluster.put("Service " + name, "{ports: [{name: web, port: 80}]}");
-        cluster.put("HTTPRoute " + name, "{parentRefs: [{name: gw}], rules: [{backendRefs: [{name: " + name + ", port: 80}]}]}");
+        cluster.put(
+                "HTTPRoute " + name,
+                "{parentRefs: [{name: gw}], rules: [{backendRefs: [{name: " + name + ", port: 80}]}]}");
     }
 
     private static List<String> lines(Translation translation) {
-        return translation.part().lines().map(line -> line.replaceFirst(",$", "")).toList();
+        return translation
+                .part()
+                .lines()
+                .map(line -> line.replaceFirst(",$", ""))
+                .toList();
     }
 
     @Test
@@ -42,7 +48,9 @@ final class TranslatorTest {
 
     @Test
     void needsOnlyPermittedSecretsAndGivesNewContentANewId() {
-        cluster.put("Gateway gw", """
+        cluster.put(
+                "Gateway gw",
+                """
                 {gatewayClassName: weir, listeners: [{name: l, port: 443, protocol: HTTPS,
                   tls: {certificateRefs: [{name: cert}, {name: missing}, {name: cert, namespace: other}]}}]}""");
         cluster.put("Secret cert", "{hosts: x.test}");
@@ -50,7 +58,9 @@ final class TranslatorTest {
         assertThat(first.needed()).containsOnly(Cluster.key("Secret cert"), Cluster.key("Secret missing"));
         assertThat(first.secrets()).hasSize(2);
         cluster.put("Secret cert", "{hosts: x.test}");
-        assertThat(cluster.settle().secrets().keySet()).hasSize(2).doesNotContainAnyElementsOf(first.secrets().keySet());
+        assertThat(cluster.settle().secrets().keySet())
+                .hasSize(2)
+                .doesNotContainAnyElementsOf(first.secrets().keySet());
     }
 
     @Test
@@ -66,6 +76,7 @@ final class TranslatorTest {
     @ParameterizedTest
     @ValueSource(strings = {"127.0.10.0", "127.0.10.0/31", "127.0.300.0/24", "::1/24"})
     void rejectsAPoolThatIsNoNetwork(String pool) {
-        assertThatThrownBy(() -> new Settings(Optional.of(pool), Optional.empty(), "0.0.0.0", "weir")).hasMessageContaining(pool);
+        assertThatThrownBy(() -> new Settings(Optional.of(pool), Optional.empty(), "0.0.0.0", "weir"))
+                .hasMessageContaining(pool);
     }
 }

@@ -7,7 +7,6 @@ import io.weir.policy.api.Filter;
 import io.weir.policy.api.PolicyModule;
 import io.weir.policy.api.RouteRules;
 import io.weir.policy.api.Stage;
-import io.weir.protocol.http.HeaderName;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -36,7 +35,7 @@ public final class CacheModule implements PolicyModule {
             return;
         }
         CachedPaths cached = new CachedPaths(gateway.configuration());
-        
+
         filters.perRoute(Stage.CACHE, CachePolicy.class, (policy, route) -> {
             RouteKey key = RouteKey.of(route.name(), route.digest(), route.inputs(), route.changeResponses());
             return new CacheFilter(policy, stores, key, sameResource(route), gateway.identityHeaders(route));
