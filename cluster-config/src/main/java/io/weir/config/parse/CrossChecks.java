@@ -2,6 +2,7 @@ package io.weir.config.parse;
 
 import io.weir.config.model.Api;
 import io.weir.config.model.Concurrency;
+import io.weir.config.model.ExtAuthzPolicy;
 import io.weir.config.model.FieldEdits;
 import io.weir.config.model.HostPort;
 import io.weir.config.model.Listener;
@@ -198,6 +199,7 @@ final class CrossChecks {
         for (Routable taker : routables) {
             checkPolicies(taker, policyByName);
             checkBehind(taker, policyByName);
+            checkAuthorizers(taker, policyByName, upstreamByName);
             if (taker.action instanceof Action.Forward forward) {
                 checkUpstreams(taker, forward, policyByName, upstreamByName);
             }
@@ -205,6 +207,19 @@ final class CrossChecks {
         listenerPolicies.forEach((listener, place) -> checkListener(named(listener.policies(), policyByName), place));
         ties.check();
         tcp.check(upstreamByName);
+    }
+
+    private void checkAuthorizers(Routable taker, Map<String, Policy> policies, Map<String, Upstream> upstreams) {
+        for (String name : taker.policies) {
+            Upstream server =
+                    policies.get(name) instanceof ExtAuthzPolicy policy ? upstreams.get(policy.upstream()) : null;
+            if (server != null && server.protocol() == UpstreamProtocol.HTTP_1_1) {
+                mistakes.add(
+                        taker.policiesAt,
+                        "\"" + name + "\" calls the upstream \"" + server.name() + "\" with gRPC, which needs HTTP/2",
+                        "protocol: h2 on that upstream");
+            }
+        }
     }
 
     private void checkPolicies(Routable taker, Map<String, Policy> byName) {

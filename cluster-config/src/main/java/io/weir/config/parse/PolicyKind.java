@@ -3,6 +3,7 @@ package io.weir.config.parse;
 import io.weir.config.model.BrowserPolicy;
 import io.weir.config.model.CodingPolicy;
 import io.weir.config.model.Concurrency;
+import io.weir.config.model.ExtAuthzPolicy;
 import io.weir.config.model.FaultPolicy;
 import io.weir.config.model.FieldEdits;
 import io.weir.config.model.HttpsPolicy;
@@ -108,6 +109,12 @@ public record PolicyKind<P extends Policy>(
                             AuthorizeReader::read,
                             Rule.GUARDS)
                     .needsConsumer(policy -> policy.rule().requiresIdentity()),
+            of(
+                    "ext-authz",
+                    ExtAuthzPolicy.class,
+                    "a mapping such as { upstream: opa }",
+                    ExtAuthzReader::read,
+                    Rule.GUARDS),
             of("fault", FaultPolicy.class, "a mapping such as { abort: 503, share: 10% }", FaultReader::read),
             of("headers", Policy.Headers.class, "a mapping with request and response", HeaderEditsReader::policy),
             of("errors", Policy.Errors.class, "a mapping with pages", ErrorPolicyReader::errors, Rule.ONCE_PER_ROUTE),

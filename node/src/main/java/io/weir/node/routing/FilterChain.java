@@ -3,6 +3,7 @@ package io.weir.node.routing;
 import io.weir.config.model.BrowserPolicy;
 import io.weir.config.model.CodingPolicy;
 import io.weir.config.model.Concurrency;
+import io.weir.config.model.ExtAuthzPolicy;
 import io.weir.config.model.FaultPolicy;
 import io.weir.config.model.FieldEdits;
 import io.weir.config.model.GatewayConfig;
@@ -27,6 +28,7 @@ import io.weir.node.auth.StripIdentityHeadersFilter;
 import io.weir.node.auth.StripOtherCredentialsFilter;
 import io.weir.node.auth.StripOtherCredentialsFilter.HostCredentials;
 import io.weir.node.auth.decide.AccessCondition;
+import io.weir.node.auth.external.ExtAuthzFilter;
 import io.weir.node.compression.CompressFilter;
 import io.weir.node.compression.CompressFilter.FixedResponseFilter;
 import io.weir.node.compression.DecompressFilter;
@@ -187,6 +189,7 @@ final class FilterChain implements PolicyModule.Gateway {
         filters.optional(Stage.PROTECT, this::denyWithoutRule);
         filters.perPolicy(Stage.AUTHENTICATE, Policy.Authenticate.class, this::authenticator);
         filters.withRoute(Stage.AUTHORIZE, Policy.Authorize.class, this::authorize);
+        filters.perPolicy(Stage.AUTHORIZE, ExtAuthzPolicy.class, ExtAuthzFilter::new);
         // Before rates, so that a request which finds no slot uses no token.
         filters.withRoute(Stage.RATE_LIMIT, Concurrency.PerKey.class, this::concurrency);
         // Quotas come last, so that requests which a rate denies do not use them.

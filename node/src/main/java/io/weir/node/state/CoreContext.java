@@ -51,6 +51,17 @@ public interface CoreContext extends FilterContext {
      */
     void meterResponse(Supplier<ResponseTranslation> meter);
 
+    /**
+     * A unary gRPC call.
+     *
+     * @param timeout from the connection on
+     * @param onReply gets the message, or null after any failure; once, in a later turn of the loop
+     */
+    record Call(String upstream, String path, byte[] message, Duration timeout, Consumer<byte @Nullable []> onReply) {}
+
+    /** For a filter that then returns {@code WAIT}. */
+    void call(Call call);
+
     /** Calls {@code listener} with the head of the upstream response, unless the attempt is retried. */
     void onUpstreamHead(Consumer<ParsedResponse> listener);
 

@@ -39,6 +39,7 @@ class FilterOrderTest {
               - { name: rate-limit, rate-limit: { key: address, rate: 5/s } }
               - { name: route-limit, rate-limit: { key: route, rate: 5/s } }
               - { name: concurrency, concurrency: { key: address, max: 5 } }
+              - { name: ext-authz, ext-authz: { upstream: u } }
               - { name: authorize, authorize: { group: gold } }
               - { name: authenticate, authenticate: { any-of: [{ api-key: { query: key } }] } }
               - { name: csrf, csrf: {} }
@@ -109,7 +110,7 @@ class FilterOrderTest {
         assertThat(filters(document, "GET /"))
                 .isEqualTo(
                         "RequestIdFilter ErrorPagesFilter CorsFilter WebCallFilter HttpsRedirectFilter HstsFilter MaintenanceFilter StripIdentityHeadersFilter RefererFilter"
-                                + " AddressFilter RequestLimitsFilter WebSocketFilter CsrfFilter AuthenticateFilter AuthorizeFilter"
+                                + " AddressFilter RequestLimitsFilter WebSocketFilter CsrfFilter AuthenticateFilter AuthorizeFilter ExtAuthzFilter"
                                 + " ConcurrencyFilter RateLimitFilter RateLimitFilter DecompressFilter JsonValidationFilter GraphqlFilter CacheFilter"
                                 + " CompressFilter WebBodyFilter EntityTagFilter TransformFilter RewriteFilter TranscodeFilter"
                                 + " FaultFilter StickyFilter");

@@ -323,6 +323,11 @@ public final class TestExchange implements StubContext, CoreContext {
     }
 
     @Override
+    public void call(Call call) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
     public void onUpstreamHead(Consumer<ParsedResponse> listener) {
         throw new UnsupportedOperationException();
     }

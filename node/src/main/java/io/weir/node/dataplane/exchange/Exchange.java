@@ -1063,6 +1063,11 @@ public final class Exchange implements CoreContext, FilterContext.Background {
     }
 
     @Override
+    public void call(Call grpc) {
+        UnaryCall.begin(this, traffic, grpc, 2);
+    }
+
+    @Override
     public void onUpstreamHead(Consumer<ParsedResponse> listener) {
         headListener = headListener == null ? listener : headListener.andThen(listener);
     }

@@ -85,6 +85,13 @@ final class GrpcCall {
         return copy;
     }
 
+    /** For a call that the gateway makes itself. */
+    static GrpcCall own() {
+        GrpcCall call = new GrpcCall();
+        call.active = true;
+        return call;
+    }
+
     private @Nullable Problem timeout(ParsedRequest request, long nowNanos) {
         int timeout = active || transcoded ? request.indexOf(TIMEOUT, 0) : -1;
         if (timeout < 0) {

@@ -1,0 +1,114 @@
+package io.weir.node.auth.external;
+
+import io.weir.config.model.ExtAuthzPolicy;
+import io.weir.node.state.CoreContext;
+import io.weir.policy.api.Filter;
+import io.weir.policy.api.FilterContext;
+import io.weir.policy.api.UpstreamRequest;
+import io.weir.protocol.http.HeaderName;
+import io.weir.protocol.http.Problem;
+import io.weir.protocol.http.value.QueryEdits;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Lets a server decide about each request, over Envoy's external authorization protocol. */
+public final class ExtAuthzFilter implements Filter {
+    private static final String CHECK = "/envoy.service.auth.v3.Authorization/Check";
+    private static final Problem DENIED = Problem.of(403, "forbidden", "Access denied");
+    private static final Problem UNAVAILABLE =
+            Problem.of(503, "authorization-unavailable", "Authorization is temporarily unavailable");
+
+    private final ExtAuthzPolicy policy;
+
+    public ExtAuthzFilter(ExtAuthzPolicy policy) {
+        this.policy = policy;
+    }
+
+    @Override
+    public String phase() {
+        return "authorize";
+    }
+
+    @Override
+    public Outcome onRequest(FilterContext exchange) {
+        if (policy.maxBodyBytes() == 0) {
+            return ask(exchange, null);
+        }
+        Outcome collected = exchange.body()
+                .collect(
+                        policy.maxBodyBytes(),
+                        () -> exchange.resume(ask(exchange, exchange.body().bytes())));
+        return collected == Outcome.CONTINUE ? ask(exchange, exchange.body().bytes()) : collected;
+    }
+
+    @Override
+    public Outcome explain(FilterContext exchange, Consumer<String> note) {
+        note.accept("would ask " + policy.upstream() + "; assumed to allow it");
+        return Outcome.CONTINUE;
+    }
+
+    private Outcome ask(FilterContext exchange, byte @Nullable [] body) {
+        CoreContext core = CoreContext.of(exchange);
+        byte[] question = CheckRequest.of(exchange, policy.context(), body);
+        core.extendWait(policy.timeout().toNanos());
+        core.call(new CoreContext.Call(
+                policy.upstream(),
+                CHECK,
+                question,
+                policy.timeout(),
+                reply -> exchange.resume(decide(exchange, reply))));
+        return Outcome.WAIT;
+    }
+
+    private Outcome decide(FilterContext exchange, byte @Nullable [] reply) {
+        Optional<CheckResponse> decision = Optional.ofNullable(reply).flatMap(CheckResponse::parse);
+        if (decision.isEmpty()) {
+            return policy.admitsWhenDown() ? Outcome.CONTINUE : exchange.deny(UNAVAILABLE);
+        }
+        return decision.get().status() == 0 ? allow(exchange, decision.get()) : deny(exchange, decision.get());
+    }
+
+    private static Outcome allow(FilterContext exchange, CheckResponse decision) {
+        UpstreamRequest request = exchange.request();
+        for (CheckResponse.Header header : decision.headers()) {
+            String earlier = header.appends() ? request.header(HeaderName.of(header.name())) : null;
+            // Many backends read X_User as X-User.
+            request.removeClientHeader(HeaderName.loose(header.name()));
+            request.setHeader(
+                    HeaderName.of(header.name()), earlier == null ? header.value() : earlier + ", " + header.value());
+        }
+        decision.removedHeaders().forEach(name -> request.removeHeader(HeaderName.loose(name)));
+        decision.responseHeaders().forEach(header -> exchange.response().addHeader(header.name(), header.value()));
+        if (!decision.setParameters().isEmpty() || !decision.removedParameters().isEmpty()) {
+            StringBuilder query = new QueryEdits(
+                            Set.copyOf(decision.removedParameters()),
+                            Map.of(),
+                            decision.setParameters().keySet())
+                    .edit(request.query());
+            decision.setParameters().forEach((name, value) -> QueryEdits.append(query, name, value));
+            request.setTarget(request.method(), request.path(), query.toString());
+        }
+
+        return Outcome.CONTINUE;
+    }
+
+    private Outcome deny(FilterContext exchange, CheckResponse decision) {
+        String type = "text/plain; charset=utf-8";
+        for (CheckResponse.Header header : decision.headers()) {
+            if (header.name().equalsIgnoreCase("Content-Type")) {
+                type = header.value();
+            } else {
+                exchange.response().addHeader(header.name(), header.value());
+            }
+        }
+        exchange.log().deniedBy(policy.name());
+        if (decision.status() == DENIED.status() && decision.body().length == 0) {
+            return exchange.deny(DENIED);
+        }
+        exchange.response().send(decision.status(), type, decision.body());
+        return Outcome.RESPONDED;
+    }
+}

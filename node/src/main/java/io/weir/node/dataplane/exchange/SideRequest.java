@@ -1,0 +1,238 @@
+package io.weir.node.dataplane.exchange;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.weir.config.model.Upstream;
+import io.weir.node.balancing.RequestSource;
+import io.weir.node.dataplane.body.BodyReader;
+import io.weir.node.dataplane.exchange.LoopExchanges.ForwardingRules;
+import io.weir.node.dataplane.loop.LoopContext;
+import io.weir.node.dataplane.loop.LoopCounters;
+import io.weir.node.dataplane.loop.LoopCounters.Outcome;
+import io.weir.node.dataplane.loop.TimerEntry;
+import io.weir.node.dataplane.upstream.ResponseSink;
+import io.weir.node.dataplane.upstream.UpstreamFailure;
+import io.weir.node.dataplane.upstream.UpstreamPools.ConnectionRequester;
+import io.weir.node.dataplane.upstream.UpstreamStream;
+import io.weir.node.state.EndpointPlan;
+import io.weir.node.state.ExchangeRecord;
+import io.weir.node.state.UpstreamPlan;
+import io.weir.node.state.decide.Slot;
+import io.weir.protocol.http.ParsedResponse;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One attempt at an endpoint, with a body in memory, beside the forwarding of a client's request. It counts for the endpoint's
+ * load and health. It keeps no reference to the exchange. Confined to its loop.
+ */
+abstract class SideRequest extends TimerEntry implements ConnectionRequester, RequestSource, ResponseSink {
+    private static final int PART_BYTES = 16 * 1024;
+    private static final int MAX_RESPONSE_BYTES = 1024 * 1024;
+
+    final LoopContext loop;
+    final ForwardingRules rules;
+    final ExchangeRecord record = new ExchangeRecord();
+    final int length;
+    private final LoopExchanges traffic;
+    private final EndpointPlan endpoint;
+    private final GrpcCall call;
+    private final byte[] body;
+    private final long pathHash;
+    private final long clientHash;
+    private @Nullable UpstreamStream stream;
+    private Slot slot = Slot.NONE;
+    private int sent;
+    private boolean over;
+
+    /** @param body its first {@code length} bytes; must not be modified */
+    SideRequest(
+            Exchange exchange,
+            LoopExchanges traffic,
+            UpstreamPlan upstream,
+            EndpointPlan endpoint,
+            GrpcCall call,
+            byte[] body,
+            int length) {
+        this.traffic = traffic;
+        this.loop = traffic.loop();
+        this.rules = traffic.upstreamState(upstream).rules(Upstream.Overrides.NONE);
+        this.endpoint = endpoint;
+        this.call = call;
+        this.body = body;
+        this.length = length;
+        pathHash = RequestSource.path(upstream, exchange);
+        clientHash = RequestSource.client(upstream, exchange);
+        record.endpoint = endpoint;
+        record.startNanos = System.nanoTime();
+    }
+
+    /** Null if no endpoint is available. */
+    static @Nullable EndpointPlan pick(Exchange exchange, UpstreamPlan upstream) {
+        String cookie = exchange.response.sessionCookie;
+        EndpointPlan endpoint = exchange.propose(upstream);
+        exchange.response.sessionCookie = cookie; // the client must not get one of this upstream
+        return endpoint;
+    }
+
+    /** Begins the exchange on the stream, and sends the head. */
+    abstract void sendHead(UpstreamStream taken);
+
+    /** From the connection to the end of the response. */
+    abstract long maxNanos();
+
+    abstract void onData(ByteBuf in, int start, int bytes);
+
+    /** Called once after {@link #start}, when the {@link #record} is complete. */
+    abstract void onEnd();
+
+    /** Connects in a later turn of the loop. */
+    final void start() {
+        loop.counters().begun(endpoint.status());
+        slot = rules.plan.admission().acquire(loop.events(), this::connect);
+    }
+
+    private void connect(boolean admitted) {
+        if (!admitted) {
+            end(UpstreamFailure.OVERLOADED);
+            return;
+        }
+        loop.timer().set(this, System.nanoTime() + rules.connectNanos);
+        traffic.pools().acquire(rules.plan, endpoint, this, 0);
+    }
+
+    @Override
+    public boolean wantsConnection(long ticket) {
+        return !over && stream == null;
+    }
+
+    @Override
+    public boolean isRepeatable() {
+        return false;
+    }
+
+    @Override
+    public void onConnection(UpstreamStream taken) {
+        stream = taken;
+        record.upstreamStartNanos = System.nanoTime();
+        loop.timer().set(this, record.upstreamStartNanos + maxNanos());
+        sendHead(taken);
+        onUpstreamWritable();
+    }
+
+    /** In parts, so that a server that does not read holds little of the memory that traffic needs. */
+    @Override
+    public void onUpstreamWritable() {
+        while (stream != null && sent < length && stream.isWritable()) {
+            int start = sent;
+            sent = Math.min(length, start + PART_BYTES);
+            stream.send(Unpooled.wrappedBuffer(body, start, sent - start), sent == length);
+        }
+    }
+
+    @Override
+    public void onNoConnection(UpstreamFailure failure) {
+        onFailure(failure);
+    }
+
+    @Override
+    public void onInterim(ParsedResponse interim) {}
+
+    @Override
+    public boolean acceptsTunnel(ParsedResponse response) {
+        return false;
+    }
+
+    @Override
+    public void onHead(
+            ParsedResponse response, BodyReader.Framing framing, ByteBuf in, int start, int bytes, boolean ended) {
+        record.upstreamHeadNanos = System.nanoTime();
+        record.status = response.status();
+        call.onResponseHead(response);
+        onBody(in, start, bytes, ended);
+    }
+
+    @Override
+    public void onBody(ByteBuf in, int start, int bytes, boolean ended) {
+        record.bytesOut += bytes;
+        onData(in, start, bytes);
+        if (ended) {
+            record.grpcCode = call.code();
+            end(null);
+        } else if (record.bytesOut > MAX_RESPONSE_BYTES) {
+            cancel(null);
+        }
+    }
+
+    @Override
+    public void onTrailers(byte[] lines) {
+        call.ended(lines);
+        record.grpcCode = call.code();
+        end(null);
+    }
+
+    @Override
+    public void onFailure(UpstreamFailure failure) {
+        end(failure);
+    }
+
+    @Override
+    protected void onDeadline(long nowNanos) {
+        if (stream != null) {
+            cancel(record.status == 0 ? UpstreamFailure.TIMEOUT : null);
+        } else {
+            end(
+                    traffic.pools().cancel(endpoint, this, 0)
+                            ? UpstreamFailure.OVERLOADED
+                            : UpstreamFailure.CONNECT_TIMEOUT);
+        }
+    }
+
+    private void cancel(@Nullable UpstreamFailure failure) {
+        UpstreamStream open = stream;
+        end(failure);
+        if (open != null) {
+            open.abandon();
+        }
+    }
+
+    private void end(@Nullable UpstreamFailure failure) {
+        if (over) {
+            return;
+        }
+        over = true;
+        stream = null;
+        loop.timer().remove(this);
+        slot.release(record.upstreamStartNanos, HeldSlots.latency(record));
+        record.endNanos = System.nanoTime();
+        if (failure != null) {
+            record.status = 0;
+            record.problemType = DataPlaneProblems.of(failure).type();
+        }
+        loop.counters().ended(endpoint.status());
+        if (failure == null) {
+            long latency = record.upstreamHeadNanos - record.upstreamStartNanos;
+            loop.counters()
+                    .record(
+                            rules.plan,
+                            endpoint,
+                            this,
+                            Outcome.of(record.status, record.grpcCode),
+                            latency,
+                            record.endNanos);
+        } else if (failure.blamesEndpoint()) {
+            Outcome outcome = record.upstreamStartNanos == 0 ? Outcome.UNREACHABLE : Outcome.FAILURE;
+            loop.counters().record(rules.plan, endpoint, this, outcome, LoopCounters.NO_LATENCY, record.endNanos);
+        }
+        onEnd();
+    }
+
+    @Override
+    public long pathHash() {
+        return pathHash;
+    }
+
+    @Override
+    public long clientHash() {
+        return clientHash;
+    }
+}

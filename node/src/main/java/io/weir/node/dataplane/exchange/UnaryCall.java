@@ -1,0 +1,91 @@
+package io.weir.node.dataplane.exchange;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.weir.node.dataplane.loop.HeadBuffer;
+import io.weir.node.dataplane.upstream.UpstreamStream;
+import io.weir.node.state.CoreContext;
+import io.weir.node.state.EndpointPlan;
+import io.weir.node.state.UpstreamPlan;
+import io.weir.protocol.grpc.GrpcCode;
+import io.weir.protocol.grpc.GrpcFrames;
+import java.util.Objects;
+
+/** A gRPC call of a filter, with one message each way. */
+final class UnaryCall extends SideRequest {
+    private static final int MAX_REPLY_BYTES = 256 * 1024;
+
+    private final CoreContext.Call call;
+    private final String authority;
+    private final GrpcFrames frames = new GrpcFrames(MAX_REPLY_BYTES);
+    private final Runnable unreachable;
+
+    private UnaryCall(
+            Exchange exchange,
+            LoopExchanges traffic,
+            UpstreamPlan upstream,
+            EndpointPlan endpoint,
+            CoreContext.Call call,
+            byte[] frame,
+            Runnable unreachable) {
+        super(exchange, traffic, upstream, endpoint, GrpcCall.own(), frame, frame.length);
+        this.call = call;
+        this.unreachable = unreachable;
+        authority = endpoint.origin().authority();
+    }
+
+    /** An endpoint that cannot be reached is left for another, while the request still waits. */
+    static void begin(Exchange exchange, LoopExchanges traffic, CoreContext.Call call, int retries) {
+        UpstreamPlan upstream =
+                Objects.requireNonNull(exchange.snapshot.upstreams().get(call.upstream()));
+        EndpointPlan endpoint = pick(exchange, upstream);
+        Runnable fail = () -> call.onReply().accept(null);
+        if (endpoint == null) {
+            exchange.loop().execute(fail);
+            return;
+        }
+        Runnable again = () -> {
+            if (retries > 0 && exchange.phase() == Phase.AWAIT) {
+                begin(exchange, traffic, call, retries - 1);
+            } else {
+                fail.run();
+            }
+        };
+        new UnaryCall(exchange, traffic, upstream, endpoint, call, GrpcFrames.frame(0, call.message()), again).start();
+    }
+
+    @Override
+    void sendHead(UpstreamStream taken) {
+        HeadBuffer lines = loop.headBytes()
+                .clear()
+                .add("POST " + call.path() + " HTTP/1.1\r\nHost: " + authority
+                        + "\r\nContent-Type: application/grpc\r\nTE: trailers\r\ngrpc-timeout: "
+                        + call.timeout().toMillis() + "m\r\n\r\n");
+        taken.begin(this, false);
+        taken.sendHead(lines, false);
+    }
+
+    @Override
+    long maxNanos() {
+        return call.timeout().toNanos();
+    }
+
+    @Override
+    void onData(ByteBuf in, int start, int bytes) {
+        frames.add(ByteBufUtil.getBytes(in, start, bytes), 0, bytes);
+    }
+
+    /** In a task of its own, because the connection is still in use by the caller. */
+    @Override
+    void onEnd() {
+        boolean replied = record.status == 200
+                && record.grpcCode == GrpcCode.OK
+                && frames.next() == GrpcFrames.Found.MESSAGE
+                && frames.flags() == 0;
+        loop.events()
+                .execute(
+                        record.upstreamStartNanos == 0
+                                ? unreachable
+                                : () -> call.onReply().accept(replied ? frames.message() : null));
+    }
+}
