@@ -19,6 +19,7 @@ final class ConfigCommands {
     private static final String PARTS = "/v1/config/parts";
     private static final String CONFIRM = "/v1/config/confirm";
     static final Option PART = new Option("--part NAME", "this part of the configuration");
+    static final Option ENV = new Option("--env", "replace ${NAME} and ${NAME:-default} from the environment");
     private static final String FILES =
             """
 
@@ -35,6 +36,7 @@ final class ConfigCommands {
                         "Shows what apply would change. Exit status: 0 same, 1 different, 2 error." + FILES,
                         ConfigCommands::diff,
                         PART,
+                        ENV,
                         Command.OUTPUT),
                 new Command(
                         "apply",
@@ -42,7 +44,7 @@ final class ConfigCommands {
                         "Activates files on all nodes, or on none. Asks before it deletes objects or gives access back."
                                 + FILES,
                         call -> ofFiles(call).reviewAndApply(),
-                        Change.options(PART, Command.YES)),
+                        Change.options(PART, ENV, Command.YES)),
                 new Command(
                         "edit",
                         "",
@@ -108,6 +110,18 @@ final class ConfigCommands {
                 : defaultPart(call);
     }
 
+    static String read(Invocation call, String file) {
+        String text = call.terminal().read(file);
+        try {
+            return call.has("env") ? new EnvironmentText(call.terminal().environment()).fill(text, file) : text;
+        } catch (IllegalArgumentException e) {
+            throw new CliException(
+                    0,
+                    "cannot fill in the variables",
+                    String.valueOf(e.getMessage()).lines().toList());
+        }
+    }
+
     private static Change ofFiles(Invocation call) {
         ObjectNode texts = Json.object();
         for (String file : call.operands()) {
@@ -116,7 +130,7 @@ final class ConfigCommands {
                 throw call.usage("two files are given for the part "
                         + call.option("part").orElse(name));
             }
-            texts.put(name, call.terminal().read(file));
+            texts.put(name, read(call, file));
         }
         JsonNode live = call.api().get(PARTS);
         if (texts.size() > 1) {

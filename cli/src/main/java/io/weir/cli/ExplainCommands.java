@@ -35,6 +35,7 @@ final class ExplainCommands {
                         "Replays recent requests against a configuration, and lists those that would change.\nExit status: 0 none would, 1 some would, 2 error.",
                         ExplainCommands::whatIf,
                         ConfigCommands.PART,
+                        ConfigCommands.ENV,
                         Command.OUTPUT));
     }
 
@@ -90,7 +91,7 @@ final class ExplainCommands {
 
     private static int whatIf(Invocation call) {
         Terminal terminal = call.terminal();
-        String text = terminal.read(call.operand(0));
+        String text = ConfigCommands.read(call, call.operand(0));
         String part = ConfigCommands.partOfFile(call, call.api().get("/v1/config/parts"));
         JsonNode result = call.api()
                 .send(

@@ -7,6 +7,7 @@ import java.io.InputStream;
 import java.io.PrintStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HexFormat;
@@ -110,11 +111,14 @@ public record Terminal(
         return Optional.ofNullable(environment.get(name)).filter(value -> !value.isEmpty());
     }
 
-    /** A file as UTF-8; {@code -} is the standard input. */
+    /** A file in UTF-8, or in UTF-16 with its byte-order mark; {@code -} is the standard input. */
     String read(String file) {
         try (InputStream content = file.equals("-") ? in : Files.newInputStream(folder.resolve(file))) {
-            return UTF_8.newDecoder()
-                    .decode(ByteBuffer.wrap(content.readAllBytes()))
+            byte[] bytes = content.readAllBytes();
+            boolean marked = bytes.length > 1 && (bytes[0] == -1 && bytes[1] == -2 || bytes[0] == -2 && bytes[1] == -1);
+            return (marked ? StandardCharsets.UTF_16 : UTF_8)
+                    .newDecoder()
+                    .decode(ByteBuffer.wrap(bytes))
                     .toString();
         } catch (CharacterCodingException e) {
             throw new CliException(file + " is not UTF-8 text", e);

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 
 /** Implements {@code ./weir check FILE}, which validates a configuration file. */
 public final class ConfigChecker {
@@ -25,13 +26,18 @@ public final class ConfigChecker {
     /**
      * Prints one line per error, or a summary and one line per warning.
      *
+     * @param fill changes the text first; throws {@link IllegalArgumentException} with the lines to print
      * @param files checks the files that the configuration refers to
      * @return the exit status: 0 valid, 1 invalid, 2 unreadable
      */
-    public static int run(Path file, PrintStream out, Function<GatewayConfig, Findings> files) {
+    public static int run(
+            Path file, UnaryOperator<String> fill, PrintStream out, Function<GatewayConfig, Findings> files) {
         String text;
         try {
-            text = NamedFiles.read(file);
+            text = fill.apply(NamedFiles.read(file));
+        } catch (IllegalArgumentException e) {
+            out.println(e.getMessage());
+            return 1;
         } catch (IOException e) {
             out.println(NamedFiles.unreadable(file, e));
             return 2;

@@ -117,6 +117,7 @@ class ConfigCheckerTest {
     private int run(Path file) {
         return ConfigChecker.run(
                 file,
+                same -> same,
                 new PrintStream(printed, true, StandardCharsets.UTF_8),
                 document -> new ConfigChecker.Findings(List.of(), List.of()));
     }

@@ -1,5 +1,6 @@
 package io.weir.node.app;
 
+import io.weir.cli.EnvironmentText;
 import io.weir.config.model.GatewayConfig;
 import io.weir.config.parse.ConfigChecker;
 import io.weir.config.parse.ConfigurationSchema;
@@ -94,6 +95,9 @@ public final class Main {
         @Parameters(paramLabel = "FILE", description = "The configuration file, YAML or JSON.")
         private Path file = Path.of("weir.yaml");
 
+        @Option(names = "--env", description = "Replace $${NAME} and $${NAME:-default} from the environment.")
+        private boolean env;
+
         @Mixin
         private PluginsOption plugins = new PluginsOption();
 
@@ -112,7 +116,13 @@ public final class Main {
 
         @Override
         public Integer call() {
-            return !plugins.load() ? 2 : ConfigChecker.run(file, System.out, this::contracts);
+            return !plugins.load()
+                    ? 2
+                    : ConfigChecker.run(
+                            file,
+                            text -> env ? new EnvironmentText(System.getenv()).fill(text, file.toString()) : text,
+                            System.out,
+                            this::contracts);
         }
     }
 

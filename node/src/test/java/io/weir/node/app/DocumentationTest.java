@@ -85,6 +85,7 @@ class DocumentationTest {
                 ByteArrayOutputStream findings = new ByteArrayOutputStream();
                 int status = ConfigChecker.run(
                         file,
+                        same -> same,
                         new PrintStream(findings, true, StandardCharsets.UTF_8),
                         configuration -> ContractFiles.of(configuration, new ConfigFiles(folder)));
                 if (status != 0) {

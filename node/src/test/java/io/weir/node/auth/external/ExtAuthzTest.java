@@ -174,6 +174,7 @@ class ExtAuthzTest {
     }
 
     @Test
+    @SuppressWarnings("deprecation") // Envoy still reads only `append` for these headers
     void anAllowedRequestIsChanged() {
         replyWith(CheckResponse.newBuilder()
                 .setOkResponse(OkHttpResponse.newBuilder()
