@@ -16,7 +16,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -32,13 +31,16 @@ final class Ingresses {
     private static final int HTTPS_PORT = 443;
 
     /**
-     * @param byHost the paths, the oldest Ingress first
+     * @param byHost the hosts and their paths, those of the oldest Ingress first
      * @param statuses those that must change
      */
     private record Index(
             Map<String, List<IngressPath>> byHost, List<Event> events, Map<ObjectKey, JsonNode> statuses) {}
 
-    /** Identifies a host's translation, by the sockets that are free for it. */
+    /** What one Ingress adds to the index. */
+ private record Entry(List<IngressPath> paths, List<Event> events, Optional<JsonNode> status) {}
+
+/** Identifies a host's translation, by the sockets that are free for it. */
     private record Host(String name, Optional<Addresses.Socket> http, Optional<Addresses.Socket> https) {}
 
     private record Served(List<Listener> listeners, List<Sockets.Relay> relays, Fragment fragment, Set<Event> events) {}
@@ -57,25 +59,29 @@ final class Ingresses {
 
     private static Index index(Inputs inputs) {
         return inputs.derived(Kind.INGRESS, () -> {
-            Index index = new Index(new TreeMap<>(), new ArrayList<>(), new HashMap<>());
-            List<ObjectNode> addresses = new Addresses(inputs)
-                    .ofIngresses().published().stream()
-                            .map(address -> mapping(Addresses.isIp(address) ? "ip" : "hostname", address))
-                            .toList();
+            Index index = new Index(new LinkedHashMap<>(), new ArrayList<>(), new HashMap<>());
             List<Resource> classes = inputs.all(Kind.INGRESS_CLASS);
             for (Resource ingress : inputs.all(Kind.INGRESS)) {
                 if (isOurs(ingress, classes, inputs.settings())) {
-                    IngressPath.all(ingress).forEach(path -> index.byHost
-                            .computeIfAbsent(path.host(), any -> new ArrayList<>())
-                            .add(path));
-                    index.events.addAll(new Annotations(ingress).unsupportedEvents());
-                    new Statuses(ingress, inputs.now())
-                            .with(mapping("loadBalancer", mapping("ingress", Json.node(addresses))))
-                            .ifPresent(status -> index.statuses.put(ingress.key(), status));
+                    ObjectKey key = ingress.key();
+                    Entry entry = inputs.derived(key, () -> entry(inputs, inputs.find(key).orElseThrow()));
+                    entry.paths.forEach(path -> index.byHost.computeIfAbsent(path.host(), any -> new ArrayList<>()).add(path));
+                    index.events.addAll(entry.events);
+                    entry.status.ifPresent(status -> index.statuses.put(key, status));
                 }
             }
             return index;
         });
+    }
+
+    private static Entry entry(Inputs inputs, Resource ingress) {
+        List<ObjectNode> addresses = new Addresses(inputs).ofIngresses().published().stream()
+                .map(address -> mapping(Addresses.isIp(address) ? "ip" : "hostname", address))
+                .toList();
+        return new Entry(
+                IngressPath.all(ingress),
+                new Annotations(ingress).unsupportedEvents(),
+                new Statuses(ingress, inputs.now()).with(mapping("loadBalancer", mapping("ingress", Json.node(addresses)))));
     }
 
     private static boolean isOurs(Resource ingress, List<Resource> classes, Settings settings) {

@@ -37,9 +37,9 @@ final class Ports {
      * conflicting listeners of one object win.
      */
     List<Listener> claim(List<Listener> listeners) {
-        return listeners.stream()
-                .map(one -> claim(amongSiblings(one, listeners)))
-                .toList();
+        List<Listener> possible = listeners.stream().map(this::afterEarlier).toList();
+        // Siblings with different ports can still meet on one socket, so each is checked again.
+        return possible.stream().map(one -> register(afterEarlier(amongSiblings(one, possible)))).toList();
     }
 
     private static Listener amongSiblings(Listener listener, List<Listener> siblings) {
@@ -72,7 +72,7 @@ final class Ports {
                 && one.protocol().onTheWire() == other.protocol().onTheWire();
     }
 
-    private Listener claim(Listener listener) {
+    private Listener afterEarlier(Listener listener) {
         if (listener.refused().isPresent() || listener.socket().isEmpty()) {
             return listener;
         }
@@ -80,9 +80,9 @@ final class Ports {
         if (rejected != null) {
             return listener.refuse(Listener.PORT_UNAVAILABLE, rejected);
         }
-        Port port = ports.computeIfAbsent(listener.socket().get(), any -> new Port(listener));
+        Port port = ports.get(listener.socket().get()); if (port == null) { return listener; }
         boolean foreign = !port.first.gateway().equals(listener.gateway());
-        if (!port.hostnames.isEmpty() && !canShare(listener, port.first)) {
+        if ( !canShare(listener, port.first)) {
             return listener.refuse(
                     foreign ? Listener.PORT_UNAVAILABLE : Listener.PROTOCOL_CONFLICT,
                     "an earlier listener uses the node's port "
@@ -99,16 +99,21 @@ final class Ports {
         if (port.hostnames.contains(listener.hostname())) {
             return listener.refuse(Listener.HOSTNAME_CONFLICT, "an earlier listener has the same port and hostname");
         }
-        if (listener.protocol() == Listener.Protocol.HTTPS) {
-            if (port.https.isPresent() && !port.https.get().validatesClientsAs(listener.tls())) {
-                return listener.refuse(
-                        Listener.PORT_UNAVAILABLE,
-                        "an older Gateway validates client certificates differently on this port");
-            }
-            port.https = Optional.of(listener.tls());
+        if (listener.protocol() == Listener.Protocol.HTTPS && port.https.filter(tls -> !tls.validatesClientsAs(listener.tls())).isPresent()) {
+            return listener.refuse(Listener.PORT_UNAVAILABLE, "an older Gateway validates client certificates differently on this port");
         }
-        port.hostnames.add(listener.hostname());
-        port.byGateway.computeIfAbsent(listener.gateway(), any -> new Hosts()).add(listener.hostname());
+        return listener;
+    }
+
+    private Listener register(Listener listener) {
+        if (listener.refused().isEmpty() && listener.socket().isPresent()) {
+            Port port = ports.computeIfAbsent(listener.socket().get(), any -> new Port(listener));
+            if (listener.protocol() == Listener.Protocol.HTTPS) {
+                port.https = Optional.of(listener.tls());
+            }
+            port.hostnames.add(listener.hostname());
+            port.byGateway.computeIfAbsent(listener.gateway(), any -> new Hosts()).add(listener.hostname());
+        }
         return listener;
     }
 }
