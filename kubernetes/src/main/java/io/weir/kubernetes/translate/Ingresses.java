@@ -38,9 +38,9 @@ final class Ingresses {
             Map<String, List<IngressPath>> byHost, List<Event> events, Map<ObjectKey, JsonNode> statuses) {}
 
     /** What one Ingress adds to the index. */
- private record Entry(List<IngressPath> paths, List<Event> events, Optional<JsonNode> status) {}
+    private record Entry(List<IngressPath> paths, List<Event> events, Optional<JsonNode> status) {}
 
-/** Identifies a host's translation, by the sockets that are free for it. */
+    /** Identifies a host's translation, by the sockets that are free for it. */
     private record Host(String name, Optional<Addresses.Socket> http, Optional<Addresses.Socket> https) {}
 
     private record Served(List<Listener> listeners, List<Sockets.Relay> relays, Fragment fragment, Set<Event> events) {}
@@ -64,8 +64,11 @@ final class Ingresses {
             for (Resource ingress : inputs.all(Kind.INGRESS)) {
                 if (isOurs(ingress, classes, inputs.settings())) {
                     ObjectKey key = ingress.key();
-                    Entry entry = inputs.derived(key, () -> entry(inputs, inputs.find(key).orElseThrow()));
-                    entry.paths.forEach(path -> index.byHost.computeIfAbsent(path.host(), any -> new ArrayList<>()).add(path));
+                    Entry entry = inputs.derived(
+                            key, () -> entry(inputs, inputs.find(key).orElseThrow()));
+                    entry.paths.forEach(path -> index.byHost
+                            .computeIfAbsent(path.host(), any -> new ArrayList<>())
+                            .add(path));
                     index.events.addAll(entry.events);
                     entry.status.ifPresent(status -> index.statuses.put(key, status));
                 }
@@ -75,13 +78,15 @@ final class Ingresses {
     }
 
     private static Entry entry(Inputs inputs, Resource ingress) {
-        List<ObjectNode> addresses = new Addresses(inputs).ofIngresses().published().stream()
-                .map(address -> mapping(Addresses.isIp(address) ? "ip" : "hostname", address))
-                .toList();
+        List<ObjectNode> addresses = new Addresses(inputs)
+                .ofIngresses().published().stream()
+                        .map(address -> mapping(Addresses.isIp(address) ? "ip" : "hostname", address))
+                        .toList();
         return new Entry(
                 IngressPath.all(ingress),
                 new Annotations(ingress).unsupportedEvents(),
-                new Statuses(ingress, inputs.now()).with(mapping("loadBalancer", mapping("ingress", Json.node(addresses)))));
+                new Statuses(ingress, inputs.now())
+                        .with(mapping("loadBalancer", mapping("ingress", Json.node(addresses)))));
     }
 
     private static boolean isOurs(Resource ingress, List<Resource> classes, Settings settings) {

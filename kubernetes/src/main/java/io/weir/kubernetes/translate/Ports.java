@@ -39,7 +39,9 @@ final class Ports {
     List<Listener> claim(List<Listener> listeners) {
         List<Listener> possible = listeners.stream().map(this::afterEarlier).toList();
         // Siblings with different ports can still meet on one socket, so each is checked again.
-        return possible.stream().map(one -> register(afterEarlier(amongSiblings(one, possible)))).toList();
+        return possible.stream()
+                .map(one -> register(afterEarlier(amongSiblings(one, possible))))
+                .toList();
     }
 
     private static Listener amongSiblings(Listener listener, List<Listener> siblings) {
@@ -80,9 +82,12 @@ final class Ports {
         if (rejected != null) {
             return listener.refuse(Listener.PORT_UNAVAILABLE, rejected);
         }
-        Port port = ports.get(listener.socket().get()); if (port == null) { return listener; }
+        Port port = ports.get(listener.socket().get());
+        if (port == null) {
+            return listener;
+        }
         boolean foreign = !port.first.gateway().equals(listener.gateway());
-        if ( !canShare(listener, port.first)) {
+        if (!canShare(listener, port.first)) {
             return listener.refuse(
                     foreign ? Listener.PORT_UNAVAILABLE : Listener.PROTOCOL_CONFLICT,
                     "an earlier listener uses the node's port "
@@ -99,8 +104,13 @@ final class Ports {
         if (port.hostnames.contains(listener.hostname())) {
             return listener.refuse(Listener.HOSTNAME_CONFLICT, "an earlier listener has the same port and hostname");
         }
-        if (listener.protocol() == Listener.Protocol.HTTPS && port.https.filter(tls -> !tls.validatesClientsAs(listener.tls())).isPresent()) {
-            return listener.refuse(Listener.PORT_UNAVAILABLE, "an older Gateway validates client certificates differently on this port");
+        if (listener.protocol() == Listener.Protocol.HTTPS
+                && port.https
+                        .filter(tls -> !tls.validatesClientsAs(listener.tls()))
+                        .isPresent()) {
+            return listener.refuse(
+                    Listener.PORT_UNAVAILABLE,
+                    "an older Gateway validates client certificates differently on this port");
         }
         return listener;
     }
@@ -112,7 +122,9 @@ final class Ports {
                 port.https = Optional.of(listener.tls());
             }
             port.hostnames.add(listener.hostname());
-            port.byGateway.computeIfAbsent(listener.gateway(), any -> new Hosts()).add(listener.hostname());
+            port.byGateway
+                    .computeIfAbsent(listener.gateway(), any -> new Hosts())
+                    .add(listener.hostname());
         }
         return listener;
     }

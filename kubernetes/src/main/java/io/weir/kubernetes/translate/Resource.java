@@ -15,7 +15,9 @@ record Resource(ObjectKey key, JsonNode node, String age) {
 
     static Resource of(ObjectKey key, JsonNode node) {
         return new Resource(
-                key, node, node.path("metadata").path("creationTimestamp").asText("") + " " + key.namespace() + "/" + key.name());
+                key,
+                node,
+                node.path("metadata").path("creationTimestamp").asText("") + " " + key.namespace() + "/" + key.name());
     }
 
     JsonNode metadata() {
