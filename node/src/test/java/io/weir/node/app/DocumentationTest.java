@@ -182,9 +182,9 @@ class DocumentationTest {
 
     private static List<Path> files(String part, String end) {
         List<Path> files = new ArrayList<>();
-        for (String folder :
-                new String[] {"protocols/src", "cluster-config/src", "policy-api/src", "policies", "node/src", "docs"
-                }) {
+        for (String folder : new String[] {
+            "protocols/src", "cluster-config/src", "policy-api/src", "policies", "kubernetes/src", "node/src", "docs"
+        }) {
             try (Stream<Path> all = Files.walk(ROOT.resolve(folder))) {
                 all.filter(path -> path.toString().endsWith(end))
                         .filter(path -> path.toString().contains(part))
