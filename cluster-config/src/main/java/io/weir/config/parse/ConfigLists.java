@@ -77,7 +77,7 @@ final class ConfigLists implements ListItemSink {
     /** Call before each part is parsed. */
     void enter(Parts.Segment part) {
         partOffset = part.offset();
-        for (String field : List.of("routes", "consumers")) {
+        for (String field : List.of("upstreams", "routes", "consumers")) {
             Items<?> list = Objects.requireNonNull(all.get(field));
             list.starts = new ListOffsets.Collector();
             reusable.put(new ListId(part.name(), field, list.items.size()), list.starts);
@@ -101,6 +101,8 @@ final class ConfigLists implements ListItemSink {
             }
             if (field.equals("routes")) {
                 routes.again(run, before.document().routes());
+            } else if (field.equals("upstreams")) {
+                upstreams.again(run, before.document().upstreams());
             } else {
                 consumers.again(run, before.document().consumers());
             }
@@ -127,6 +129,8 @@ final class ConfigLists implements ListItemSink {
                 RouteReader.registerReused(reading, route);
             }
         }
+        // After the routes, because only names that are in use are declared.
+        upstreams.reused.forEach(upstream -> UpstreamReader.registerReused(reading, upstream));
         consumers.reused.forEach(consumer -> ConsumerReader.registerReused(reading, consumer));
     }
 
@@ -140,7 +144,7 @@ final class ConfigLists implements ListItemSink {
         anchored = true;
     }
 
-    /** The offsets of routes and consumers in the full text; empty if anchors prevent their reuse. */
+    /** The offsets of upstreams, routes and consumers in the full text; empty if anchors prevent their reuse. */
     ListOffsets<ListId> offsets(String text) {
         Map<ListId, int[]> starts = new HashMap<>();
         reusable.forEach((list, collector) -> starts.put(list, collector.starts()));

@@ -18,6 +18,9 @@ import java.util.Objects;
  * @param <K> identifies a list
  */
 record ListOffsets<K>(String text, Map<K, int[]> starts) {
+    /** Each search may read the whole text. */
+    private static final int MAX_SEARCHES = 32;
+
     /**
      * A run of unchanged items omitted from the new text.
      *
@@ -44,11 +47,51 @@ record ListOffsets<K>(String text, Map<K, int[]> starts) {
      */
     Shortened<K> shorten(String next) {
         CommonEnds common = CommonEnds.of(text, next);
-        return shorten(next, common.start(), text.length() - common.end());
+        int same = text.length() - common.end();
+        List<Run<K>> runs = runsAround(next, common.start(), same);
+        addRunsBetween(runs, next, common.start(), same);
+        return without(runs, next);
+    }
+
+    /** For a change in several places, such as a new route with a new upstream. Keeps the first and the last item of each unchanged series. */
+    private void addRunsBetween(List<Run<K>> runs, String next, int prefix, int same) {
+        List<Map.Entry<K, int[]>> lists = starts.entrySet().stream()
+                .filter(list -> list.getValue().length > 0)
+                .sorted(Comparator.comparingInt(list -> list.getValue()[0]))
+                .toList();
+        int limit = same + next.length() - text.length();
+        int cursor = prefix;
+        int searches = 0;
+        for (Map.Entry<K, int[]> list : lists) {
+            int[] at = list.getValue();
+            int first = 0;
+            while (first + 1 < at.length && at[first + 1] <= same && searches < MAX_SEARCHES) {
+                int end = first;
+                if (at[first] >= prefix) {
+                    searches++;
+                    int found = next.indexOf(text.substring(at[first], at[first + 1]), cursor);
+                    int shift = found - at[first];
+                    while (found >= 0
+                            && end + 1 < at.length
+                            && at[end + 1] <= same
+                            && at[end + 1] + shift <= limit
+                            && text.regionMatches(at[end], next, at[end] + shift, at[end + 1] - at[end])) {
+                        end++;
+                        cursor = at[end] + shift;
+                    }
+                    add(runs, list.getKey(), at, first + 1, end - 1, shift);
+                }
+                first = Math.max(end, first + 1);
+            }
+        }
     }
 
     /** @param prefix with {@code same}, the range of this text that has changed or is about to */
     Shortened<K> shorten(String next, int prefix, int same) {
+        return without(runsAround(next, prefix, same), next);
+    }
+
+    private List<Run<K>> runsAround(String next, int prefix, int same) {
         int shift = next.length() - text.length();
         List<Run<K>> runs = new ArrayList<>();
         for (Map.Entry<K, int[]> list : starts.entrySet()) {
@@ -65,8 +108,7 @@ record ListOffsets<K>(String text, Map<K, int[]> starts) {
             add(runs, list.getKey(), at, 0, before, 0);
             add(runs, list.getKey(), at, after + 1, last, shift);
         }
-        runs.sort(Comparator.comparingInt(Run::at));
-        return without(runs, next);
+        return runs;
     }
 
     private void add(List<Run<K>> runs, K list, int[] at, int from, int to, int shift) {
@@ -76,6 +118,7 @@ record ListOffsets<K>(String text, Map<K, int[]> starts) {
     }
 
     private Shortened<K> without(List<Run<K>> runs, String next) {
+        runs.sort(Comparator.comparingInt(Run::at));
         StringBuilder rest = new StringBuilder();
         Deque<Run<K>> placed = new ArrayDeque<>();
         int end = 0;

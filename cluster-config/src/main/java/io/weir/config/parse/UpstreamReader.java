@@ -97,6 +97,15 @@ final class UpstreamReader {
         return upstream;
     }
 
+    /** Registers the names of an upstream that is taken from an earlier configuration. */
+    static void registerReused(ReadContext reading, Upstream upstream) {
+        reading.names().declareReused(NameRegistry.Kind.UPSTREAM, upstream.name());
+        for (Upstream user : List.of(upstream, upstream.forProbes())) {
+            user.tls().flatMap(UpstreamTls::certificate).ifPresent(name -> reading.names()
+                    .use(NameRegistry.Kind.CERTIFICATE, name, ConfigLocation.NOWHERE));
+        }
+    }
+
     private static List<Endpoint> endpoints(MappingReader fields) {
         ReadContext reading = fields.reading();
         Set<String> seen = new HashSet<>();

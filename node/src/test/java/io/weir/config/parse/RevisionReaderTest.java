@@ -27,6 +27,8 @@ class RevisionReaderTest {
               - { name: limit, rate-limit: { key: address, rate: 1/s } }
             """;
 
+    private static final String CERTIFICATE = "certificates: [{ name: own, uploaded: true }]\n";
+
     private static String block(int i) {
         return "  - name: r" + i + " # \"it's\"\n    match: { path: '/p" + i + "/{id}' }\n"
                 + (i % 2 == 0 ? "    policies: [ limit ]\n" : "") + "    to: a\n";
@@ -61,7 +63,7 @@ class RevisionReaderTest {
                     reader.read(first, "t.yaml", GatewayConfig.EMPTY).orThrow();
             String text = first;
             for (int i = 0; i < 3; i++) {
-                String next = edited(text, random);
+                String next = random.nextBoolean() ? edited(text, random) : edited(edited(text, random), random);
                 ParseResult fresh = ConfigReader.read(next, "t.yaml");
 
                 ParseResult read = reader.read(next, "t.yaml", live);
@@ -106,6 +108,32 @@ class RevisionReaderTest {
         assertThat(shared(first, second)).containsExactly(0, 1, 2, 3, 4, 5, 8, 9, 10);
         assertThat(shared(second, third)).containsExactly(0, 3, 4, 5, 6, 7, 8, 9, 10);
         assertThat(third).isEqualTo(ConfigReader.read(again, "t.yaml").orThrow());
+    }
+
+    @Test
+    void upstreamsAndWhatLiesBetweenTwoChangesAreNotReadAgain() {
+        String first =
+                DOCUMENT.replace("upstreams:\n", "upstreams:\n" + lines(8, RevisionReaderTest::upstream)) + CERTIFICATE;
+        RevisionReader reader = new RevisionReader(0);
+        GatewayConfig before = reader.read(first, "t.yaml", GatewayConfig.EMPTY).orThrow();
+        String next = first.replace(upstream(1), upstream(1) + upstream(100))
+                .replace(block(11), block(11) + block(12).replace("to: a", "to: u5"));
+        GatewayConfig after = reader.read(next, "t.yaml", GatewayConfig.EMPTY).orThrow();
+        assertThat(after).isEqualTo(ConfigReader.read(next, "t.yaml").orThrow());
+        assertThat(shared(before, after)).contains(1, 5, 9);
+        assertThat(after.upstreams().get(6)).isSameAs(before.upstreams().get(5));
+
+        for (String invalid : List.of(
+                next.replace(CERTIFICATE, ""), next.replace("name: u100", "name: u5"), next.replace(upstream(5), ""))) {
+            reader.read(next, "t.yaml", GatewayConfig.EMPTY).orThrow();
+            assertThat(reader.read(invalid, "t.yaml", GatewayConfig.EMPTY).mistakes())
+                    .isNotEmpty()
+                    .isEqualTo(ConfigReader.read(invalid, "t.yaml").mistakes());
+        }
+    }
+
+    private static String upstream(int i) {
+        return "  - { name: u" + i + ", endpoints: [ 'b:81' ]" + (i == 4 ? ", tls: { certificate: own }" : "") + " }\n";
     }
 
     /** Which routes are the very objects of the earlier document. */
