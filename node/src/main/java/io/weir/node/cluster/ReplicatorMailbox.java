@@ -1,6 +1,7 @@
 package io.weir.node.cluster;
 
 import com.typesafe.config.Config;
+import io.weir.config.formation.ControlPlaneConfig;
 import io.weir.node.support.OnDemandTask;
 import java.time.Duration;
 import java.util.Set;
@@ -14,6 +15,7 @@ import org.apache.pekko.cluster.ddata.Replicator$Internal$GossipTick$;
 import org.apache.pekko.cluster.ddata.Replicator$Internal$Read;
 import org.apache.pekko.cluster.ddata.Replicator$Internal$RemovedNodePruningTick$;
 import org.apache.pekko.cluster.ddata.Replicator$Internal$Status;
+import org.apache.pekko.cluster.ddata.Replicator$Internal$Write;
 import org.apache.pekko.dispatch.Envelope;
 import org.apache.pekko.dispatch.MailboxType;
 import org.apache.pekko.dispatch.MessageQueue;
@@ -27,6 +29,8 @@ import scala.Option;
 public final class ReplicatorMailbox implements MailboxType {
     /** Changes within this time cause one notification for each key. */
     private static final Duration DELAY = Duration.ofMillis(50);
+
+    private static final String URGENT_KEYS = ControlPlaneConfig.DURABLE_PREFIX + "kubernetes-";
 
     private static final Set<Class<?>> CHANGE_NOTHING = Set.of(
             Replicator.flushChanges().getClass(),
@@ -50,6 +54,13 @@ public final class ReplicatorMailbox implements MailboxType {
         }));
     }
 
+    /** Requests go to a pod that is gone until its removal arrives. The controller already gathers its writes. */
+    private static boolean isUrgent(Object message) {
+        return message instanceof Replicator$Internal$Write write && write.key().startsWith(URGENT_KEYS)
+                || message instanceof Replicator.Update<?> update
+                        && update.key().id().startsWith(URGENT_KEYS);
+    }
+
     private static final class Queue implements MessageQueue {
         private final MessageQueue messages = new NodeMessageQueue();
         private final OnDemandTask flush;
@@ -61,7 +72,9 @@ public final class ReplicatorMailbox implements MailboxType {
         @Override
         public void enqueue(ActorRef receiver, Envelope envelope) {
             messages.enqueue(receiver, envelope);
-            if (!CHANGE_NOTHING.contains(envelope.message().getClass())) {
+            if (isUrgent(envelope.message())) {
+                receiver.tell(Replicator.flushChanges(), ActorRef.noSender());
+            } else if (!CHANGE_NOTHING.contains(envelope.message().getClass())) {
                 flush.wake();
             }
         }

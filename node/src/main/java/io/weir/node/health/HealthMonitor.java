@@ -76,6 +76,9 @@ final class HealthMonitor extends AbstractBehavior<HealthCommand> {
     /** Upstreams that have changed since the last verdicts. */
     private final Set<String> unjudged = new HashSet<>();
 
+    /** The endpoints that have requests of this node. */
+    private final Set<WatchedEndpoint> busy = new HashSet<>();
+
     private final HealthGossip gossip;
     private final OutlierDetection outliers;
     private final OnDemandTask outlierTimer;
@@ -88,6 +91,10 @@ final class HealthMonitor extends AbstractBehavior<HealthCommand> {
     private Set<String> live = Set.of();
     private Map<String, String> zones = Map.of();
     private Set<String> drained = Set.of();
+
+    /** The keys of the endpoints that had requests of any node in the last loads. */
+    private Set<String> loaded = Set.of();
+
     private Snapshot snapshot = Snapshot.EMPTY;
 
     private boolean observationsChanged;
@@ -286,6 +293,7 @@ final class HealthMonitor extends AbstractBehavior<HealthCommand> {
             if (endpoint != null && upstream != null) {
                 boolean balances = upstream.model().balance().looksAtLoad();
                 endpoint.setInFlight(observation.inFlight(), balances ? observation.lasting() : 0);
+                busy.add(endpoint);
                 if (balances && observation.lasting() < observation.inFlight()) {
                     loadTimer.wake(); // they may last without a further change
                 }
@@ -383,6 +391,10 @@ final class HealthMonitor extends AbstractBehavior<HealthCommand> {
         before.removeAll(current);
         remove(before, added);
         outliers.watch(next.upstreams().values(), now);
+        if (before.isEmpty() && current.isEmpty()) {
+            healthResults.setSnapshot(next);
+            return;
+        }
         startDueProbes();
         applyLoads();
         observationsChanged = true;
@@ -418,6 +430,9 @@ final class HealthMonitor extends AbstractBehavior<HealthCommand> {
         for (String key : keys) {
             WatchedEndpoint endpoint = Objects.requireNonNull(watched.remove(key));
             verdicts.remove(key);
+            busy.remove(endpoint);
+            endpoint.plan().status().setRemoteInFlight(0);
+            endpoint.plan().status().setInFlight(0);
             byAddress.put(addressKey(endpoint.plan()), endpoint.status());
             endpoint.plan().status().setHasPassed(false); // in case it is added again
         }
@@ -449,14 +464,15 @@ final class HealthMonitor extends AbstractBehavior<HealthCommand> {
     private void broadcastLoad() {
         Map<String, Integer> inFlight = new TreeMap<>();
         Map<String, Integer> lasting = new TreeMap<>();
-        watched.forEach((key, endpoint) -> {
+        busy.removeIf(endpoint -> endpoint.inFlight() <= 0 && endpoint.lasting() <= 0);
+        for (WatchedEndpoint endpoint : busy) {
             if (endpoint.inFlight() > 0) {
-                inFlight.put(key, endpoint.inFlight());
+                inFlight.put(endpoint.key(), endpoint.inFlight());
             }
             if (endpoint.lasting() > 0) {
-                lasting.put(key, endpoint.lasting());
+                lasting.put(endpoint.key(), endpoint.lasting());
             }
-        });
+        }
         boolean balances = snapshot.upstreams().values().stream()
                 .anyMatch(upstream -> upstream.model().balance().looksAtLoad());
         gossip.publishLoad(healthResults.viewHash(), inFlight, lasting, balances);
@@ -466,16 +482,23 @@ final class HealthMonitor extends AbstractBehavior<HealthCommand> {
     private void applyLoads() {
         List<NodeLoad> loads = gossip.loads();
         healthResults.loads(loads);
-        watched.forEach((key, endpoint) -> {
-            int all = 0;
-            int elsewhere = 0;
-            for (NodeLoad load : loads) {
-                all += load.inFlight().getOrDefault(key, 0);
-                elsewhere += load.node().equals(self) ? 0 : load.lastingAt(key);
-            }
-            endpoint.plan().status().setRemoteInFlight(elsewhere);
-            endpoint.plan().status().setInFlight(all);
-        });
+        Set<String> before = loaded;
+        loaded = loads.stream()
+                .flatMap(load -> load.inFlight().keySet().stream())
+                .collect(Collectors.toSet());
+        Stream.concat(before.stream(), loaded.stream())
+                .flatMap(key -> Stream.ofNullable(watched.get(key)))
+                .forEach(endpoint -> {
+                    String key = endpoint.key();
+                    int all = 0;
+                    int elsewhere = 0;
+                    for (NodeLoad load : loads) {
+                        all += load.inFlight().getOrDefault(key, 0);
+                        elsewhere += load.node().equals(self) ? 0 : load.lastingAt(key);
+                    }
+                    endpoint.plan().status().setRemoteInFlight(elsewhere);
+                    endpoint.plan().status().setInFlight(all);
+                });
     }
 
     private void updateStatus() {

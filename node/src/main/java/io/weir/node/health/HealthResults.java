@@ -45,6 +45,12 @@ final class HealthResults {
                 .collect(Collectors.toMap(key -> key, key -> downSince.getOrDefault(key, now)));
     }
 
+    /** For a snapshot with the same endpoints. */
+    void setSnapshot(Snapshot snapshot) {
+        Judged last = judged;
+        judged = new Judged(snapshot, last.verdicts, last.view, last.hash);
+    }
+
     List<Outage> outages() {
         Judged now = judged;
         return downSince.isEmpty()

@@ -9,6 +9,7 @@ import io.weir.node.configuration.ConfigControl;
 import io.weir.node.secrets.Sealer;
 import io.weir.node.state.Secrets;
 import io.weir.node.state.Snapshots;
+import io.weir.node.state.UpstreamPlan;
 import io.weir.node.support.Metrics;
 import io.weir.node.support.OnDemandTask;
 import java.io.IOException;
@@ -16,6 +17,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.ServiceLoader;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -50,8 +52,17 @@ public final class KubernetesWiring {
         pods = new ChunkedEntries(system, "kubernetes-pods", POD_SHARDS, changed -> {
             changed.forEach((name, chunks) ->
                     byService.compute(name, (same, before) -> chunks.isEmpty() ? null : PodLists.decode(chunks)));
-            snapshots.refreshEndpoints();
+            snapshots.refreshEndpoints(upstream -> uses(upstream, changed.keySet()));
         });
+    }
+
+    private static boolean uses(UpstreamPlan upstream, Set<String> services) {
+        for (Endpoint endpoint : upstream.model().endpoints()) {
+            if (services.contains(endpoint.address().host())) {
+                return true;
+            }
+        }
+        return false;
     }
 
     public List<Endpoint> pods(String service) {

@@ -3,6 +3,7 @@ package io.weir.node.state;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /** The current snapshot: written by the control plane on activation, read once per exchange. Thread-safe. */
 public final class Snapshots {
@@ -59,9 +60,14 @@ public final class Snapshots {
     }
 
     /** Takes up the addresses that names have now. */
-    public synchronized void refreshEndpoints() {
+    public void refreshEndpoints() {
+        refreshEndpoints(upstream -> true);
+    }
+
+    /** The same, if only some upstreams can have changed. */
+    public synchronized void refreshEndpoints(Predicate<UpstreamPlan> affected) {
         Snapshot now = current;
-        now.upstreams().values().forEach(UpstreamPlan::refresh);
+        now.upstreams().values().stream().filter(affected).forEach(UpstreamPlan::refresh);
         endpointListeners.forEach(listener -> listener.accept(now));
     }
 }
