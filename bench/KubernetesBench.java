@@ -62,6 +62,9 @@ final class KubernetesBench {
                 heap();
                 takeOver();
             }
+        } catch (IOException e) {
+            System.err.println("weir bench: " + e.getMessage());
+            System.exit(1);
         }
         report.write("-kubernetes");
         System.exit(missed ? 1 : 0);

@@ -1,3 +1,5 @@
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -12,11 +14,13 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.UUID;
 import java.util.stream.Collectors;
+import org.yaml.snakeyaml.Yaml;
 
 /** A real API server without nodes, and a backend for all pod addresses. It changes the network, so it needs a namespace of its own. */
 final class KubernetesLab {
     static final int POD_PORT = 8080;
 
+    private static final ObjectMapper JSON = new ObjectMapper();
     private static final String GATEWAY_API = "/apis/gateway.networking.k8s.io/v1/";
 
     private final String token = UUID.randomUUID().toString();
@@ -139,9 +143,11 @@ final class KubernetesLab {
     }
 
     private void apply(String path, String yaml) throws IOException, InterruptedException {
+        ObjectNode object = JSON.valueToTree(new Yaml().load(yaml));
+        object.withObjectProperty("metadata").put("name", path.substring(path.lastIndexOf('/') + 1));
         HttpResponse<String> response = send(request(path + "?fieldManager=bench")
                 .header("Content-Type", "application/apply-patch+yaml")
-                .method("PATCH", BodyPublishers.ofString(yaml)));
+                .method("PATCH", BodyPublishers.ofString(object.toString())));
         if (response.statusCode() >= 300) {
             throw new IOException(path + ": " + response.body());
         }

@@ -22,6 +22,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,6 +41,9 @@ final class StatusWriter {
     private final Set<Event> events = new LinkedHashSet<>();
     private final Set<Event> sent = new HashSet<>();
 
+    /** A translation that began before such a write asks for it again. */
+    private final Map<ObjectKey, Write> done = new ConcurrentHashMap<>();
+
     /** Writes that the server has rejected as invalid, by the version that they were based on. They are not repeated. */
     private final Map<ObjectKey, String> invalid = new HashMap<>();
 
@@ -56,6 +60,7 @@ final class StatusWriter {
     synchronized void submit(Translation translation, Map<ObjectKey, JsonNode> objects) {
         statuses.clear();
         invalid.keySet().retainAll(translation.statuses().keySet());
+        done.keySet().retainAll(translation.statuses().keySet());
         // Classes and Gateways come before their routes.
         new TreeMap<>(translation.statuses()).forEach((key, status) -> {
             String version = version(Objects.requireNonNull(objects.get(key)));
@@ -105,6 +110,9 @@ final class StatusWriter {
 
     private void write(Write write) throws IOException, InterruptedException {
         ObjectKey key = write.key;
+        if (write.equals(done.get(key))) {
+            return;
+        }
         if (!store.get(key).map(StatusWriter::version).equals(Optional.of(write.version))) {
             translateAfter.accept(AFTER_CONFLICT);
             return;
@@ -122,6 +130,7 @@ final class StatusWriter {
                 ApiClient.path(key.kind(), key.namespace()) + "/" + key.name() + "/status",
                 "application/json-patch+json",
                 patch);
+        done.put(key, write);
     }
 
     private void send(Event event) throws IOException, InterruptedException {

@@ -10,8 +10,10 @@ import java.util.Locale;
  * @param namespace empty for kinds without one
  */
 public record ObjectKey(Kind kind, String namespace, String name) implements Comparable<ObjectKey> {
-    private static final Comparator<ObjectKey> ORDER =
-            Comparator.comparing(ObjectKey::path).thenComparing(ObjectKey::kind);
+    private static final Comparator<ObjectKey> ORDER = Comparator.comparing(
+                    ObjectKey::namespace, ObjectKey::compareNamespaces)
+            .thenComparing(ObjectKey::name)
+            .thenComparing(ObjectKey::kind);
 
     public static ObjectKey of(Kind kind, JsonNode object) {
         JsonNode metadata = object.path("metadata");
@@ -41,6 +43,11 @@ public record ObjectKey(Kind kind, String namespace, String name) implements Com
             text.append('_').append(suffix);
         }
         return text.toString();
+    }
+
+    /** In the order of {@code namespace/name}, without building that text for the usual case. */
+    private static int compareNamespaces(String one, String other) {
+        return one.equals(other) ? 0 : (one + "/").compareTo(other + "/");
     }
 
     private String path() {
