@@ -12,8 +12,11 @@ import java.util.List;
  *
  * @param yaml a valid configuration
  * @param report what became of each statement of the source
+ * @param routes the number of routes in the result
+ * @param blocked how many of them respond with 501
+ * @param listeners the number of listeners in the result
  */
-public record Conversion(String yaml, List<Line> report) {
+public record Conversion(String yaml, List<Line> report, int routes, int blocked, int listeners) {
     public enum Format {
         OPENAPI,
         NGINX,
@@ -24,7 +27,9 @@ public record Conversion(String yaml, List<Line> report) {
     public enum Verdict {
         TAKEN("taken"),
         DIFFERENT("taken with a difference"),
-        NOT_POSSIBLE("not possible");
+        NOT_POSSIBLE("not possible"),
+        /** Weir does it by itself, or it has no effect on requests. */
+        NOT_NEEDED("not needed");
 
         public final String text;
 
@@ -50,6 +55,9 @@ public record Conversion(String yaml, List<Line> report) {
                     case HAPROXY -> HaproxyImport.parse(read(file), file.toString());
                     case KONG, OPENAPI -> Statement.ofYaml(read(file), file.toString());
                 };
+        if (source.children.isEmpty() && (format == Format.NGINX || format == Format.HAPROXY)) {
+            throw new IOException(file + ":1: is empty (expected a configuration)");
+        }
         Draft draft = new Draft();
         switch (format) {
             case NGINX -> new NginxImport(draft).convert(source);
@@ -60,7 +68,7 @@ public record Conversion(String yaml, List<Line> report) {
         String yaml = draft.finish();
         List<Line> report = new ArrayList<>();
         source.report(report);
-        return new Conversion(yaml, report);
+        return new Conversion(yaml, report, draft.count("routes"), draft.blockedRoutes(), draft.count("listeners"));
     }
 
     static String read(Path file) throws IOException {
@@ -69,6 +77,32 @@ public record Conversion(String yaml, List<Line> report) {
         } catch (IOException e) {
             throw new IOException(NamedFiles.unreadable(file, e), e);
         }
+    }
+
+    /**
+     * One sentence that says whether the site will work.
+     *
+     * @param mistakes what a check of the result with the files that it names has found
+     */
+    public String outcome(List<String> mistakes) {
+        if (!mistakes.isEmpty()) {
+            return "The site will not work yet: weir check rejects the result.";
+        }
+        if (blocked > 0) {
+            return "The site will not work yet: " + blocked + " of " + routes + " routes respond with 501.";
+        }
+        if (report.stream()
+                .anyMatch(line -> line.verdict == Verdict.NOT_POSSIBLE && line.reason.contains(Draft.NO_LISTENER))) {
+            return "The site will not work yet: a listener is left out.";
+        }
+        if (routes + listeners == 0) {
+            return "The site will not work yet: the result has no route and no listener.";
+        }
+        long lost = count(Verdict.NOT_POSSIBLE);
+        return lost == 0
+                ? "The site will work."
+                : "The site will work only if it can do without the "
+                        + (lost == 1 ? "line that was" : lost + " lines that were") + " not possible.";
     }
 
     public long count(Verdict verdict) {

@@ -25,6 +25,10 @@ import org.yaml.snakeyaml.Yaml;
 final class Draft {
     static final String BLOCKED = "the requests that it applies to get 501 until you replace it";
 
+    static final String NO_LISTENER = "the listener is left out";
+
+    private static final Map<String, Object> NOT_IMPORTED =
+            map("status", 501, "body", "This route was not imported completely.");
     private static final Pattern PLACE = Pattern.compile("(\\w+)\\[(\\d+)]\\.?(.*)");
     private static final Pattern TIME = Pattern.compile("(\\d{1,9})(ms|s|m|h|d|)");
 
@@ -129,8 +133,22 @@ final class Draft {
     }
 
     static void block(Map<String, Object> route) {
-        route.keySet().retainAll(Set.of("name", "match", "priority"));
-        route.put("respond", map("status", 501, "body", "This route was not imported completely."));
+        route.keySet().retainAll(Set.of("name", "match", "priority", "rank"));
+        route.put("respond", NOT_IMPORTED);
+    }
+
+    static boolean isBlocked(Map<String, Object> route) {
+        return NOT_IMPORTED.equals(route.get("respond"));
+    }
+
+    int count(String name) {
+        return section(name).size();
+    }
+
+    int blockedRoutes() {
+        return (int) section("routes").stream()
+                .filter(route -> isBlocked(route.fields))
+                .count();
     }
 
     /** Checks the result as Weir would, and takes out what is rejected. */
@@ -179,7 +197,9 @@ final class Draft {
                     other.origin.impossible("it cannot be told from " + item.fields.get("name") + "; " + BLOCKED);
                 }
             }
-            item.origin.impossible(item.fields.get("name") + " is left out: " + why);
+            item.origin.impossible(
+                    (section.equals("listeners") ? NO_LISTENER : item.fields.get("name") + " is left out") + ": "
+                            + why);
         } else {
             item.origin.impossible("the route " + item.fields.get("name") + " responds with 501: " + why);
         }

@@ -80,12 +80,12 @@ final class HaproxyImport {
                             .findFirst()
                             .orElse(latest));
             section.all("log", "log-format", "option httplog", "option tcplog", "option dontlognull")
-                    .forEach(one -> one.leftOut("logs are node settings (weir.access-log)"));
+                    .forEach(one -> one.notNeeded("logs are node settings (weir.access-log)"));
             section.all("option forwardfor", "option redispatch", "option http-keep-alive", "http-reuse")
-                    .forEach(one -> one.leftOut("Weir always does this"));
+                    .forEach(one -> one.notNeeded("Weir always does this"));
         }
         root.all("global", "resolvers", "peers")
-                .forEach(section -> section.leftOut("process, DNS and cluster are node settings"));
+                .forEach(section -> section.notNeeded("process, DNS and cluster are node settings"));
         root.all("backend", "listen").forEach(section -> backends.put(section.value(), section));
         testsAddresses = root.children.stream()
                 .flatMap(section -> section.children.stream())
@@ -133,7 +133,7 @@ final class HaproxyImport {
 
     private void frontend(Statement section) {
         if (isDisabled(section)) {
-            section.leftOut("it is disabled");
+            section.notNeeded("it is disabled");
             return;
         }
         boolean http = setting(section.taken(), "mode").value().equals("http");
@@ -391,7 +391,7 @@ final class HaproxyImport {
                     boolean plain = edit.arguments.size() == (verb.equals("del") ? 1 : 2)
                             && !edit.argument(1).contains("%");
                     if (!plain && edit.value().matches("(?i)X-Forwarded-(For|Proto|Host)")) {
-                        edit.leftOut("Weir sets this header itself");
+                        edit.notNeeded("Weir sets this header itself");
                     } else if (plain && !verb.equals("del")) {
                         Draft.nested(edits, verb).put(edit.value(), edit.argument(1));
                         edit.setsHeader(edit.value());

@@ -79,7 +79,7 @@ final class KongImport {
         root.items("consumers").forEach(this::consumer);
         for (Statement service : root.items("services")) {
             if (service.text("enabled", "true").equals("false")) {
-                service.leftOut("it is disabled");
+                service.notNeeded("it is disabled");
             } else {
                 service(service);
             }
@@ -106,7 +106,7 @@ final class KongImport {
 
     private static void skipMetadata(Statement parent) {
         parent.all("id", "tags", "created_at", "updated_at", "_transform", "_info", "_comment", "custom_id")
-                .forEach(one -> one.leftOut("Weir keeps no such metadata"));
+                .forEach(one -> one.notNeeded("Weir keeps no such metadata"));
         parent.children.stream().filter(child -> !child.isPresent()).forEach(Statement::taken);
         parent.children.forEach(KongImport::skipMetadata);
     }
@@ -293,7 +293,7 @@ final class KongImport {
                 .flatMap(level -> level)
                 .forEach(plugin -> {
                     if (plugin.text("enabled", "true").equals("false")) {
-                        plugin.leftOut("it is disabled");
+                        plugin.notNeeded("it is disabled");
                     } else if (!plugin.all("consumer", "consumer_group").isEmpty()) {
                         plugin.takenWhole()
                                 .impossible("plugins of single consumers are not imported: use plans or authorize");

@@ -40,7 +40,7 @@ final class KongPlugins {
         for (Statement plugin : plugins) {
             String name = plugin.child("name").value();
             Statement config = plugin.child("config").taken();
-            plugin.child("protocols").leftOut("policies apply to all protocols");
+            plugin.child("protocols").notNeeded("policies apply to all protocols");
             if (plugin.child("_config").isPresent() && !OBSERVES.matcher(name).matches()) {
                 plugin.takenWhole().impossible("shared plugin configurations are not imported; " + Draft.BLOCKED);
                 complete = false;
@@ -126,7 +126,7 @@ final class KongPlugins {
     private static boolean leaveOut(Statement plugin, String name) {
         boolean harmless = OBSERVES.matcher(name).matches();
         if (harmless) {
-            plugin.leftOut("metrics, traces and logs are node settings");
+            plugin.notNeeded("metrics, traces and logs are node settings");
         } else {
             plugin.takenWhole().impossible(name + " is not imported; " + Draft.BLOCKED);
         }
@@ -183,7 +183,7 @@ final class KongPlugins {
         plugin.differs("counted by " + key + " over all nodes; seconds, minutes and hours refill steadily");
         config.children.stream()
                 .filter(one -> one.name.matches("policy|redis.*|sync_rate|fault_tolerant"))
-                .forEach(one -> one.leftOut("Weir needs no store"));
+                .forEach(one -> one.notNeeded("Weir needs no store"));
         for (String period : List.of("second", "minute", "hour", "day", "month", "year")) {
             String amount = config.text(period, "");
             if (!amount.isEmpty()) {

@@ -76,9 +76,9 @@ final class NginxImport {
     private static void leaveOutTuning(Statement parent) {
         for (Statement child : parent.children) {
             if (TUNING.matcher(child.name).matches()) {
-                child.leftOut("Weir's own default applies");
+                child.notNeeded("Weir's own default applies");
             } else if (child.name.matches("access_log|error_log|log_format")) {
-                child.leftOut("logs are node settings (weir.access-log)");
+                child.notNeeded("logs are node settings (weir.access-log)");
             } else if (child.name.matches("root|alias|index|try_files|autoindex")) {
                 child.impossible("Weir serves no files");
             } else {
@@ -345,7 +345,7 @@ final class NginxImport {
         NginxRoutes.Scope scope = new NginxRoutes.Scope(List.of(server.taken(), stream));
         for (Statement listen : server.all("listen")) {
             if (listen.arguments.size() > 1 || !scope.all("allow", "deny").isEmpty()) {
-                listen.impossible("only TCP without options and access rules is imported");
+                listen.impossible("only TCP without options and access rules is imported; " + Draft.NO_LISTENER);
                 continue;
             }
             Statement pass = server.child("proxy_pass");

@@ -438,7 +438,7 @@ final class NginxRoutes {
                 upstream.put("host", value.equals("$proxy_host") ? "endpoint" : value.contains("$") ? "client" : value);
             } else if (name.matches("(?i)Connection|Upgrade|X-Request-Id")
                     || name.matches("(?i)X-Forwarded-(For|Proto|Host)") && value.contains("$")) {
-                header.leftOut("Weir sets this header itself");
+                header.notNeeded("Weir sets this header itself");
             } else if (value.isEmpty()) {
                 remove.add(name);
             } else if (template.contains("$")) {

@@ -97,6 +97,9 @@ final class Statement {
     }
 
     Statement differs(String how) {
+        if (verdict == Verdict.NOT_NEEDED) {
+            reasons.clear();
+        }
         verdict = verdict == Verdict.NOT_POSSIBLE ? verdict : Verdict.DIFFERENT;
         reasons.add(how);
         return this;
@@ -109,12 +112,24 @@ final class Statement {
         }
     }
 
-    /** For what Weir does by itself or sets elsewhere. */
-    void leftOut(String why) {
-        differs("left out: " + why).takenWhole();
+    /** For what Weir does by itself, sets elsewhere, or what has no effect. A difference or a loss that is also noted wins. */
+    void notNeeded(String why) {
+        if (verdict == null || verdict == Verdict.TAKEN) {
+            verdict = Verdict.NOT_NEEDED;
+            reasons.add(why);
+        }
+        whole = true;
+    }
+
+    /** Whether nobody has looked at it. */
+    boolean isOpen() {
+        return verdict == null;
     }
 
     void impossible(String why) {
+        if (verdict == Verdict.NOT_NEEDED) {
+            reasons.clear();
+        }
         verdict = Verdict.NOT_POSSIBLE;
         reasons.add(why);
     }

@@ -1,9 +1,11 @@
 package io.weir.node.app;
 
 import io.weir.config.convert.Conversion;
+import io.weir.config.parse.ConfigReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -27,7 +29,9 @@ final class ImportCommand implements Callable<Integer> {
     @Parameters(index = "1", paramLabel = "FILE", description = "The file to convert.")
     private Path file = Path.of("");
 
-    @Option(names = "--only-bad", description = "Leave the lines that were taken unchanged out of the report.")
+    @Option(
+            names = "--only-bad",
+            description = "Leave the lines that were taken unchanged or are not needed out of the report.")
     private boolean onlyBad;
 
     @Override
@@ -41,12 +45,20 @@ final class ImportCommand implements Callable<Integer> {
             Conversion result = Conversion.of(known, file);
             System.out.writeBytes(result.yaml().getBytes(StandardCharsets.UTF_8));
             result.report().stream()
-                    .filter(line -> !onlyBad || line.verdict() != Conversion.Verdict.TAKEN)
+                    .filter(line -> !onlyBad
+                            || line.verdict() == Conversion.Verdict.DIFFERENT
+                            || line.verdict() == Conversion.Verdict.NOT_POSSIBLE)
                     .forEach(System.err::println);
+            List<String> mistakes = Main.CheckCommand.checkFiles(
+                            Path.of(""),
+                            ConfigReader.read(result.yaml(), "weir.yaml").orThrow())
+                    .mistakes();
+            mistakes.forEach(mistake -> System.err.println("the result: " + mistake));
             System.err.println(Stream.of(Conversion.Verdict.values())
                     .map(verdict -> result.count(verdict) + " " + verdict.text)
                     .collect(Collectors.joining(", ")));
-            return result.count(Conversion.Verdict.NOT_POSSIBLE) == 0 ? 0 : 1;
+            System.err.println(result.outcome(mistakes));
+            return result.count(Conversion.Verdict.NOT_POSSIBLE) == 0 && mistakes.isEmpty() ? 0 : 1;
         } catch (IOException e) {
             System.err.println("weir: " + e.getMessage());
             return 2;

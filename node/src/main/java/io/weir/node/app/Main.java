@@ -103,7 +103,12 @@ public final class Main {
 
         private ConfigChecker.Findings contracts(GatewayConfig document) {
             Path folder = file.toAbsolutePath().getParent();
-            ConfigFiles files = new ConfigFiles(folder == null ? Path.of("") : folder);
+            return checkFiles(folder == null ? Path.of("") : folder, document);
+        }
+
+        /** Checks the files that policies name, such as OpenAPI descriptions. */
+        static ConfigChecker.Findings checkFiles(Path folder, GatewayConfig document) {
+            ConfigFiles files = new ConfigFiles(folder);
             List<String> mistakes = new ArrayList<>();
             List<String> warnings = new ArrayList<>();
             for (PolicyModule module : PolicyModule.all()) {

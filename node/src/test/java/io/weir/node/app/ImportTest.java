@@ -154,6 +154,8 @@ class ImportTest {
             value = {
                 "NGINX | server { listen 80 } | unexpected }",
                 "NGINX | server { | ends too early",
+                "NGINX | '' | is empty",
+                "HAPROXY | '' | is empty",
                 "NGINX | include source.yaml; | includes itself",
                 "HAPROXY | bind :80 | outside a section",
                 "KONG | a: [ | expected YAML",
@@ -178,6 +180,23 @@ class ImportTest {
     void nginxListenersDropUnderscoresUnlessTheDefaultServerKeepsThem(String source, boolean drops) throws IOException {
         assertThat(convert(Format.NGINX, source).yaml().contains("underscore-headers: drop"))
                 .isEqualTo(drops);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+        server { sendfile on; return 204; } | The site will work.
+        server { unknown on; return 204; } | The site will work only if it can do without the line that was not possible.
+        server { location / { auth_ldap a; } location = /a { return 204; } } | The site will not work yet: 1 of 2 routes respond with 501.
+        stream { server { listen 53 udp; proxy_pass 10.0.0.1:53; } } | The site will not work yet: a listener is left out.
+        events {} | The site will not work yet: the result has no route and no listener.
+        """)
+    void theLastLineSaysWhetherTheSiteWillWork(String source, String outcome) throws IOException {
+        Conversion result = convert(Format.NGINX, source);
+        assertThat(result.outcome(List.of())).isEqualTo(outcome);
+        assertThat(result.outcome(List.of("a mistake"))).endsWith("weir check rejects the result.");
     }
 
     @Test
