@@ -44,6 +44,7 @@ public final class Cli {
         all.addAll(RuntimeCommands.all());
         all.addAll(RolloutCommands.all());
         all.addAll(CredentialCommands.all());
+        all.addAll(KeyCommands.all());
         all.addAll(Completion.all());
         return all;
     }

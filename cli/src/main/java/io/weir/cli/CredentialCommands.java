@@ -160,11 +160,14 @@ final class CredentialCommands {
             }
             value = key.isEmpty() ? value : sha256(key);
         }
+        return revoke(call, call.operand(0), value);
+    }
+
+    static int revoke(Invocation call, String kind, String value) {
         JsonNode result = call.api()
                 .post(
                         "/v1/revocations",
-                        withExpiry(
-                                call, Json.object().put("kind", call.operand(0)).put("value", value)));
+                        withExpiry(call, Json.object().put("kind", kind).put("value", value)));
         String revocation = "revocation " + Json.text(result, "id");
         if (!result.path("unknown").isEmpty()) {
             return RuntimeCommands.applied(

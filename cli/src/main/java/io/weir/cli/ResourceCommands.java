@@ -183,6 +183,11 @@ final class ResourceCommands {
                     api.get(Api.query("/v1/usage", kind.singular(), name)).get("total"));
             item.set("errors", errors(api, kind.singular(), name, group -> true));
         } else if (kind == Kind.ENDPOINTS) {
+            String usage = Api.query(
+                    Api.query("/v1/usage", "upstream", Json.text(item, "upstream")),
+                    "endpoint",
+                    Json.text(item, "endpoint"));
+            item.set("lastHour", api.get(usage).get("total"));
             item.set("errors", errors(api, "upstream", Json.text(item, "upstream"), group -> group.path("endpoint")
                     .equals(item.path("endpoint"))));
         }
@@ -196,7 +201,8 @@ final class ResourceCommands {
                         .stream()
                         .filter(wanted)
                         .limit(5)
-                        .map(group -> ((ObjectNode) group).retain("id", "type", "status", "cause", "count", "last"))
+                        .map(group -> ((ObjectNode) group)
+                                .retain("id", "type", "status", "cause", "count", "countOfConsumer", "last"))
                         .toList());
     }
 

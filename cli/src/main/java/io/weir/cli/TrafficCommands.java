@@ -29,6 +29,9 @@ final class TrafficCommands {
             "5XX=figures/errors 4XX=figures/clientErrors P50-MS=figures/p50Millis P99-MS=figures/p99Millis"
                     + " | MEAN-MS=figures/meanMillis BYTES-IN=figures/bytesIn BYTES-OUT=figures/bytesOut";
 
+    private static final String OUTCOMES =
+            " FORWARDED=figures/forwarded DENIED=figures/denied ABANDONED=figures/abandoned COST=figures/cost";
+
     private TrafficCommands() {}
 
     static List<Command> all() {
@@ -59,7 +62,7 @@ final class TrafficCommands {
                         new Option("--method METHOD", "only this method"),
                         new Option("--path PREFIX", "only paths that start with this"),
                         LIMIT,
-                        new Option("-o --output json|wide", "one object a line; or with endpoint and request id")),
+                        new Option("-o --output json|wide", "one object a line; or with endpoint, request id and key")),
                 new Command(
                         "top",
                         "[routes|consumers|endpoints|upstreams]",
@@ -80,7 +83,7 @@ final class TrafficCommands {
                         TrafficCommands::usage,
                         new Option(
                                 "--by KEYS",
-                                "route (default), consumer, api, version, upstream, method, status; with commas"),
+                                "route (default), consumer, key, api, version, upstream, endpoint, method, status, outcome; with commas"),
                         FROM,
                         TO,
                         ZONE,
@@ -92,6 +95,10 @@ final class TrafficCommands {
                         UPSTREAM,
                         STATUS,
                         new Option("--api NAME", "only this API"),
+                        new Option("--key NAME", "only this API key; see weir key list"),
+                        new Option(
+                                "--outcome forwarded|cached|denied|failed|local",
+                                "only requests that the gateway handled so"),
                         new Option("-o --output json|yaml|wide|csv", "the format; default: text")),
                 new Command(
                         "errors",
@@ -173,7 +180,9 @@ final class TrafficCommands {
                 .add(row.path("method").asText("-"))
                 .add(Json.text(row, "host") + row.path("path").asText("-"));
         if (wide) {
-            line.add(row.path("endpoint").asText("-")).add(row.path("requestId").asText("-"));
+            line.add(row.path("endpoint").asText("-"))
+                    .add(row.path("requestId").asText("-"))
+                    .add(row.path("apiKey").asText("-"));
         }
         return line.add(Json.text(row, "problem")).toString().strip();
     }
@@ -210,7 +219,9 @@ final class TrafficCommands {
     }
 
     private static int usage(Invocation call) {
-        String by = call.option("by").orElse("route").replace(" ", "");
+        String asked = call.option("by").orElse("route").replace(" ", "");
+        // These names are only unique within their owner.
+        String by = asked.equals("endpoint") ? "upstream,endpoint" : asked.equals("key") ? "consumer,key" : asked;
         String target = call.withQuery(
                 Api.query("/v1/usage", "by", by),
                 "from",
@@ -223,20 +234,37 @@ final class TrafficCommands {
                 "consumer",
                 "upstream",
                 "status",
-                "api");
+                "api",
+                "key",
+                "outcome");
         if (call.format().equals("csv")) {
             Api.Response csv = call.api().send("GET", target + "&format=csv", Map.of(), "");
             call.terminal().printLines(csv.body());
+            csv.header("Weir-Crashes").ifPresent(crashes -> noteCrashes(call, crashes));
             return call.warn(gaps(csv));
         }
         JsonNode report = call.api().get(target);
+        report.path("crashes")
+                .forEach(crash -> noteCrashes(
+                        call,
+                        Json.text(crash, "node") + " " + Json.text(crash, "from") + "/" + Json.text(crash, "to")));
+        if (report.at("/total/unclassified").asLong() > 0) {
+            call.terminal()
+                    .note("warning: release 0.2.0 counted " + Json.text(report, "total/unclassified")
+                            + " of the requests, which are missing from forwarded, denied and cost");
+        }
         return call.show(report, () -> {
-            new Table((call.has("step") ? "time " : "") + keys(by) + "REQUESTS=figures/requests " + FIGURES)
+            new Table((call.has("step") ? "time " : "") + keys(by) + "REQUESTS=figures/requests "
+                            + FIGURES.replace(" |", OUTCOMES + " |") + " CACHED=figures/cached last")
                     .print(call, report.path("rows"));
             call.terminal()
                     .note(Json.text(report, "total/requests") + " requests from " + Json.text(report, "from") + " to "
                             + Json.text(report, "to"));
         });
+    }
+
+    private static void noteCrashes(Invocation call, String crashes) {
+        call.terminal().note("warning: a crash may have lost some seconds of requests: " + crashes);
     }
 
     /** The fields {@code missing} and {@code unknown} of a response that has them in headers. */
@@ -267,11 +295,20 @@ final class TrafficCommands {
                         "zone",
                         "limit"));
         return call.show(report, () -> {
-            Table table = call.has("from") || call.has("to")
-                    ? new Table(
-                            "id state IN-PERIOD=countInPeriod TOTAL=count status type route last cause | upstream endpoint first")
-                    : Kind.ERRORS.table();
-            table.print(call, report.path("groups"));
+            for (JsonNode group : report.path("groups")) {
+                List<String> names = group.path("consumers").findValuesAsText("consumer");
+                ((ObjectNode) group)
+                        .put(
+                                "affected",
+                                names.size() > 2
+                                        ? names.get(0) + " and " + (names.size() - 1) + " more"
+                                        : String.join(",", names));
+            }
+            String counts = (call.has("consumer") ? "OF-CONSUMER=countOfConsumer " : "")
+                    + (call.has("from") || call.has("to") ? "IN-PERIOD=countInPeriod TOTAL=count" : "count");
+            new Table("id state " + counts
+                            + " status type route last endpoint CONSUMERS=affected cause | upstream first")
+                    .print(call, report.path("groups"));
             if (report.path("total").asInt() > report.path("groups").size()) {
                 call.terminal().note("There are " + Json.text(report, "total") + " groups; --limit shows more.");
             }

@@ -45,6 +45,11 @@ public record Consumer(
             scopes = List.copyOf(scopes);
         }
 
+        /** In logs and usage: the name, or else the start of the hash. */
+        public String id() {
+            return name.orElseGet(() -> sha256.substring(0, 8));
+        }
+
         /** For messages: the name in quotes, or else the start of the hash. */
         public String label() {
             return name.map(text -> '"' + text + '"').orElseGet(() -> sha256.substring(0, 8));

@@ -7,6 +7,7 @@ import io.weir.node.admin.ConfigService;
 import io.weir.node.alerts.AlertResource;
 import io.weir.node.alerts.ClusterAlerts;
 import io.weir.node.audit.AuditResource;
+import io.weir.node.auth.KeysResource;
 import io.weir.node.auth.revocation.RevocationResource;
 import io.weir.node.auth.revocation.RevocationService;
 import io.weir.node.cache.CacheResource;
@@ -95,7 +96,8 @@ public record AdminResources(
                 configuration,
                 new RouteResource(config),
                 new ClusterResource(ports, health),
-                new VersionResource(config, traffic),
+                new VersionResource(config, traffic, usage, clock),
+                new KeysResource(config, revocations, usage, clock),
                 new UpstreamResource(config, health),
                 new MaintenanceResource(config, maintenance),
                 new ConcurrencyResource(config, holds, calls, clock),

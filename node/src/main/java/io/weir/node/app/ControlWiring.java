@@ -123,6 +123,7 @@ final class ControlWiring {
         usage = new ClusterUsage(
                 settings.dataDir().resolve("usage"), settings.usageMaxBytes(), calls, InstantSource.system());
         usage.start();
+        membership.onRemoved(usage::onLost);
         telemetry.observe(usage::forLoop);
         telemetry.observe(() -> rolloutCounters);
         telemetry.onClose(usage::close);

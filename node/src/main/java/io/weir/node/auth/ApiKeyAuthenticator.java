@@ -33,8 +33,8 @@ final class ApiKeyAuthenticator implements Authenticator {
         int start = (int) (range >>> 32);
         int end = (int) range;
         Result result = place.place() == Credential.Place.QUERY
-                ? consumers.byEncodedKey(buffer, start, end)
-                : consumers.byKey(buffer, start, end);
+                ? consumers.byEncodedKey(buffer, start, end, exchange.log())
+                : consumers.byKey(buffer, start, end, exchange.log());
         return result == ConsumerIndex.UNKNOWN ? new Result.InvalidCredential(new FailedLogin("", start, end)) : result;
     }
 

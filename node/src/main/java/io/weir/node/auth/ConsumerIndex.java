@@ -4,6 +4,8 @@ import io.weir.config.model.Consumer;
 import io.weir.node.auth.Authenticator.Result;
 import io.weir.node.auth.decide.ApiKeyIndex;
 import io.weir.policy.api.ConsumerPlan;
+import io.weir.policy.api.DenialReason;
+import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.Identity;
 import io.weir.policy.api.Identity.CredentialLifetime;
 import io.weir.protocol.hash.Sha256;
@@ -41,7 +43,14 @@ public final class ConsumerIndex {
     private final Key[] keys;
 
     /** @param result returned when the key matches */
-    private record Key(String sha256, byte[] hash, long notBeforeMillis, long expiresMillis, Result result) {
+    private record Key(
+            ConsumerPlan owner,
+            String id,
+            String sha256,
+            byte[] hash,
+            long notBeforeMillis,
+            long expiresMillis,
+            Result result) {
         boolean isTimely() {
             if (notBeforeMillis == Long.MIN_VALUE && expiresMillis == Long.MAX_VALUE) {
                 return true;
@@ -107,6 +116,8 @@ public final class ConsumerIndex {
                 .lifetime(Revocations.Kind.API_KEY, key.sha256())
                 .until(key.expires().map(Instant::toEpochMilli).orElse(Long.MAX_VALUE));
         return new Key(
+                owner.consumer(),
+                key.id(),
                 key.sha256(),
                 HexFormat.of().parseHex(key.sha256()),
                 key.notBefore().map(Instant::toEpochMilli).orElse(Long.MIN_VALUE),
@@ -157,7 +168,7 @@ public final class ConsumerIndex {
     }
 
     /** Looks up the key in {@code buffer[start, end)}: valid, invalid or {@link #UNKNOWN}. */
-    Result byKey(byte[] buffer, int start, int end) {
+    Result byKey(byte[] buffer, int start, int end, FilterContext.Log log) {
         if (end - start > MAX_KEY_LENGTH) {
             return Result.WRONG;
         }
@@ -166,7 +177,11 @@ public final class ConsumerIndex {
             return UNKNOWN;
         }
         Key key = keys[found];
-        return isValid(key) ? key.result : Result.WRONG;
+        log.apiKey(key.owner, key.id);
+        if (isValid(key)) {
+            return key.result;
+        }
+        return key.isTimely() ? Result.InvalidCredential.because(DenialReason.REVOKED) : Result.WRONG;
     }
 
     private int find(byte[] buffer, int start, int end) {
@@ -189,10 +204,10 @@ public final class ConsumerIndex {
     }
 
     /** Like {@link #byKey} for a percent-encoded key from a query. */
-    Result byEncodedKey(byte[] buffer, int start, int end) {
+    Result byEncodedKey(byte[] buffer, int start, int end, FilterContext.Log log) {
         byte[] key = SCRATCH.get().key;
         int length = QueryBytes.decode(buffer, start, end, key);
-        return length < 0 ? Result.WRONG : byKey(key, 0, length);
+        return length < 0 ? Result.WRONG : byKey(key, 0, length, log);
     }
 
     /** For a request that is only explained. A declared consumer has the scopes of all its keys. */

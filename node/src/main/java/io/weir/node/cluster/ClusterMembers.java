@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorSystem;
 
@@ -20,6 +21,9 @@ public final class ClusterMembers implements ClusterView {
 
     /** Kept up to date by {@link MembersLog}. */
     public final Map<String, Instant> lost = new ConcurrentHashMap<>();
+
+    /** Gets each member that is removed without having left, core or edge. */
+    public volatile BiConsumer<String, Instant> onRemoved = (name, time) -> {};
 
     public ClusterMembers(ActorSystem<?> system) {
         this.system = system;
@@ -92,6 +96,7 @@ public final class ClusterMembers implements ClusterView {
         private final Consumer<String> warn;
         private Map<String, ClusterView.Node> known = Map.of();
         private boolean isolated;
+        private final BiConsumer<String, Instant> onRemoved;
 
         /** @param self this node's name */
         public MembersLog(
@@ -99,7 +104,9 @@ public final class ClusterMembers implements ClusterView {
                 ClusterView cluster,
                 Map<String, Instant> lost,
                 Consumer<String> info,
-                Consumer<String> warn) {
+                Consumer<String> warn,
+                BiConsumer<String, Instant> onRemoved) {
+            this.onRemoved = onRemoved;
             this.self = self;
             this.lost = lost;
             this.cluster = cluster;
@@ -151,6 +158,7 @@ public final class ClusterMembers implements ClusterView {
                 info.accept(describe(member) + " has left the cluster");
             } else {
                 warn.accept(describe(member) + " has been removed from the cluster, because it could not be reached");
+                onRemoved.accept(member.name(), Instant.now());
                 if (member.core()) {
                     lost.put(member.name(), Instant.now().truncatedTo(ChronoUnit.SECONDS));
                 }

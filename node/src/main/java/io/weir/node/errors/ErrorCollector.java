@@ -115,7 +115,10 @@ final class ErrorCollector implements Consumer<ExchangeRecord> {
         Cell cell = table.cell(exchange, type, status, cause);
         long now = clock.millis();
         String consumer = exchange.consumer == null ? "" : ErrorSamples.shortened(exchange.consumer.name());
-        if (cell.sampling.take(now) && table.sampling.take(now) && cell.samples.size() < ErrorGroup.MAX_SAMPLES) {
+        boolean isNew = !cell.counts.containsKey(consumer) && cell.counts.size() <= ErrorGroup.MAX_CONSUMERS;
+        if ((isNew || cell.sampling.take(now))
+                && table.sampling.take(now)
+                && cell.samples.size() < (isNew ? ErrorGroup.MAX_ALL_SAMPLES : ErrorGroup.MAX_SAMPLES)) {
             cell.samples.add(ErrorSamples.of(exchange, node, consumer, now));
         }
         cell.last.lazySet(now);

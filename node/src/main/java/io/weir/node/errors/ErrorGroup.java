@@ -12,10 +12,12 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BinaryOperator;
@@ -42,6 +44,10 @@ record ErrorGroup(
         List<Sample> samples,
         List<Note> notes) {
     static final int MAX_SAMPLES = 10;
+
+    /** With the latest sample of further consumers. */
+    static final int MAX_ALL_SAMPLES = 30;
+
     static final int MAX_CONSUMERS = 100;
     /** Beyond it, the tallies of edge nodes from past hours are added up. */
     private static final int FEW_TALLIES = 32;
@@ -166,16 +172,27 @@ record ErrorGroup(
                 seen.get(seen.size() - 1),
                 seen.stream().filter(each -> each.time() > resolved).findFirst().orElse(null),
                 mergeTallies(other, seen.get(seen.size() - 1).time()),
-                Stream.concat(samples.stream(), other.samples.stream())
+                kept(Stream.concat(samples.stream(), other.samples.stream())
                         .distinct()
                         .sorted(Comparator.comparing(Sample::time)
                                 .thenComparing(Sample::node)
                                 .thenComparing(Sample::requestId)
                                 .thenComparingDouble(Sample::durationMs)
                                 .reversed())
-                        .limit(MAX_SAMPLES)
-                        .toList(),
+                        .toList()),
                 allNotes);
+    }
+
+    /** The latest ones, and then the latest of each other consumer, so that a busy one does not hide the rest. */
+    private static List<Sample> kept(List<Sample> latestFirst) {
+        List<Sample> kept = new ArrayList<>();
+        Set<String> consumers = new HashSet<>(Set.of(""));
+        for (Sample sample : latestFirst) {
+            if ((consumers.add(sample.consumer()) || kept.size() < MAX_SAMPLES) && kept.size() < MAX_ALL_SAMPLES) {
+                kept.add(sample);
+            }
+        }
+        return List.copyOf(kept);
     }
 
     /** An edge node starts a tally each hour. Past ones no longer change, so they can be added up when the node is long gone. */
@@ -370,7 +387,8 @@ record ErrorGroup(
                 trend(Tally::minutes, now),
                 trend(Tally::hours, now),
                 key.byClient(),
-                inPeriod.orElse(null));
+                inPeriod.orElse(null),
+                null);
     }
 
     ErrorsReport.Detail detail(long now, List<String> missing) {

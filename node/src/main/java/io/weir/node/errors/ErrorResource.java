@@ -82,15 +82,24 @@ public final class ErrorResource implements AdminExtension {
                         words(call, "status", "4xx", "5xx", "reset"),
                         call.query("route").orElse(""),
                         call.query("upstream").orElse(""),
-                        Unicode.normalize(call.query("consumer").orElse("")),
+                        consumer(call),
                         from,
                         to,
                         call.number("limit", 1, 1000, 100)))
                 .thenCompose(report -> names.ofFilters(
                                 call, report.total() > 0, call.query("from").isPresent() ? from : now)
-                        .thenApply(unknown ->
-                                new ErrorsReport(report.groups(), report.total(), report.missing(), unknown)))
+                        .thenApply(unknown -> new ErrorsReport(
+                                report.groups().stream()
+                                        .map(group -> group.of(consumer(call)))
+                                        .toList(),
+                                report.total(),
+                                report.missing(),
+                                unknown)))
                 .thenCompose(AdminResponses::ok);
+    }
+
+    private static String consumer(AdminRequest call) {
+        return Unicode.normalize(call.query("consumer").orElse(""));
     }
 
     private static Set<String> words(AdminRequest call, String field, String... known) {
@@ -106,8 +115,8 @@ public final class ErrorResource implements AdminExtension {
     }
 
     private CompletionStage<HttpResponse> find(AdminRequest call) {
-        call.allowQuery();
-        return errors.find(call.segment("id")).thenApply(ErrorResource::found);
+        call.allowQuery("consumer");
+        return errors.find(call.segment("id")).thenApply(detail -> found(detail.map(all -> all.of(consumer(call)))));
     }
 
     private CompletionStage<HttpResponse> set(AdminRequest call, Action action) {

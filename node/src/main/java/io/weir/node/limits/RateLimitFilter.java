@@ -99,6 +99,7 @@ public final class RateLimitFilter implements Filter {
 
     private Outcome admit(FilterContext exchange, byte[] key, int start, int end, LimitStatus status) {
         CompiledRateLimit own = terms.of(exchange.consumer());
+        exchange.log().cost(own.cost.tokens());
         for (int i = 0; i < own.meters.length; i++) {
             Admission admission = own.meters[i].limiter.admit(key, start, end, exchange.nowNanos(), status);
             if (admission == Admission.WAIT) {
@@ -205,6 +206,7 @@ public final class RateLimitFilter implements Filter {
 
         private void onCost(long whole) {
             cost = Math.max(cost, whole);
+            exchange.log().cost(cost);
             charge();
         }
 

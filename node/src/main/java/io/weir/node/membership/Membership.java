@@ -27,6 +27,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.Address;
@@ -124,8 +125,13 @@ public final class Membership {
         }
         EndedProcesses.watch(system);
         boundTransportShutdown(system);
-        MembersLog log =
-                new MembersLog(settings.name(), membership.members, membership.members.lost, LOG::info, LOG::warn);
+        MembersLog log = new MembersLog(
+                settings.name(),
+                membership.members,
+                membership.members.lost,
+                LOG::info,
+                LOG::warn,
+                (name, time) -> membership.members.onRemoved.accept(name, time));
         // At once: a member whose process has ended is unreachable for less than a second before it is removed.
         Members.onChange(system, log::update);
         return membership;
@@ -177,6 +183,10 @@ public final class Membership {
                                 drainBound),
                         "weir membership")
                 .withFallback(pekko);
+    }
+
+    public void onRemoved(BiConsumer<String, Instant> listener) {
+        members.onRemoved = listener;
     }
 
     /** Discovers other nodes according to the profile and joins them, or forms a cluster. Does not wait. */

@@ -33,6 +33,15 @@ public class ExchangeRecord implements FilterContext.Log {
     public @Nullable EndpointPlan endpoint;
 
     public @Nullable ConsumerPlan consumer;
+    /** The name of the API key, also of one that was rejected. */
+    public @Nullable String apiKey;
+
+    /** Stands for the consumer if the key was rejected. */
+    public @Nullable ConsumerPlan keyOwner;
+
+    /** The highest cost that a limit has counted; 0 if none has one. */
+    public long cost;
+
     /** Of the client: {@code http/1.0}, {@code http/1.1} or {@code h2}. */
     public String protocol = "http/1.1";
 
@@ -154,6 +163,9 @@ public class ExchangeRecord implements FilterContext.Log {
     /** Resets the values that are not set at the end of every exchange. */
     public void clear() {
         route = null;
+        apiKey = null;
+        keyOwner = null;
+        cost = 0;
         upstream = null;
         endpoint = null;
         status = 0;
@@ -233,6 +245,17 @@ public class ExchangeRecord implements FilterContext.Log {
     @Override
     public void denialReason(DenialReason reason) {
         denialReason = reason;
+    }
+
+    @Override
+    public void apiKey(ConsumerPlan owner, String name) {
+        keyOwner = owner;
+        apiKey = name;
+    }
+
+    @Override
+    public void cost(long counted) {
+        cost = Math.max(cost, counted);
     }
 
     @Override

@@ -28,6 +28,7 @@ public interface RecentRequests {
             String upstream,
             String endpoint,
             String consumer,
+            String apiKey,
             int status,
             String grpcCode,
             String operation,

@@ -15,6 +15,7 @@ import io.weir.node.errors.ClusterErrors;
 import io.weir.node.health.HealthService;
 import io.weir.node.state.NodeResources;
 import io.weir.node.usage.ClusterUsage;
+import io.weir.node.usage.ClusterUsage.Dimension;
 import io.weir.protocol.admin.ClusterReport;
 import io.weir.protocol.admin.RolloutsReport;
 import io.weir.protocol.admin.StatusReport;
@@ -90,6 +91,9 @@ public final class StatusResource implements AdminExtension {
         lastMinute = new Part<>(() -> readLastMinute(usage, clock.instant()));
         checks.put("errors", new Part<>(() -> errors.list(FAILURES)
                 .thenApply(report -> Findings.ofErrors(report, clock.instant()))));
+        checks.put("endpoints", new Part<>(() -> usage.stored(
+                        recent(clock.instant(), Dimension.UPSTREAM, Dimension.ENDPOINT))
+                .thenApply(EndpointFindings::of)));
         checks.put("alerts", new Part<>(() -> alerts.report().thenApply(Findings::ofAlerts)));
     }
 
@@ -184,10 +188,19 @@ public final class StatusResource implements AdminExtension {
                         .toList());
     }
 
+    /** The last whole minute and the current one. */
+    private static ClusterUsage.Query recent(Instant now, Dimension... by) {
+        return new ClusterUsage.Query(
+                now.minusSeconds(60).truncatedTo(ChronoUnit.MINUTES),
+                now,
+                ClusterUsage.Selection.of(Map.of(), by),
+                Optional.empty(),
+                false);
+    }
+
     private static CompletionStage<LastMinute> readLastMinute(ClusterUsage usage, Instant now) {
-        Instant from = now.minusSeconds(60).truncatedTo(ChronoUnit.MINUTES);
-        return usage.stored(
-                        new ClusterUsage.Query(from, now, ClusterUsage.Selection.of(Map.of()), Optional.empty(), false))
+        Instant from = recent(now).from();
+        return usage.stored(recent(now))
                 .thenApply(UsageReport::total)
                 .thenApply(total -> new LastMinute(
                         Duration.between(from, now).toSeconds(),

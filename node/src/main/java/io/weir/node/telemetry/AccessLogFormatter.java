@@ -69,6 +69,7 @@ final class AccessLogFormatter {
                 text("upstream", exchange -> exchange.endpoint == null ? null : exchange.endpoint.upstream()),
                 text("endpoint", exchange -> exchange.endpoint == null ? null : exchange.endpoint.id()),
                 text("consumer", exchange -> exchange.consumer == null ? null : exchange.consumer.name()),
+                text("apiKey", exchange -> exchange.apiKey),
                 number("status", exchange -> exchange.status),
                 text("grpcCode", exchange -> exchange.grpcCode == null ? null : exchange.grpcCode.name()),
                 text("operation", exchange -> exchange.operation),

@@ -98,6 +98,7 @@ record LogReader(String node, RecentRequests recent) {
                 .put("upstream", request.upstream())
                 .put("endpoint", request.endpoint())
                 .put("consumer", request.consumer())
+                .put("apiKey", request.apiKey())
                 .put("status", request.status())
                 .put("grpcCode", request.grpcCode())
                 .put("operation", request.operation())

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 @SuppressWarnings("ByteBufferBackingArray") // its buffers wrap whole arrays
 final class RequestBlock {
     static final int REQUESTS = 64;
-    private static final int NAMES = 16;
+    private static final int NAMES = 17;
     private static final int USUAL_BYTES = 192;
 
     /** Eight longs, status and retries, and five lengths. */
@@ -124,6 +124,7 @@ final class RequestBlock {
         names[at++] = exchange.endpoint == null ? null : exchange.endpoint.upstream();
         names[at++] = exchange.endpoint == null ? null : exchange.endpoint.id();
         names[at++] = exchange.consumer == null ? null : cut(exchange.consumer.name());
+        names[at++] = exchange.apiKey == null ? null : cut(exchange.apiKey);
         names[at++] = exchange.grpcCode == null ? null : exchange.grpcCode.name();
         names[at++] = exchange.operation == null ? null : cut(exchange.operation);
         names[at++] = exchange.problemType;
@@ -173,6 +174,7 @@ final class RequestBlock {
                 /* upstream= */ name(),
                 /* endpoint= */ name(),
                 /* consumer= */ name(),
+                /* apiKey= */ name(),
                 /* status= */ in.getShort(),
                 /* grpcCode= */ name(),
                 /* operation= */ name(),

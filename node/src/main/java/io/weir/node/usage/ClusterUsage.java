@@ -1,5 +1,6 @@
 package io.weir.node.usage;
 
+import io.weir.config.model.EnumNames;
 import io.weir.node.cluster.CursorPull;
 import io.weir.node.cluster.NodeCalls;
 import io.weir.node.state.ExchangeRecord;
@@ -56,6 +57,7 @@ public final class ClusterUsage implements AutoCloseable {
 
     private final UsageCollector collector;
     private final UsageStore store;
+    private final CrashLog crashes;
     private final UsageReplicator replicator;
     private final CursorPull<UsageStore.Cursor> copies;
     private final OnDemandTask draining = new OnDemandTask("usage-count", DRAIN, counting.scheduler(), this::drain);
@@ -75,7 +77,7 @@ public final class ClusterUsage implements AutoCloseable {
     /** Stands for the rarest values of a dimension when there are too many. */
     public static final String OTHER = "(other)";
 
-    /** {@code STATUS} is the class, such as {@code 5xx}. {@code ENDPOINT} is only known to {@link #live}. */
+    /** {@code STATUS} is the class, such as {@code 5xx}. {@code ENDPOINT} is only kept by the minute, and not by consumer. {@code KEY} is the name of an API key. */
     public enum Dimension {
         API,
         VERSION,
@@ -84,7 +86,19 @@ public final class ClusterUsage implements AutoCloseable {
         ENDPOINT,
         CONSUMER,
         METHOD,
-        STATUS
+        STATUS,
+        KEY,
+        OUTCOME
+    }
+
+    /** What the gateway did with a request. {@code LOCAL} is any other response of its own, such as a file or a redirect. */
+    public enum Outcome {
+        FORWARDED,
+        CACHED,
+        DENIED,
+        FAILED,
+        LOCAL;
+        public final String word = EnumNames.of(this);
     }
 
     public enum Sort {
@@ -141,6 +155,10 @@ public final class ClusterUsage implements AutoCloseable {
         public boolean uses(Dimension dimension) {
             return by.contains(dimension) || where.containsKey(dimension);
         }
+
+        boolean usesConsumers() {
+            return uses(Dimension.CONSUMER) || uses(Dimension.KEY);
+        }
     }
 
     /**
@@ -163,6 +181,7 @@ public final class ClusterUsage implements AutoCloseable {
         collector = new UsageCollector(clock);
         store = new UsageStore(folder, maxBytes, clock);
         replicator = new UsageReplicator(collector, store, calls, disk, this::compactSoon);
+        crashes = new CrashLog(folder, calls, disk, clock);
         copies = new CursorPull<>(COPY, calls, disk.scheduler(), replicator);
         complete = calls.onCore(REPORT, this::reportHere);
         stored = calls.onCore(
@@ -183,6 +202,7 @@ public final class ClusterUsage implements AutoCloseable {
         boolean counted = collector.hasCounted();
         if (counted) {
             copies.changed();
+            crashes.onTraffic();
         }
         return counted;
     }
@@ -234,6 +254,20 @@ public final class ClusterUsage implements AutoCloseable {
     /** Includes every request that had ended before the call, and has stored them on all core nodes that are not missing. */
     public CompletionStage<UsageReport> report(Query query) {
         return complete.apply(query);
+    }
+
+    /** As {@link #report}, with the crashes that may have lowered it. */
+    CompletionStage<UsageReport> reportWithCrashes(Query query) {
+        return report(query)
+                .thenCombine(
+                        crashes.ofAllNodes(),
+                        (report, all) -> report.withCrashes(
+                                CrashLog.within(all, Instant.parse(report.from()), Instant.parse(report.to()))));
+    }
+
+    /** A member has been removed without leaving. */
+    public void onLost(String node, Instant time) {
+        crashes.onLost(node, time);
     }
 
     private CompletionStage<UsageReport> reportHere(Query query) {
@@ -305,10 +339,10 @@ public final class ClusterUsage implements AutoCloseable {
 
     private void add(UsageGroups groups, long label, Instant from, Instant to) throws IOException {
         for (UsageStore.Segment segment :
-                store.covering(round(from).getEpochSecond(), round(to).getEpochSecond(), Step.DAY)) {
+                store.covering(round(from).getEpochSecond(), round(to).getEpochSecond(), groups.longestStep())) {
             Optional<UsageStore.Content> content = store.get(segment);
             if (content.isPresent()) {
-                groups.add(label, content.get().bytes());
+                groups.add(label, segment.start(), content.get().bytes());
             }
         }
     }
@@ -329,7 +363,7 @@ public final class ClusterUsage implements AutoCloseable {
                 .thenCompose(replies -> reports.call(() -> {
                     UsageGroups groups = new UsageGroups(selection);
                     for (byte[] table : replies.byNode().values()) {
-                        groups.add(UsageGroups.NO_TIME, table);
+                        groups.add(UsageGroups.NO_TIME, from.getEpochSecond(), table);
                     }
                     return groups.report(
                             from, from.plus(length), Optional.empty(), Optional.empty(), replies.missing());
@@ -357,6 +391,7 @@ public final class ClusterUsage implements AutoCloseable {
     @Override
     public void close() {
         replicator.save();
+        crashes.close();
         Stream.of(counting, reports, disk).forEach(Worker::stop);
     }
 }

@@ -30,8 +30,8 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
  */
 public final class NameCheck {
     private static final Duration RECENT = Duration.ofDays(31);
-    private static final List<Dimension> NAMED =
-            List.of(Dimension.API, Dimension.VERSION, Dimension.ROUTE, Dimension.UPSTREAM, Dimension.CONSUMER);
+    private static final List<Dimension> NAMED = List.of(
+            Dimension.API, Dimension.VERSION, Dimension.ROUTE, Dimension.UPSTREAM, Dimension.CONSUMER, Dimension.KEY);
 
     private final ConfigService config;
     private final ClusterUsage usage;
@@ -97,7 +97,11 @@ public final class NameCheck {
             case ROUTE -> config.policiesByRoute().keySet().stream();
             case UPSTREAM -> config.upstreams().stream().map(Upstream::name);
             case CONSUMER -> config.consumers().stream().map(Consumer::name);
-            case ENDPOINT, METHOD, STATUS -> Stream.empty();
+            case KEY ->
+                config.consumers().stream()
+                        .flatMap(consumer -> consumer.apiKeys().stream())
+                        .map(Consumer.ApiKey::id);
+            case ENDPOINT, METHOD, STATUS, OUTCOME -> Stream.empty();
         };
     }
 

@@ -22,6 +22,7 @@ final class UsageCollector {
     private final List<Content> unsaved = new ArrayList<>();
     private UsageTable current = new UsageTable();
     private long minute;
+    private long second;
     private long encodedRequests;
     private long lost;
     private boolean counted;
@@ -44,7 +45,8 @@ final class UsageCollector {
     }
 
     synchronized void drain() {
-        long now = Step.MINUTE.floor(clock.instant().getEpochSecond());
+        second = clock.instant().getEpochSecond();
+        long now = Step.MINUTE.floor(second);
         if (now != minute) {
             encode();
             origin = now < minute ? newOrigin() : origin; // a clock that was set back must not overwrite a minute
@@ -63,11 +65,11 @@ final class UsageCollector {
         return before;
     }
 
-    private void add(UsageTable.Key key, long bytesIn, long bytesOut, long micros) {
+    private void add(UsageTable.Key key, long bytesIn, long bytesOut, long micros, long cost) {
         counted = true;
-        current.add(key.with("", key.consumer()), bytesIn, bytesOut, micros);
+        current.add(key, false, bytesIn, bytesOut, micros, cost, second);
         for (int i = 0; i < taps.size(); i++) {
-            taps.get(i).add(key, bytesIn, bytesOut, micros);
+            taps.get(i).add(key, true, bytesIn, bytesOut, micros, cost, second);
         }
     }
 

@@ -9,9 +9,11 @@ import com.datadoghq.sketch.ddsketch.encoding.Output;
 import com.datadoghq.sketch.ddsketch.mapping.CubicallyInterpolatedMapping;
 import com.datadoghq.sketch.ddsketch.mapping.IndexMapping;
 import com.datadoghq.sketch.ddsketch.store.UnboundedSizeDenseStore;
+import io.weir.node.usage.ClusterUsage.Outcome;
 import io.weir.protocol.admin.UsageReport;
 import java.io.IOException;
 import java.util.Arrays;
+import java.util.Map;
 
 /**
  * Sums of requests, with their latencies as the bins of a DDSketch. The bins are packed into one array, because most rows have few and
@@ -21,6 +23,9 @@ final class UsageCounts {
     /** Of microseconds, to within 2 %. Part of the stored format. */
     private static final IndexMapping MAPPING = new CubicallyInterpolatedMapping(0.02);
 
+    /** The class of requests without a status. */
+    static final String ABANDONED = "abandoned";
+
     private static final int COUNT_BITS = 52;
     private static final long COUNT_MASK = (1L << COUNT_BITS) - 1;
 
@@ -28,14 +33,20 @@ final class UsageCounts {
     private long bytesIn;
     private long bytesOut;
     private long micros;
+    long cost;
+
+    /** In seconds since 1970; 0 in counts of release 0.2.0. */
+    long last;
 
     /** Ascending; the index in the high bits, the count in the low ones. */
     private long[] bins = new long[1];
 
     private int used;
 
-    void add(long in, long out, long latencyMicros) {
+    void add(long in, long out, long latencyMicros, long itsCost, long nowSeconds) {
         requests++;
+        cost += itsCost;
+        last = nowSeconds;
         bytesIn += in;
         bytesOut += out;
         micros += latencyMicros;
@@ -44,6 +55,8 @@ final class UsageCounts {
 
     void add(UsageCounts other) {
         requests += other.requests;
+        cost += other.cost;
+        last = Math.max(last, other.last);
         bytesIn += other.bytesIn;
         bytesOut += other.bytesOut;
         micros += other.micros;
@@ -62,22 +75,29 @@ final class UsageCounts {
         bins[at] += count;
     }
 
-    UsageReport.Figures figures(long errors, long clientErrors) {
+    /** @param byClass requests by class of status and by outcome */
+    UsageReport.Figures figures(Map<String, Long> byClass) {
         DDSketch sketch = new DDSketch(MAPPING, UnboundedSizeDenseStore::new);
         for (int i = 0; i < used; i++) {
             sketch.getPositiveValueStore().add((int) (bins[i] >>> COUNT_BITS), bins[i] & COUNT_MASK);
         }
         return new UsageReport.Figures(
                 requests,
-                errors,
-                clientErrors,
+                byClass.getOrDefault("5xx", 0L),
+                byClass.getOrDefault("4xx", 0L),
                 bytesIn,
                 bytesOut,
                 millis(micros / (double) Math.max(1, requests)),
                 percentile(sketch, 50),
                 percentile(sketch, 90),
                 percentile(sketch, 95),
-                percentile(sketch, 99));
+                percentile(sketch, 99),
+                byClass.getOrDefault(Outcome.FORWARDED.word, 0L),
+                byClass.getOrDefault(Outcome.DENIED.word, 0L),
+                byClass.getOrDefault(Outcome.CACHED.word, 0L),
+                byClass.getOrDefault(ABANDONED, 0L),
+                cost,
+                byClass.getOrDefault("", 0L));
     }
 
     /** By nearest rank. The library rounds ranks down, which would hide the slowest of a few requests. */

@@ -5,6 +5,7 @@ import static io.weir.node.usage.ClusterUsage.OTHER;
 import io.weir.config.model.EnumNames;
 import io.weir.node.usage.ClusterUsage.Dimension;
 import io.weir.node.usage.ClusterUsage.Selection;
+import io.weir.node.usage.ClusterUsage.Step;
 import io.weir.protocol.admin.UsageReport;
 import io.weir.protocol.admin.UsageReport.Figures;
 import io.weir.protocol.admin.UsageReport.Row;
@@ -19,6 +20,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** Filters, groups and ranks the rows of one report. Not thread-safe. */
 final class UsageGroups {
@@ -38,17 +40,23 @@ final class UsageGroups {
 
     private static final class Sum {
         final UsageCounts counts = new UsageCounts();
-        long errors;
-        long clientErrors;
+        final Map<String, Long> byClass = new HashMap<>(4);
 
-        void add(String status, UsageCounts more) {
+        void add(UsageTable.Key key, UsageCounts more) {
             counts.add(more);
-            errors += status.equals("5xx") ? more.requests : 0;
-            clientErrors += status.equals("4xx") ? more.requests : 0;
+            byClass.merge(key.status().isEmpty() ? UsageCounts.ABANDONED : key.status(), more.requests, Long::sum);
+            byClass.merge(key.outcome(), more.requests, Long::sum);
         }
 
         Figures figures() {
-            return counts.figures(errors, clientErrors);
+            return counts.figures(byClass);
+        }
+
+        @Nullable
+        String last() {
+            return counts.requests == 0
+                    ? null
+                    : Instant.ofEpochSecond(counts.last).toString();
         }
     }
 
@@ -56,9 +64,19 @@ final class UsageGroups {
         this.selection = selection;
     }
 
-    /** @param time the start of the table's step, or {@link #NO_TIME} */
-    void add(long time, byte[] table) throws IOException {
-        UsageTable.read(table, selection.uses(Dimension.CONSUMER), (key, counts) -> add(time, key, counts));
+    Step longestStep() {
+        return selection.uses(Dimension.ENDPOINT) ? Step.MINUTE : Step.DAY;
+    }
+
+    /**
+     * @param time the start of the report's step, or {@link #NO_TIME}
+     * @param start of the table's period
+     */
+    void add(long time, long start, byte[] table) throws IOException {
+        UsageTable.read(table, selection.usesConsumers(), (key, counts) -> {
+            counts.last = Math.max(counts.last, start);
+            add(time, key, counts);
+        });
     }
 
     private void add(long time, UsageTable.Key key, UsageCounts counts) {
@@ -78,11 +96,11 @@ final class UsageGroups {
         }
         merged += unknown || values.contains(OTHER) ? counts.requests : 0;
         if (!unknown) {
-            total.add(key.status(), counts);
-            groups.computeIfAbsent(new Group(NO_TIME, values), any -> new Sum()).add(key.status(), counts);
+            total.add(key, counts);
+            groups.computeIfAbsent(new Group(NO_TIME, values), any -> new Sum()).add(key, counts);
             if (time != NO_TIME) {
                 groups.computeIfAbsent(new Group(time, values), any -> new Sum())
-                        .add(key.status(), counts);
+                        .add(key, counts);
             }
         }
     }
@@ -109,7 +127,8 @@ final class UsageGroups {
                                 .orElse(null),
                         key(group),
                         figures(group),
-                        earlier.map(before -> before.groups.figures(group)).orElse(null)))
+                        earlier.map(before -> before.groups.figures(group)).orElse(null),
+                        groups.getOrDefault(group, NOTHING).last()))
                 .toList();
         return new UsageReport(
                 from.toString(),
@@ -122,6 +141,7 @@ final class UsageGroups {
                 all.size() - rows.size(),
                 merged,
                 missing,
+                List.of(),
                 List.of());
     }
 

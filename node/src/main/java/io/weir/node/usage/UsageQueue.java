@@ -5,8 +5,10 @@ import static io.weir.node.usage.ClusterUsage.OTHER;
 import io.weir.node.state.EndpointPlan;
 import io.weir.node.state.ExchangeRecord;
 import io.weir.node.state.RoutePlan;
+import io.weir.node.usage.ClusterUsage.Outcome;
 import java.util.Objects;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -15,11 +17,12 @@ import java.util.function.Consumer;
 final class UsageQueue implements Consumer<ExchangeRecord> {
     private static final int CHUNK = 1024;
 
-    /** About 20 MB, and seconds of the highest load. */
+    /** About 25 MB, and seconds of the highest load. */
     static final int MAX_WAITING = 256 * CHUNK;
 
     private static final int MAX_SPARE = 16;
     private static final int MAX_CONSUMER_LENGTH = 256;
+    private static final Set<String> FROM_CACHE = Set.of("hit", "stale", "peer");
     private static final String[] CLASSES = {"", "1xx", "2xx", "3xx", "4xx", "5xx"};
 
     private final Queue<Chunk> spare = new ConcurrentLinkedQueue<>();
@@ -37,12 +40,12 @@ final class UsageQueue implements Consumer<ExchangeRecord> {
     }
 
     interface Reader {
-        void add(UsageTable.Key key, long bytesIn, long bytesOut, long micros);
+        void add(UsageTable.Key key, long bytesIn, long bytesOut, long micros, long cost);
     }
 
     private static final class Chunk {
-        static final int TEXTS = 7;
-        static final int NUMBERS = 3;
+        static final int TEXTS = 9;
+        static final int NUMBERS = 4;
 
         final String[] texts = new String[CHUNK * TEXTS];
         final long[] numbers = new long[CHUNK * NUMBERS];
@@ -57,11 +60,13 @@ final class UsageQueue implements Consumer<ExchangeRecord> {
             return;
         }
         int slot = (int) (position % CHUNK);
-        writeKey(exchange, writing.texts, slot * Chunk.TEXTS);
+        Outcome outcome = outcome(exchange);
+        writeKey(exchange, outcome, writing.texts, slot * Chunk.TEXTS);
         int at = slot * Chunk.NUMBERS;
         writing.numbers[at] = exchange.bytesIn;
         writing.numbers[at + 1] = exchange.bytesOut;
         writing.numbers[at + 2] = exchange.startNanos == 0 ? 0 : exchange.latencyNanos();
+        writing.numbers[at + 3] = outcome == Outcome.DENIED ? 0 : Math.max(1, exchange.cost);
         if (slot == CHUNK - 1) {
             Chunk free = spare.poll();
             writing.next = free == null ? new Chunk() : free;
@@ -71,7 +76,18 @@ final class UsageQueue implements Consumer<ExchangeRecord> {
         onWork.run();
     }
 
-    private static void writeKey(ExchangeRecord exchange, String[] texts, int at) {
+    private static Outcome outcome(ExchangeRecord exchange) {
+        if (exchange.upstreamStartNanos != 0) {
+            return Outcome.FORWARDED;
+        }
+        if (exchange.cache != null && FROM_CACHE.contains(exchange.cache)) {
+            return Outcome.CACHED;
+        }
+        int status = exchange.effectiveStatus();
+        return status == 0 || status >= 500 ? Outcome.FAILED : status >= 400 ? Outcome.DENIED : Outcome.LOCAL;
+    }
+
+    private static void writeKey(ExchangeRecord exchange, Outcome outcome, String[] texts, int at) {
         RoutePlan route = exchange.route;
         EndpointPlan endpoint = exchange.endpoint;
         int status = exchange.effectiveStatus();
@@ -86,6 +102,8 @@ final class UsageQueue implements Consumer<ExchangeRecord> {
         texts[at + 4] = exchange.consumer == null ? "" : exchange.consumer.name();
         texts[at + 5] = exchange.head == null ? "" : exchange.head.method().name();
         texts[at + 6] = CLASSES[Math.min(5, status / 100)];
+        texts[at + 7] = exchange.apiKey == null ? "" : exchange.apiKey;
+        texts[at + 8] = outcome.word;
     }
 
     /** One thread at a time. */
@@ -97,9 +115,22 @@ final class UsageQueue implements Consumer<ExchangeRecord> {
             int at = slot * Chunk.TEXTS;
             String consumer = texts[at + 4].length() > MAX_CONSUMER_LENGTH ? OTHER : texts[at + 4];
             UsageTable.Key key = new UsageTable.Key(
-                    texts[at], texts[at + 1], texts[at + 2], texts[at + 3], consumer, texts[at + 5], texts[at + 6]);
+                    texts[at],
+                    texts[at + 1],
+                    texts[at + 2],
+                    texts[at + 3],
+                    consumer,
+                    texts[at + 5],
+                    texts[at + 6],
+                    texts[at + 7],
+                    texts[at + 8]);
             at = slot * Chunk.NUMBERS;
-            to.add(key, reading.numbers[at], reading.numbers[at + 1], Math.max(0, reading.numbers[at + 2] / 1000));
+            to.add(
+                    key,
+                    reading.numbers[at],
+                    reading.numbers[at + 1],
+                    Math.max(0, reading.numbers[at + 2] / 1000),
+                    reading.numbers[at + 3]);
             if (slot == CHUNK - 1) {
                 Chunk done = reading;
                 reading = done.next;

@@ -40,9 +40,7 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 
 /** {@code /v1/usage}: reports on the requests of all nodes, as JSON or CSV. */
 public final class UsageResource implements AdminExtension {
-    private static final List<Dimension> LIVE = List.of(Dimension.values());
-    private static final List<Dimension> STORED =
-            LIVE.stream().filter(dimension -> dimension != Dimension.ENDPOINT).toList();
+    private static final List<Dimension> DIMENSIONS = List.of(Dimension.values());
     private static final List<String> FIGURES = List.of(
             "requests",
             "errors",
@@ -54,6 +52,10 @@ public final class UsageResource implements AdminExtension {
             "p90Millis",
             "p95Millis",
             "p99Millis");
+    /** They follow all columns of release 0.2.0. */
+    private static final List<String> LATER_FIGURES =
+            List.of("forwarded", "denied", "cached", "abandoned", "cost", "unclassified");
+
     private static final Instant LATEST = Instant.parse("9999-12-31T00:00:00Z");
 
     private enum Format {
@@ -84,7 +86,7 @@ public final class UsageResource implements AdminExtension {
     }
 
     private CompletionStage<HttpResponse> report(AdminRequest call) {
-        Selection selection = selection(call, STORED, "from", "to", "step", "compare", "format", "zone");
+        Selection selection = selection(call, "from", "to", "step", "compare", "format", "zone");
         Instant now = clock.instant();
         Optional<Step> step = call.query("step").map(text -> word("step", text, List.of(Step.values())));
         String first = call.query("from").orElse("");
@@ -106,7 +108,10 @@ public final class UsageResource implements AdminExtension {
         Format format = call.query("format")
                 .map(text -> word("format", text, List.of(Format.values())))
                 .orElse(call.header("Accept").orElse("").startsWith("text/csv") ? Format.CSV : Format.JSON);
-        return usage.report(query)
+        if (selection.uses(Dimension.ENDPOINT)) {
+            checkEndpoints(query);
+        }
+        return usage.reportWithCrashes(query)
                 .thenCompose(report -> checked(call, report))
                 .thenApply(report -> format == Format.JSON
                         ? AdminResponses.json(200, report)
@@ -143,6 +148,21 @@ public final class UsageResource implements AdminExtension {
         }
     }
 
+    private void checkEndpoints(ClusterUsage.Query query) {
+        Instant kept = usage.keptSince(Step.MINUTE);
+        Instant first = query.compare() ? query.from().minus(Duration.between(query.from(), query.to())) : query.from();
+        if (first.isBefore(kept)) {
+            throw AdminException.badRequest(
+                    "from", "Usage by endpoint is kept from " + kept + " on.", "a later period");
+        }
+        if (query.selection().usesConsumers()) {
+            throw AdminException.badRequest(
+                    "by",
+                    "Usage by endpoint is not kept by consumer.",
+                    "one of the two, or live rates, which have both");
+        }
+    }
+
     private void checkKept(ClusterUsage.Query query, Step step) {
         long from = step.floor(query.from().getEpochSecond());
         long first = query.compare() ? 2 * from - step.ceiling(query.to().getEpochSecond()) : from;
@@ -155,22 +175,22 @@ public final class UsageResource implements AdminExtension {
     }
 
     private CompletionStage<HttpResponse> live(AdminRequest call) {
-        Selection selection = selection(call, LIVE, "seconds");
+        Selection selection = selection(call, "seconds");
         return usage.live(selection, Duration.ofSeconds(call.number("seconds", 1, 10, 1)))
                 .thenCompose(report -> checked(call, report))
                 .thenApply(report -> AdminResponses.json(200, report));
     }
 
-    private static Selection selection(AdminRequest call, List<Dimension> dimensions, String... others) {
+    private static Selection selection(AdminRequest call, String... others) {
         call.allowQuery(Stream.of(
                         Stream.of(others),
                         Stream.of("by", "sort", "top"),
-                        dimensions.stream().map(EnumNames::of))
+                        DIMENSIONS.stream().map(EnumNames::of))
                 .flatMap(names -> names)
                 .toArray(String[]::new));
         call.rejectRepeatedQuery();
         Map<Dimension, String> where = new EnumMap<>(Dimension.class);
-        dimensions.forEach(dimension ->
+        DIMENSIONS.forEach(dimension ->
                 call.query(EnumNames.of(dimension)).ifPresent(value -> where.put(dimension, Unicode.normalize(value))));
         where.computeIfPresent(
                 Dimension.METHOD,
@@ -178,10 +198,13 @@ public final class UsageResource implements AdminExtension {
         if (!where.getOrDefault(Dimension.STATUS, "").matches("([1-5]xx)?")) {
             throw AdminException.badRequest("status", "Usage is counted by status class.", "1xx, 2xx, 3xx, 4xx or 5xx");
         }
+        Optional.ofNullable(where.get(Dimension.OUTCOME))
+                .filter(text -> !text.isEmpty())
+                .ifPresent(text -> word("outcome", text, List.of(ClusterUsage.Outcome.values())));
         return new Selection(
                 Stream.of(call.query("by").orElse("").split(",", -1))
                         .filter(text -> !text.isBlank())
-                        .map(text -> word("by", text.strip(), dimensions))
+                        .map(text -> word("by", text.strip(), DIMENSIONS))
                         .distinct()
                         .toList(),
                 where,
@@ -230,18 +253,32 @@ public final class UsageResource implements AdminExtension {
         if (query.compare()) {
             FIGURES.forEach(name -> head.add("previous." + name));
         }
+        head.addAll(LATER_FIGURES);
+        if (query.compare()) {
+            LATER_FIGURES.forEach(name -> head.add("previous." + name));
+        }
         StringBuilder csv = new StringBuilder(String.join(",", head)).append("\r\n");
         for (UsageReport.Row row : report.rows()) {
             csv.append(Stream.of(
                             Stream.ofNullable(row.time()),
                             row.key().values().stream().map(UsageResource::cell),
                             cells(row.figures()),
-                            Stream.ofNullable(row.previous()).flatMap(UsageResource::cells))
+                            Stream.ofNullable(row.previous()).flatMap(UsageResource::cells),
+                            laterCells(row.figures()),
+                            Stream.ofNullable(row.previous()).flatMap(UsageResource::laterCells))
                     .flatMap(cells -> cells)
                     .collect(Collectors.joining(",", "", "\r\n")));
         }
         HttpResponse response = AdminResponses.text(200, ContentTypes.TEXT_CSV_UTF8, csv.toString())
                 .addHeader(AdminResponses.header("Weir-Period", report.from() + "/" + report.to()));
+        if (!report.crashes().isEmpty()) {
+            response = response.addHeader(AdminResponses.header(
+                    "Weir-Crashes",
+                    report.crashes().stream()
+                            .limit(20)
+                            .map(crash -> crash.node() + " " + crash.from() + "/" + crash.to())
+                            .collect(Collectors.joining(", "))));
+        }
         return report.missing().isEmpty()
                 ? response
                 : response.addHeader(AdminResponses.header("Weir-Missing", String.join(", ", report.missing())));
@@ -260,6 +297,17 @@ public final class UsageResource implements AdminExtension {
                         figures.p95Millis(),
                         figures.p99Millis())
                 .map(Number::toString);
+    }
+
+    private static Stream<String> laterCells(Figures figures) {
+        return Stream.of(
+                        figures.forwarded(),
+                        figures.denied(),
+                        figures.cached(),
+                        figures.abandoned(),
+                        figures.cost(),
+                        figures.unclassified())
+                .map(String::valueOf);
     }
 
     /** Spreadsheets run text that starts like a formula. Some also split cells at semicolons, whatever the quotes say. */

@@ -18,6 +18,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -28,6 +30,10 @@ import org.jspecify.annotations.Nullable;
 final class UsageTable {
     static final int MAX_COMBINATIONS = 15_000;
     static final int MAX_CONSUMER_ROWS = 40_000;
+    static final int MAX_ENDPOINT_ROWS = 10_000;
+
+    /** Of what follows the rows of version 1. Release 0.2.0 stops reading before it, and adds up rows that it cannot tell apart. */
+    private static final int VERSION = 2;
 
     private final Rows summary = new Rows();
     private final Rows byConsumer = new Rows();
@@ -35,7 +41,15 @@ final class UsageTable {
 
     /** An empty text means that the request had none. {@code route} is {@code API/VERSION} if there is an {@code api}. */
     record Key(
-            String api, String route, String upstream, String endpoint, String consumer, String method, String status) {
+            String api,
+            String route,
+            String upstream,
+            String endpoint,
+            String consumer,
+            String method,
+            String status,
+            String apiKey,
+            String outcome) {
         String get(Dimension dimension) {
             return switch (dimension) {
                 case API -> api;
@@ -46,6 +60,8 @@ final class UsageTable {
                 case CONSUMER -> consumer;
                 case METHOD -> method;
                 case STATUS -> status;
+                case KEY -> apiKey;
+                case OUTCOME -> outcome;
             };
         }
 
@@ -54,7 +70,10 @@ final class UsageTable {
         public int hashCode() {
             int hash = route.hashCode() * 0x9E3779B1 + consumer.hashCode();
             hash = hash * 0x9E3779B1 + upstream.hashCode() + endpoint.hashCode();
-            return (hash * 0x9E3779B1 + method.hashCode()) * 31 + status.hashCode();
+            return (hash * 0x9E3779B1 + method.hashCode()) * 31
+                    + status.hashCode()
+                    + 7 * apiKey.hashCode()
+                    + outcome.hashCode();
         }
 
         @Override
@@ -66,28 +85,53 @@ final class UsageTable {
                     && method.equals(key.method)
                     && upstream.equals(key.upstream)
                     && endpoint.equals(key.endpoint)
-                    && api.equals(key.api);
+                    && api.equals(key.api)
+                    && apiKey.equals(key.apiKey)
+                    && outcome.equals(key.outcome);
         }
 
-        Key with(String otherEndpoint, String otherConsumer) {
-            return new Key(api, route, upstream, otherEndpoint, otherConsumer, method, status);
+        Key withEndpoint(String other) {
+            return new Key(api, route, upstream, other, consumer, method, status, apiKey, outcome);
         }
 
-        private Key merged(String owner) {
-            return new Key(OTHER, OTHER, OTHER, OTHER, owner, OTHER, status);
+        private Key withoutConsumer() {
+            return new Key(api, route, upstream, endpoint, "", method, status, "", outcome);
+        }
+
+        private Key withDetails(String itsKey, String itsOutcome) {
+            return new Key(api, route, upstream, endpoint, consumer, method, status, itsKey, itsOutcome);
+        }
+
+        private boolean hasEndpoint() {
+            return !endpoint.isEmpty() && !endpoint.equals(OTHER);
+        }
+
+        private Key merged(boolean keepsConsumer) {
+            return new Key(
+                    OTHER,
+                    OTHER,
+                    OTHER,
+                    OTHER,
+                    keepsConsumer ? consumer : OTHER,
+                    OTHER,
+                    status,
+                    keepsConsumer ? apiKey : OTHER,
+                    outcome);
         }
     }
 
-    void add(Key key, long bytesIn, long bytesOut, long micros) {
+    /** @param live whether rows by consumer have the endpoint too */
+    void add(Key key, boolean live, long bytesIn, long bytesOut, long micros, long cost, long nowSeconds) {
         requests++;
-        byConsumer.of(key).add(bytesIn, bytesOut, micros);
-        summary.of(key.with(key.endpoint, "")).add(bytesIn, bytesOut, micros);
+        byConsumer.of(live ? key : key.withEndpoint("")).add(bytesIn, bytesOut, micros, cost, nowSeconds);
+        summary.of(key.withoutConsumer()).add(bytesIn, bytesOut, micros, cost, nowSeconds);
     }
 
+    /** Adds a shorter period, without its endpoints. */
     void add(byte[] encoded) throws IOException {
         read(encoded, true, (key, counts) -> byConsumer.of(key).add(counts));
         read(encoded, false, (key, counts) -> {
-            summary.of(key).add(counts);
+            summary.of(key.withEndpoint("")).add(counts);
             requests += counts.requests;
         });
     }
@@ -119,9 +163,11 @@ final class UsageTable {
     }
 
     static void read(byte[] encoded, boolean consumers, BiConsumer<Key, UsageCounts> to) throws IOException {
-        int start = Integer.BYTES + (consumers ? ByteBuffer.wrap(encoded).getInt() : 0);
-        Input in = ByteArrayInput.wrap(encoded, start, encoded.length - start);
+        int middle = Integer.BYTES + ByteBuffer.wrap(encoded).getInt();
+        int start = consumers ? middle : Integer.BYTES;
+        Input in = ByteArrayInput.wrap(encoded, start, (consumers ? encoded.length - Integer.BYTES : middle) - start);
         List<String> seen = new ArrayList<>();
+        List<Map.Entry<Key, UsageCounts>> rows = new ArrayList<>();
         for (long left = decodeUnsignedVarLong(in); left > 0; left--) {
             Key key = new Key(
                     text(in, seen),
@@ -130,8 +176,20 @@ final class UsageTable {
                     text(in, seen),
                     text(in, seen),
                     text(in, seen),
-                    text(in, seen));
-            to.accept(key, UsageCounts.read(in));
+                    text(in, seen),
+                    "",
+                    "");
+            rows.add(Map.entry(key, UsageCounts.read(in)));
+        }
+        boolean detailed = in.hasRemaining() && decodeUnsignedVarLong(in) == VERSION;
+        for (Map.Entry<Key, UsageCounts> row : rows) {
+            Key key = row.getKey();
+            if (detailed) {
+                key = key.withDetails(text(in, seen), text(in, seen));
+                row.getValue().cost = decodeUnsignedVarLong(in);
+                row.getValue().last = decodeUnsignedVarLong(in);
+            }
+            to.accept(key, row.getValue());
         }
     }
 
@@ -170,17 +228,20 @@ final class UsageTable {
                 return known;
             }
             if (rows.size() >= mergeAt) {
-                mergeRarest(false, MAX_COMBINATIONS);
-                mergeRarest(true, MAX_CONSUMER_ROWS);
+                mergeRarest(Key::hasEndpoint, MAX_ENDPOINT_ROWS, rare -> rare.withEndpoint(OTHER));
+                mergeRarest(
+                        row -> !row.hasEndpoint() && !row.route.equals(OTHER),
+                        MAX_COMBINATIONS,
+                        rare -> rare.merged(true));
+                mergeRarest(row -> row.route.equals(OTHER), MAX_CONSUMER_ROWS, rare -> rare.merged(false));
                 mergeAt = rows.size() + MAX_COMBINATIONS;
             }
             return rows.computeIfAbsent(key, any -> new UsageCounts());
         }
 
-        /** Combinations lose all but consumer and status. Rows that have only these lose the consumer. */
-        private void mergeRarest(boolean consumers, int keep) {
+        private void mergeRarest(Predicate<Key> among, int keep, UnaryOperator<Key> coarser) {
             List<Map.Entry<Key, UsageCounts>> candidates = rows.entrySet().stream()
-                    .filter(row -> row.getKey().route.equals(OTHER) == consumers)
+                    .filter(row -> among.test(row.getKey()))
                     .toList();
             if (candidates.size() <= keep) {
                 return;
@@ -199,7 +260,7 @@ final class UsageTable {
                 if (counts.requests < threshold || counts.requests == threshold && ties-- > 0) {
                     Key key = row.getKey();
                     rows.remove(key);
-                    merged.merge(key.merged(consumers ? OTHER : key.consumer), counts, Rows::sum);
+                    merged.merge(coarser.apply(key), counts, Rows::sum);
                 }
             }
             merged.forEach((key, counts) -> rows.merge(key, counts, Rows::sum));
@@ -222,6 +283,13 @@ final class UsageTable {
                         writeText(out, text, seen);
                     }
                     row.getValue().write(out);
+                }
+                encodeUnsignedVarLong(out, VERSION);
+                for (Map.Entry<Key, UsageCounts> row : rows.entrySet()) {
+                    writeText(out, row.getKey().apiKey, seen);
+                    writeText(out, row.getKey().outcome, seen);
+                    encodeUnsignedVarLong(out, row.getValue().cost);
+                    encodeUnsignedVarLong(out, row.getValue().last);
                 }
             } catch (IOException e) {
                 throw new UncheckedIOException(e);

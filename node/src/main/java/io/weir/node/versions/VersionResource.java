@@ -12,11 +12,16 @@ import io.weir.node.admin.AdminRoutes;
 import io.weir.node.admin.AdminServices;
 import io.weir.node.admin.ConfigProblems;
 import io.weir.node.admin.ConfigService;
+import io.weir.node.usage.ClusterUsage;
+import io.weir.node.usage.ClusterUsage.Dimension;
 import io.weir.node.versions.TrafficService.NodeTraffic;
 import io.weir.node.versions.TrafficService.Traffic;
 import io.weir.node.versions.TrafficService.VersionCallers;
+import io.weir.protocol.admin.UsageReport;
 import io.weir.protocol.admin.VersionsReport;
+import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.time.LocalDate;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -24,16 +29,27 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiConsumer;
+import java.util.function.ObjLongConsumer;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
 /** {@code /v1/apis/{api}/versions}: the callers of each version, across all nodes. */
 public final class VersionResource implements AdminExtension {
+    /** Longer than usage is kept. */
+    private static final Duration EVER = Duration.ofDays(800);
+
     private final ConfigService config;
     private final TrafficService traffic;
+    private final ClusterUsage usage;
+    private final InstantSource clock;
 
-    public VersionResource(ConfigService config, TrafficService traffic) {
+    public VersionResource(ConfigService config, TrafficService traffic, ClusterUsage usage, InstantSource clock) {
+        this.usage = usage;
+        this.clock = clock;
         this.config = config;
         this.traffic = traffic;
     }
@@ -61,10 +77,27 @@ public final class VersionResource implements AdminExtension {
                         name,
                         live.document().apis().stream().map(Api::name),
                         "one of apis of GET /v1/config"));
-        return traffic.traffic().thenApply(all -> AdminResponses.json(200, report(api, live.revision(), all)));
+        Instant now = clock.instant();
+        return usage.report(query(api, now, EVER))
+                .thenCompose(total -> usage.stored(query(api, now, Duration.ofDays(1)))
+                        .thenCombine(
+                                usage.stored(query(api, now, Duration.ofHours(1))),
+                                (day, hour) -> new Stored(hour, day, total)))
+                .thenCombine(
+                        traffic.traffic(),
+                        (stored, all) -> AdminResponses.json(200, report(api, live.revision(), all, stored)));
     }
 
-    private static VersionsReport report(Api api, long revision, Traffic traffic) {
+    private static ClusterUsage.Query query(Api api, Instant now, Duration period) {
+        ClusterUsage.Selection callers =
+                ClusterUsage.Selection.of(Map.of(Dimension.API, api.name()), Dimension.VERSION, Dimension.CONSUMER);
+        return new ClusterUsage.Query(now.minus(period), now, callers, Optional.empty(), false);
+    }
+
+    /** The usage of an API by version and consumer. */
+    private record Stored(UsageReport hour, UsageReport day, UsageReport total) {}
+
+    private static VersionsReport report(Api api, long revision, Traffic traffic, Stored stored) {
         return new VersionsReport(
                 api.name(),
                 revision,
@@ -73,11 +106,12 @@ public final class VersionResource implements AdminExtension {
                         .toList(),
                 traffic.missing(),
                 api.versions().stream()
-                        .map(version -> version(api, version, traffic))
+                        .map(version -> version(api, version, traffic, stored))
                         .toList());
     }
 
-    private static VersionsReport.Version version(Api api, Api.Version version, Traffic traffic) {
+    /** Counts come from the stored usage. Only the networks of callers without a consumer come from the memory of the nodes. */
+    private static VersionsReport.Version version(Api api, Api.Version version, Traffic traffic, Stored stored) {
         Map<String, Sum> callers = new LinkedHashMap<>();
         Sum all = new Sum(VersionCallers.Kind.OTHER, "");
         String name = api.name() + "/" + version.name();
@@ -87,10 +121,28 @@ public final class VersionResource implements AdminExtension {
                     callers.computeIfAbsent(
                                     caller.kind() + " " + caller.name(), key -> new Sum(caller.kind(), caller.name()))
                             .add(node.node(), caller);
-                    all.add(node.node(), caller);
                 }
             }
         }
+        BiConsumer<UsageReport, ObjLongConsumer<Sum>> count = (report, adder) -> report.rows().stream()
+                .filter(row -> version.name().equals(row.key().get("version")))
+                .forEach(row -> {
+                    String consumer = row.key().getOrDefault("consumer", "");
+                    List<Sum> sums = consumer.isEmpty() || consumer.equals(ClusterUsage.OTHER)
+                            ? List.of(all)
+                            : List.of(
+                                    all,
+                                    callers.computeIfAbsent(
+                                            VersionCallers.Kind.CONSUMER + " " + consumer,
+                                            key -> new Sum(VersionCallers.Kind.CONSUMER, consumer)));
+                    sums.forEach(sum -> {
+                        adder.accept(sum, row.figures().requests());
+                        sum.see(Instant.parse(Objects.requireNonNull(row.last())));
+                    });
+                });
+        count.accept(stored.hour, (sum, requests) -> sum.hour += requests);
+        count.accept(stored.day, (sum, requests) -> sum.day += requests);
+        count.accept(stored.total, (sum, requests) -> sum.total += requests);
         return new VersionsReport.Version(
                 version.name(),
                 version.isDefault(),
@@ -127,11 +179,17 @@ public final class VersionResource implements AdminExtension {
         }
 
         void add(String node, VersionCallers.Caller caller) {
-            hour += caller.hour();
-            day += caller.day();
-            total += caller.total();
-            seen = seen.isAfter(caller.seen()) ? seen : caller.seen();
             nodes.add(node);
+            if (kind != VersionCallers.Kind.CONSUMER) {
+                hour += caller.hour();
+                day += caller.day();
+                total += caller.total();
+                see(caller.seen());
+            }
+        }
+
+        void see(Instant time) {
+            seen = seen.isAfter(time) ? seen : time;
         }
 
         VersionsReport.Requests requests() {

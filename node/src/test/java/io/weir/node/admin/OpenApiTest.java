@@ -13,6 +13,7 @@ import io.weir.protocol.admin.ConfigReport;
 import io.weir.protocol.admin.DiagnosticsReport;
 import io.weir.protocol.admin.ErrorsReport;
 import io.weir.protocol.admin.ExplainReport;
+import io.weir.protocol.admin.KeysReport;
 import io.weir.protocol.admin.LimitView;
 import io.weir.protocol.admin.NodeReport;
 import io.weir.protocol.admin.ObjectsReport;
@@ -95,6 +96,9 @@ class OpenApiTest {
             Map.entry("Endpoint", UpstreamsReport.Endpoint.class),
             Map.entry("Drained", UpstreamsReport.Drained.class),
             Map.entry("Usage", UsageReport.class),
+            Map.entry("Crash", UsageReport.Crash.class),
+            Map.entry("ApiKeys", KeysReport.class),
+            Map.entry("ApiKey", KeysReport.Key.class),
             Map.entry("UsageFigures", UsageReport.Figures.class),
             Map.entry("UsageRow", UsageReport.Row.class),
             Map.entry("PreviousUsage", UsageReport.Previous.class),

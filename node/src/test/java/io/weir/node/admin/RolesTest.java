@@ -60,6 +60,7 @@ class RolesTest {
         "DELETE /v1/config/upstreams/{name}/endpoints/{endpoint}: admin",
         "GET /v1/routes: viewer",
         "GET /v1/apis/{api}/versions: viewer",
+        "GET /v1/consumers/{name}/keys: viewer",
         "GET /v1/upstreams: viewer",
         "POST /v1/upstreams/{upstream}/endpoints/{endpoint}/drain: operator",
         "POST /v1/upstreams/{upstream}/endpoints/{endpoint}/undrain: operator",

@@ -205,7 +205,7 @@ class ProcessCliTest {
         } finally {
             reportMillis = 0;
         }
-        awaitOutput("usage --sort p99", "P99-MS\nreport ");
+        awaitOutput("usage --sort p99", "COST\nreport ");
         awaitOutput("logs --slower 200ms --route report", "node-1 .*/report");
     }
 
@@ -385,6 +385,36 @@ class ProcessCliTest {
     void sendsAFoundTokenToItsNodesOnly() {
         assertThat(weir("token whoami --server " + cluster.admin(2, ""))).contains("role: admin");
         assertThat(run(2, "status --server http://" + one.address()).err).contains("no token");
+    }
+
+    @Test
+    void rotatesAKeyAndBillsItsConsumer() throws IOException {
+        String old = weir("key new rotating --name old").strip();
+        String next = weir("key new rotating --name next").strip();
+        assertThat(statuses("/private", old)).containsOnly(200);
+        assertThat(weir("key list rotating"))
+                .containsPattern("old +valid +\\S.* 3 +0 ")
+                .containsPattern("next +valid +- +0 ");
+        assertThat(statuses("/private", next)).containsOnly(200);
+
+        assertThat(weir("key revoke rotating old")).contains("revoked");
+        assertThat(statuses("/private", old)).containsOnly(401);
+        assertThat(weir("logs --consumer rotating --status 401 -o json"))
+                .contains("\"apiKey\":\"old\"", "\"reason\":\"revoked\"");
+        assertThat(weir("key list rotating")).containsPattern("old +revoked .* 6 +3 ");
+        assertThat(weir("errors --consumer rotating")).containsPattern("OF-CONSUMER(?s).* 3 .*rotating.*revoked");
+
+        JsonNode billed = json("usage --consumer rotating").path("total");
+        assertThat(List.of("requests", "forwarded", "denied", "cost"))
+                .map(name -> billed.path(name).asInt())
+                .containsExactly(9, 6, 3, 6);
+        assertThat(json("describe consumer rotating").path("lastHour")).isEqualTo(billed);
+        assertThat(run(2, "key delete rotating " + old).err())
+                .contains("no such key")
+                .doesNotContain(old);
+        weir("key delete rotating old --yes");
+        assertThat(weir("key list rotating")).containsPattern("old +removed").containsPattern("next +valid");
+        assertThat(weir("usage --by endpoint")).contains("127.0.0.1:");
     }
 
     @Test

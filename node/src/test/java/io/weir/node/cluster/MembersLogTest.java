@@ -34,7 +34,12 @@ final class MembersLogTest {
         }
     };
     private final MembersLog log = new MembersLog(
-            "gateway-1", cluster, lost, line -> lines.add("INFO " + line), line -> lines.add("WARN " + line));
+            "gateway-1",
+            cluster,
+            lost,
+            line -> lines.add("INFO " + line),
+            line -> lines.add("WARN " + line),
+            (name, time) -> {});
 
     private static ClusterView.Node node(String name, String address, String status, boolean reachable, boolean self) {
         return new ClusterView.Node(name, address, status, reachable, self, false, true);

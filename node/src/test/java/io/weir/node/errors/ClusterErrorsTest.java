@@ -23,6 +23,7 @@ import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
@@ -133,7 +134,13 @@ class ClusterErrorsTest {
         fail(b, "zeta", 12);
         ErrorsReport.Detail detail = change(b, Action.COMMENT, Duration.ZERO);
         assertThat(a.find(detail.group().id()).toCompletableFuture().join()).contains(detail);
-        assertThat(detail.samples()).hasSize(10);
+        assertThat(detail.samples())
+                .as("ten of the busy consumer, and the last of the other")
+                .hasSize(11);
+        assertThat(detail.of("acme").samples()).hasSize(1);
+        assertThat(detail.of("acme").group().consumers().get(0))
+                .isEqualTo(new ErrorsReport.Affected(
+                        "acme", Objects.requireNonNull(detail.of("acme").group().countOfConsumer())));
         assertThat(detail.group().minutes()).hasSize(60).endsWith(0L, 42L);
 
         callsOfA.remove();

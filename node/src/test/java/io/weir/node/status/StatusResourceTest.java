@@ -202,6 +202,7 @@ class StatusResourceTest {
                 List.of(),
                 List.of(),
                 status == 404,
+                null,
                 null);
         assertThat(Findings.ofErrors(new ErrorsReport(List.of(group), 1, List.of(), List.of()), NOW).stream()
                         .map(Finding::text)

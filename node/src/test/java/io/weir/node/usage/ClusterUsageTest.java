@@ -156,7 +156,8 @@ class ClusterUsageTest {
         a.loop.accept(request("r", "", 200, 1));
         report(a);
         Path older;
-        try (var files = Files.list(folder.resolve("a"))) {
+        try (var files =
+                Files.list(folder.resolve("a")).filter(file -> file.toString().endsWith(".usage1"))) {
             older = files.findFirst().orElseThrow();
         }
         Path obstacle = Files.createDirectory(Path.of(older.toString().replace("-1.usage1", "-2.usage1.new")));
@@ -284,7 +285,8 @@ class ClusterUsageTest {
     }
 
     private List<Path> files(String node) throws IOException {
-        try (Stream<Path> files = Files.list(folder.resolve(node))) {
+        try (Stream<Path> files =
+                Files.list(folder.resolve(node)).filter(file -> file.toString().endsWith(".usage1"))) {
             return files.toList();
         }
     }

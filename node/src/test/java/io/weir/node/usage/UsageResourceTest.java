@@ -7,13 +7,18 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.weir.node.admin.AdminClient;
 import io.weir.node.admin.FakeNode;
 import io.weir.node.state.ExchangeRecord;
+import io.weir.node.support.Worker;
 import io.weir.node.testkit.LocalCalls;
 import io.weir.node.testkit.TestUsage;
 import io.weir.protocol.admin.UsageReport;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -84,6 +89,81 @@ class UsageResourceTest {
     }
 
     @Test
+    void outcomesKeysAndCostsAreCounted() throws Exception {
+        ExchangeRecord forwarded = request("bill", "acme", 404, 1);
+        forwarded.upstreamStartNanos = 1;
+        forwarded.apiKey = "old";
+        forwarded.cost(40);
+        ExchangeRecord abandoned = request("bill", "acme", 0, 1);
+        abandoned.upstreamStartNanos = 1;
+        ExchangeRecord cached = request("bill", "acme", 200, 1);
+        cached.cache("hit");
+        ExchangeRecord denied = request("bill", "acme", 429, 1);
+        denied.cost(5);
+        count(forwarded, abandoned, cached, denied, request("bill", "acme", 503, 1), request("bill", "acme", 301, 1));
+
+        List<String> csv = admin.get(HOUR + "&route=bill&by=consumer&format=csv")
+                .body()
+                .lines()
+                .toList();
+        assertThat(csv.get(0)).endsWith(",p99Millis,forwarded,denied,cached,abandoned,cost,unclassified");
+        assertThat(csv.get(1)).startsWith("acme,6,1,2,").endsWith(",2,1,1,1,44,0");
+        assertThat(admin.get(HOUR + "&route=bill&by=key&outcome=forwarded&format=csv")
+                        .body())
+                .contains("\r\nold,1,", "\r\n,1,");
+        assertThat(admin.get(HOUR + "&by=endpoint,consumer").body()).contains("not kept by consumer");
+        assertThat(admin.get("/v1/usage?from=2026-11-01&by=endpoint").body())
+                .contains("Usage by endpoint is kept from");
+    }
+
+    @Test
+    void countsOfRelease020AreReadAndStayUnclassified() throws Exception {
+        byte[] stored = Base64.getDecoder()
+                .decode(
+                        "AAAANQIAAAEGb3JkZXJzAAAAAgNHRVQDAzR4eAAAZAF0AQABBANhcHAAAAIFAzJ4eApkiCcB1wEBAgAAAQZvcmRlcnMAAAIEYWNtZQMDR0VUBAM0eHgAAGQBdAEAAQUDYXBwAAIDBgMyeHgKZIgnAdcBAUqAs1w=");
+        UsageTable hour = new UsageTable();
+        hour.add(stored);
+        UsageGroups groups =
+                new UsageGroups(ClusterUsage.Selection.of(Map.of(ClusterUsage.Dimension.CONSUMER, "acme")));
+        groups.add(UsageGroups.NO_TIME, now.getEpochSecond(), hour.encode());
+
+        UsageReport.Row row = groups.report(now, now, Optional.empty(), Optional.empty(), List.of())
+                .rows()
+                .get(0);
+
+        assertThat(row.figures())
+                .extracting("requests", "clientErrors", "bytesOut", "forwarded", "unclassified")
+                .containsExactly(2L, 1L, 100L, 0L, 2L);
+        assertThat(row.last()).isEqualTo(now.toString());
+    }
+
+    @Test
+    void aReportNamesTheCrashesOfItsPeriodOnce(@TempDir Path folder) throws Exception {
+        usage.onLost("edge-7", now);
+        usage.onLost("edge-7", now.plusSeconds(1));
+        usage.onLost("node-2", now.minusSeconds(7200));
+        usage.handOver().toCompletableFuture().join();
+        assertThat(admin.get(HOUR + "&format=csv").headers().firstValue("Weir-Crashes"))
+                .contains("edge-7 2026-12-01T11:29:00Z/2026-12-01T11:30:01Z");
+
+        for (boolean crashes : new boolean[] {false, true}) {
+            Worker disk = new Worker("test-disk");
+            CrashLog before = new CrashLog(folder, new LocalCalls("alone"), disk, () -> now);
+            before.onTraffic();
+            disk.call(() -> true).join();
+            if (!crashes) {
+                before.close();
+            }
+            assertThat(new CrashLog(folder, new LocalCalls("alone"), disk, () -> now)
+                            .ofAllNodes()
+                            .toCompletableFuture()
+                            .join())
+                    .hasSize(crashes ? 1 : 0);
+            disk.stop();
+        }
+    }
+
+    @Test
     void formulasStayTextInCsv() throws Exception {
         Stream.of("=1+1", "+1", "-1", "@A1", "a;=1", "a,\"b\"").forEach(name -> count(request("x", name, 200, 1)));
         assertThat(admin.get(HOUR + "&by=consumer&route=x&format=csv")
@@ -97,7 +177,7 @@ class UsageResourceTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "by=endpoint",
+                "by=colour",
                 "from=yesterday",
                 "from=2026-02-30",
                 "from=1h&to=2h",

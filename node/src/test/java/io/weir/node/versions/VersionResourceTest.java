@@ -5,14 +5,22 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.weir.node.admin.AdminClient;
 import io.weir.node.admin.FakeNode;
+import io.weir.node.testkit.LocalCalls;
+import io.weir.node.testkit.TestUsage;
 import io.weir.node.versions.TrafficService.VersionCallers.Caller;
 import io.weir.node.versions.TrafficService.VersionCallers.Kind;
 import java.net.http.HttpResponse;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class VersionResourceTest {
     private static final Instant NOON = Instant.parse("2026-11-25T12:00:00.5Z");
@@ -31,7 +39,19 @@ class VersionResourceTest {
     }
 
     @Test
-    void callersAreSummedOverTheNodesThoseThatCameLastFirst() throws Exception {
+    void consumersAreCountedByTheStoredUsageAndNetworksByTheNodes(@TempDir Path folder) throws Exception {
+        Instant now = Instant.now().truncatedTo(ChronoUnit.SECONDS);
+        AtomicReference<Instant> clock = new AtomicReference<>(now.minus(Duration.ofDays(2)));
+        node.usage = TestUsage.open(folder, new LocalCalls("node-1"), clock::get);
+        for (Instant time : List.of(clock.get(), now.minus(Duration.ofHours(2)), now)) {
+            clock.set(time);
+            Stream.of("acme", "")
+                    .map(consumer -> TestUsage.request("shop/v1", consumer, 200, 1))
+                    .forEach(node.usage.forLoop());
+            node.usage.handOver().toCompletableFuture().join();
+        }
+        admin.close();
+        admin = AdminClient.of(node);
         node.traffic = new TrafficService.Traffic(
                 List.of(
                         new TrafficService.NodeTraffic(
@@ -53,6 +73,7 @@ class VersionResourceTest {
 
         HttpResponse<String> response = admin.get("/v1/apis/shop/versions");
 
+        node.usage.close();
         assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
         JsonNode report = AdminClient.json(response);
         assertThat(report.path("revision").asInt()).isEqualTo(12);
@@ -62,12 +83,11 @@ class VersionResourceTest {
         assertThat(old.path("name").asText()).isEqualTo("v1");
         assertThat(old.path("deprecated").asText()).isEqualTo("2026-06-01");
         assertThat(old.path("sunset").asText()).isEqualTo("2027-01-01");
-        assertThat(old.path("requests").toString()).isEqualTo("{\"hour\":12,\"day\":23,\"total\":34}");
-        assertThat(old.path("lastSeen").asText()).isEqualTo("2026-11-25T12:01:00Z");
+        assertThat(old.path("requests").toString()).isEqualTo("{\"hour\":2,\"day\":4,\"total\":6}");
+        assertThat(old.path("lastSeen").asText()).isEqualTo(now.toString());
         assertThat(old.path("callers").get(0).toString())
-                .isEqualTo(
-                        "{\"kind\":\"consumer\",\"name\":\"acme\",\"requests\":{\"hour\":11,\"day\":22,\"total\":33},"
-                                + "\"lastSeen\":\"2026-11-25T12:01:00Z\",\"nodes\":[\"node-1\",\"node-2\"]}");
+                .isEqualTo("{\"kind\":\"consumer\",\"name\":\"acme\",\"requests\":{\"hour\":1,\"day\":2,\"total\":3},"
+                        + "\"lastSeen\":\"" + now + "\",\"nodes\":[\"node-1\",\"node-2\"]}");
         assertThat(old.path("callers").get(1).path("name").asText()).isEqualTo("10.0.0.0/24");
         JsonNode current = report.path("versions").get(1);
         assertThat(current.path("byDefault").asBoolean()).isTrue();

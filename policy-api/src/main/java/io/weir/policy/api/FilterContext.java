@@ -102,6 +102,12 @@ public interface FilterContext {
         /** Names the policy that denies the request, where a route may have several of its kind. */
         default void deniedBy(String policy) {}
 
+        /** The API key that the request has, even if it is no longer valid. */
+        default void apiKey(ConsumerPlan owner, String name) {}
+
+        /** What the request counts as in usage reports. The highest cost is kept. */
+        default void cost(long counted) {}
+
         void cache(String outcome);
 
         /** A GraphQL operation, such as {@code query Orders}. */

@@ -1,6 +1,7 @@
 package io.weir.protocol.admin;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -46,7 +47,44 @@ public record ErrorsReport(List<Group> groups, int total, List<String> missing, 
             List<Long> minutes,
             List<Long> hours,
             boolean byClient,
-            @Nullable Long countInPeriod) {}
+            @Nullable Long countInPeriod,
+            @Nullable Long countOfConsumer) {
+        /** With the part of {@link #count} that one consumer has, who is then listed first. Unchanged for an empty name. */
+        public Group of(String consumer) {
+            if (consumer.isEmpty()) {
+                return this;
+            }
+            List<Affected> sorted = consumers.stream()
+                    .sorted(Comparator.comparing(one -> !one.consumer.equals(consumer)))
+                    .toList();
+            Long own = sorted.stream()
+                    .filter(one -> one.consumer.equals(consumer))
+                    .map(Affected::count)
+                    .findFirst()
+                    .orElse(null);
+            return new Group(
+                    id,
+                    type,
+                    status,
+                    route,
+                    upstream,
+                    endpoint,
+                    cause,
+                    state,
+                    first,
+                    last,
+                    count,
+                    revision,
+                    regressedAt,
+                    mutedUntil,
+                    sorted,
+                    minutes,
+                    hours,
+                    byClient,
+                    countInPeriod,
+                    own);
+        }
+    }
 
     public record Affected(String consumer, long count) {}
 
@@ -57,7 +95,18 @@ public record ErrorsReport(List<Group> groups, int total, List<String> missing, 
      * @param samples the latest first
      * @param activity the oldest first
      */
-    public record Detail(Group group, List<Sample> samples, List<Activity> activity, List<String> missing) {}
+    public record Detail(Group group, List<Sample> samples, List<Activity> activity, List<String> missing) {
+        /** With the samples of one consumer only. Unchanged for an empty name. */
+        public Detail of(String consumer) {
+            return new Detail(
+                    group.of(consumer),
+                    samples.stream()
+                            .filter(sample -> consumer.isEmpty() || sample.consumer.equals(consumer))
+                            .toList(),
+                    activity,
+                    missing);
+        }
+    }
 
     /**
      * @param path without the query

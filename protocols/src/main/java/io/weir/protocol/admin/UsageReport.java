@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param merged requests that were counted as {@code (other)} in a dimension that this report uses
  * @param missing nodes whose last seconds may be absent
  * @param unknown a sentence for each filter that names nothing
+ * @param crashes those that may have lost some seconds of the period
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record UsageReport(
@@ -24,13 +25,29 @@ public record UsageReport(
         int moreRows,
         long merged,
         List<String> missing,
-        List<String> unknown) {
+        List<String> unknown,
+        List<Crash> crashes) {
 
     public UsageReport withUnknown(List<String> names) {
-        return new UsageReport(from, to, total, previous, rows, moreRows, merged, missing, names);
+        return new UsageReport(from, to, total, previous, rows, moreRows, merged, missing, names, crashes);
     }
 
-    /** @param errors responses from 500 on */
+    public UsageReport withCrashes(List<Crash> found) {
+        return new UsageReport(from, to, total, previous, rows, moreRows, merged, missing, unknown, found);
+    }
+
+    /** A node ended without handing over its counts, at some time from {@code from} to {@code to}. */
+    public record Crash(String node, String from, String to) {}
+
+    /**
+     * @param errors responses from 500 on
+     * @param forwarded sent to a backend
+     * @param denied rejected by the gateway with 4xx
+     * @param cached served from the cache
+     * @param abandoned the client left before the response; these may have been forwarded
+     * @param cost of the requests that were not denied, as their limits count it
+     * @param unclassified counted by release 0.2.0, so missing from forwarded, denied, cached and cost
+     */
     public record Figures(
             long requests,
             long errors,
@@ -41,14 +58,26 @@ public record UsageReport(
             double p50Millis,
             double p90Millis,
             double p95Millis,
-            double p99Millis) {}
+            double p99Millis,
+            long forwarded,
+            long denied,
+            long cached,
+            long abandoned,
+            long cost,
+            long unclassified) {}
 
     public record Previous(String from, String to, Figures total) {}
 
     /**
      * @param time the start of the step
      * @param key by dimension; an empty value means that the requests had none
+     * @param last when the latest of them ended
      */
     @JsonInclude(JsonInclude.Include.NON_NULL)
-    public record Row(@Nullable String time, Map<String, String> key, Figures figures, @Nullable Figures previous) {}
+    public record Row(
+            @Nullable String time,
+            Map<String, String> key,
+            Figures figures,
+            @Nullable Figures previous,
+            @Nullable String last) {}
 }

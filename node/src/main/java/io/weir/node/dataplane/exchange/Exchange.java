@@ -725,7 +725,7 @@ public final class Exchange implements CoreContext, FilterContext.Background {
         record.endNanos = System.nanoTime();
         record.head = decided ? request : null;
         record.bytesIn = decided ? body.data() : 0;
-        record.consumer = consumer();
+        record.consumer = identity == null ? record.keyOwner : identity.consumer();
         record.routingHeaders = snapshot.routing().headers();
         record.protocol = request.http10() ? "http/1.0" : client().protocol();
         record.tls = tls();

@@ -1,0 +1,88 @@
+package io.weir.cli;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.List;
+import java.util.Map;
+
+/** The existing API keys of a consumer. */
+final class KeyCommands {
+    private KeyCommands() {}
+
+    static List<Command> all() {
+        return List.of(
+                new Command(
+                        "key list",
+                        "CONSUMER",
+                        "Lists a consumer's API keys with their state and last use. The counts are those of 24 hours.",
+                        KeyCommands::list,
+                        Command.OUTPUT),
+                new Command(
+                        "key revoke",
+                        "CONSUMER KEY",
+                        "Rejects a key on all nodes at once, also after a rollback. KEY is a name of weir key list.",
+                        KeyCommands::revoke,
+                        Command.OUTPUT),
+                new Command(
+                        "key delete",
+                        "CONSUMER KEY",
+                        "Removes a key from the configuration. Revoke a leaked one first.",
+                        KeyCommands::delete,
+                        Change.options(Command.YES)));
+    }
+
+    private static JsonNode keys(Invocation call) {
+        return call.api().get(Api.path("consumers", call.operand(0), "keys"));
+    }
+
+    private static int list(Invocation call) {
+        JsonNode report = keys(call);
+        return call.show(report, () -> new Table(
+                        "name state LAST-USED=lastUsed requests denied expires | LAST-DENIED=lastDenied scopes sha256")
+                .print(call, report.path("keys")));
+    }
+
+    private static JsonNode named(Invocation call) {
+        List<JsonNode> all = Json.list(keys(call).path("keys")).stream()
+                .filter(key -> !Json.text(key, "sha256").isEmpty())
+                .toList();
+        List<JsonNode> found = all.stream()
+                .filter(key -> List.of(Json.text(key, "name"), Json.text(key, "sha256"))
+                        .contains(call.operand(1)))
+                .toList();
+        if (found.size() != 1) {
+            // Not the operand: it may be the key itself.
+            throw new CliException(call.operand(0)
+                    + (found.isEmpty() ? " has no such key" : " has several keys of that name")
+                    + " (expected a name or a SHA-256 of weir key list " + call.operand(0) + " -o wide: "
+                    + String.join(
+                            ", ",
+                            all.stream().map(key -> Json.text(key, "name")).toList()) + ")");
+        }
+        return found.get(0);
+    }
+
+    private static int revoke(Invocation call) {
+        return CredentialCommands.revoke(call, "api-key", Json.text(named(call), "sha256"));
+    }
+
+    private static int delete(Invocation call) {
+        JsonNode key = named(call);
+        if (!Json.text(key, "lastUsed").isEmpty()) {
+            call.terminal().note("The key was last used at " + Json.text(key, "lastUsed") + ".");
+        }
+        String path = Api.path("config", "consumers", call.operand(0));
+        Api.Response consumer = call.api().send("GET", path, Map.of("Accept", Api.JSON), "");
+        ObjectNode patch = Json.object();
+        patch.putArray("api-keys")
+                .addAll(Json.list(consumer.json().path("api-keys")).stream()
+                        .filter(one -> !Json.text(one, "sha256").equalsIgnoreCase(Json.text(key, "sha256")))
+                        .toList());
+        Map<String, String> headers = Map.of(
+                "Content-Type",
+                Change.MERGE_PATCH,
+                "If-Match",
+                consumer.header("ETag").orElseThrow());
+        return new Change(call, "PATCH", path, headers, Json.write(patch)).reviewAndApply();
+    }
+}

@@ -1,0 +1,161 @@
+package io.weir.node.usage;
+
+import io.weir.node.cluster.NodeCalls;
+import io.weir.node.support.PrivateFiles;
+import io.weir.node.support.Worker;
+import io.weir.protocol.admin.UsageReport.Crash;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The crashes that this node has seen, of others and of itself. Each may have lost the last seconds of a node's counts. Thread-safe. */
+final class CrashLog {
+    private static final Logger LOG = LoggerFactory.getLogger(CrashLog.class);
+    private static final NodeCalls.Topic<Integer, Crash[]> CRASHES =
+            new NodeCalls.Topic<>("usage-crashes", Integer.class, Crash[].class);
+    private static final int MAX = 2_000;
+
+    /** The file {@code counting} is renewed this often while there is traffic, and a lost member is removed within this time. */
+    private static final Duration PRECISION = Duration.ofMinutes(1);
+
+    private final Path log;
+
+    /** Exists from the first request until an orderly stop. */
+    private final Path counting;
+
+    private final NodeCalls calls;
+    private final Worker disk;
+    private final InstantSource clock;
+    private final List<Crash> crashes = new CopyOnWriteArrayList<>();
+    private Instant marked = Instant.EPOCH;
+    private boolean closed;
+
+    CrashLog(Path folder, NodeCalls calls, Worker disk, InstantSource clock) throws IOException {
+        this.calls = calls;
+        this.disk = disk;
+        this.clock = clock;
+        log = folder.resolve("crashes");
+        counting = folder.resolve("counting");
+        for (String line : read(log).split("\n")) {
+            String[] words = line.split(" ");
+            if (words.length == 3 && isTime(words[1]) && isTime(words[2])) {
+                crashes.add(new Crash(words[0], words[1], words[2]));
+            }
+        }
+        String last = read(counting);
+        if (isTime(last)) {
+            add(crash(calls.self(), Instant.parse(last), Instant.parse(last).plus(PRECISION)));
+            Files.delete(counting);
+        }
+        calls.serve(CRASHES, any -> CompletableFuture.completedFuture(crashes.toArray(Crash[]::new)));
+    }
+
+    private static String read(Path file) throws IOException {
+        return Files.exists(file) ? Files.readString(file, StandardCharsets.ISO_8859_1) : "";
+    }
+
+    private static boolean isTime(String text) {
+        return text.matches("\\d{4}-\\d\\d-\\d\\dT\\d\\d:\\d\\d:\\d\\dZ");
+    }
+
+    private static Crash crash(String node, Instant from, Instant to) {
+        return new Crash(node, text(from), text(to));
+    }
+
+    private static String text(Instant time) {
+        return time.truncatedTo(ChronoUnit.SECONDS).toString();
+    }
+
+    /** One thread at a time. */
+    void onTraffic() {
+        Instant now = clock.instant();
+        if (now.isAfter(marked.plus(PRECISION))) {
+            marked = now;
+            disk.executor().execute(() -> write(counting, text(now)));
+        }
+    }
+
+    void onLost(String node, Instant time) {
+        disk.executor().execute(() -> add(crash(node, time.minus(PRECISION), time)));
+    }
+
+    private synchronized void add(Crash crash) {
+        if (!crashes.contains(crash)) {
+            crashes.add(crash);
+            crashes.subList(0, Math.max(0, crashes.size() - MAX)).clear();
+            write(
+                    log,
+                    crashes.stream()
+                            .map(one -> one.node() + " " + one.from() + " " + one.to() + "\n")
+                            .collect(Collectors.joining()));
+        }
+    }
+
+    private synchronized void write(Path file, String text) {
+        try {
+            if (!closed) {
+                PrivateFiles.replace(file, ByteBuffer.wrap(text.getBytes(StandardCharsets.ISO_8859_1)));
+            }
+        } catch (IOException e) {
+            LOG.warn("{} cannot be written, so usage reports may not name a crash: {}", file, e.toString());
+        }
+    }
+
+    synchronized void close() {
+        closed = true;
+        counting.toFile().delete();
+    }
+
+    /** Those of the core nodes that reply. */
+    CompletionStage<List<Crash>> ofAllNodes() {
+        return calls.gather(calls.cores(), node -> calls.call(node, CRASHES, 0, Duration.ofSeconds(3)))
+                .thenApply(replies -> replies.byNode().values().stream()
+                        .flatMap(Arrays::stream)
+                        .toList());
+    }
+
+    /** Several nodes report one crash, with times that overlap. */
+    static List<Crash> within(List<Crash> reported, Instant from, Instant to) {
+        List<Crash> merged = new ArrayList<>();
+        for (Crash crash : reported.stream()
+                .sorted(Comparator.comparing(Crash::node)
+                        .thenComparing(Crash::from)
+                        .thenComparing(Crash::to))
+                .toList()) {
+            Crash before = merged.isEmpty() ? null : merged.get(merged.size() - 1);
+            if (before != null
+                    && before.node().equals(crash.node())
+                    && before.to().compareTo(crash.from()) >= 0) {
+                merged.set(
+                        merged.size() - 1,
+                        new Crash(
+                                crash.node(),
+                                before.from(),
+                                before.to().compareTo(crash.to()) > 0 ? before.to() : crash.to()));
+            } else {
+                merged.add(crash);
+            }
+        }
+        return merged.stream()
+                .filter(crash -> Instant.parse(crash.from()).isBefore(to)
+                        && !Instant.parse(crash.to()).isBefore(from))
+                .sorted(Comparator.comparing(Crash::from))
+                .toList();
+    }
+}
