@@ -97,9 +97,13 @@ final class ObjectStore {
         }
         JsonNode own = written.remove(key);
         boolean isEcho = before != null && object.path("status").equals(own) && hasSameInput(before, object);
-        if (isContent(kind) ? needed.contains(key) : !isEcho) {
+        if (matters(key) && !isEcho) {
             changed.run();
         }
+    }
+
+    private boolean matters(ObjectKey key) {
+        return key.kind() != Kind.SERVICE && !isContent(key.kind()) || needed.contains(key);
     }
 
     private static boolean hasSameInput(JsonNode before, JsonNode after) {
@@ -111,7 +115,7 @@ final class ObjectStore {
         objects.remove(key);
         omitted.remove(key);
         written.remove(key);
-        if (!isContent(key.kind()) || needed.contains(key)) {
+        if (matters(key)) {
             changed.run();
         }
     }
@@ -122,7 +126,7 @@ final class ObjectStore {
     }
 
     /**
-     * Sets the Secrets and ConfigMaps that a translation has looked up.
+     * Sets the Services, Secrets and ConfigMaps that a translation has looked up.
      *
      * @return those whose content must be {@link #fetched}, or has changed since {@code translated}
      */

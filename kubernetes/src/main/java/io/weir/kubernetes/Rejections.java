@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.weir.config.controller.Controller;
 import io.weir.config.parse.ParseResult;
 import io.weir.kubernetes.translate.Item;
+import io.weir.kubernetes.translate.Kind;
 import io.weir.kubernetes.translate.ObjectKey;
 import io.weir.kubernetes.translate.Translation;
 import java.io.IOException;
@@ -134,7 +135,7 @@ final class Rejections {
         Optional<ObjectKey> origin = translation.origin(item);
         origin.ifPresent(key -> inputs.put(key, version(objects.get(key))));
         translation.needed().stream()
-                .filter(key -> reason.contains(key.namespace() + "/" + key.name() + "/"))
+                .filter(key -> key.kind() != Kind.SERVICE && reason.contains(key.namespace() + "/" + key.name() + "/"))
                 .forEach(key -> inputs.put(key, version(objects.get(key))));
         boolean isNew = rejected.putIfAbsent(item, new Rejection(reason, inputs)) == null;
         if (isNew) {

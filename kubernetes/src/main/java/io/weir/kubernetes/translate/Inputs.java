@@ -48,21 +48,21 @@ final class Inputs {
         current = new HashMap<>(previous.size() * 2);
         byKind.clear();
         objects.forEach((key, node) -> {
-            if (key.kind() != Kind.SERVICE && !hasData(key)) {
+            if (!isFoundByName(key)) {
                 byKind.computeIfAbsent(key.kind(), any -> new ArrayList<>()).add(Resource.of(key, node));
             }
         });
         byKind.values().forEach(list -> list.sort(Resource.OLDEST_FIRST));
     }
 
-    /** Returns the Secrets and ConfigMaps that were looked up. */
+    /** Returns the Services, Secrets and ConfigMaps that were looked up. */
     Set<ObjectKey> end() {
         previous = Map.of();
         return needed;
     }
 
-    private static boolean hasData(ObjectKey key) {
-        return key.kind() == Kind.SECRET || key.kind() == Kind.CONFIG_MAP;
+    private static boolean isFoundByName(ObjectKey key) {
+        return key.kind() == Kind.SERVICE || key.kind() == Kind.SECRET || key.kind() == Kind.CONFIG_MAP;
     }
 
     Settings settings() {
@@ -81,7 +81,7 @@ final class Inputs {
 
     Optional<Resource> find(ObjectKey key) {
         return read(() -> {
-                    if (hasData(key)) {
+                    if (isFoundByName(key)) {
                         needed.add(key);
                     }
                     return Optional.ofNullable(objects.get(key));

@@ -11,7 +11,7 @@ import java.util.Set;
  *
  * @param part JSON with one item a line, in a stable order
  * @param secrets the content for each {@code secret:ID} of the part, by ID. An ID changes when its content does
- * @param needed the Secrets and ConfigMaps that were looked up, whether they exist or not
+ * @param needed the Services, Secrets and ConfigMaps that were looked up, whether they exist or not
  * @param statuses the whole new {@code status} of each object whose status must change, with the entries of other
  *     controllers
  * @param events all that apply now, including those of earlier translations
