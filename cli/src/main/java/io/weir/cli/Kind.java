@@ -249,6 +249,9 @@ enum Kind {
                     .put("status", "cut-off")
                     .put("reachable", false);
         }
+        for (JsonNode node : report.path("lost")) {
+            ((ArrayNode) items).add(((ObjectNode) node).put("status", "lost").put("reachable", false));
+        }
         return items;
     }
 

@@ -131,16 +131,22 @@ public record NodeSettings(
      * @param hosts accepted host names besides its address and loopback
      * @param tls empty for plaintext
      * @param oidc an issuer whose tokens are accepted besides the node's and the cluster's own
+     * @param url where people reach it, without a slash at its end
      */
     public record Admin(
-            HostPort address, Path tokenFile, List<String> hosts, Optional<AdminTls> tls, Optional<AdminOidc> oidc) {
+            HostPort address,
+            Path tokenFile,
+            List<String> hosts,
+            Optional<AdminTls> tls,
+            Optional<AdminOidc> oidc,
+            Optional<String> url) {
         public Admin {
             hosts = List.copyOf(hosts);
         }
 
         /** Plaintext. */
         public Admin(HostPort address, Path tokenFile) {
-            this(address, tokenFile, List.of(), Optional.empty(), Optional.empty());
+            this(address, tokenFile, List.of(), Optional.empty(), Optional.empty(), Optional.empty());
         }
 
         /** Whether it is reachable only from this machine. */

@@ -370,7 +370,12 @@ public final class NodeSettingsReader {
                         + " is missing (expected certificate and key; weir cert local creates them for testing; or "
                         + "weir.admin.allow-plaintext = true, which exposes tokens on the network)");
             }
-            return new NodeSettings.Admin(address, token, hosts, tls, AdminOidcSettings.read(reader, problems));
+            Optional<String> url = reader.value(
+                    "weir.admin.url",
+                    text -> Optional.of(text.replaceFirst("/+$", ""))
+                            .filter(base -> base.matches("https?://[^\\s?#@<>]+")),
+                    "a URL without a query, such as https://weir.example.com:8180");
+            return new NodeSettings.Admin(address, token, hosts, tls, AdminOidcSettings.read(reader, problems), url);
         }
 
         private static Optional<NodeSettings.AdminTls> tls(SettingReader reader, List<String> problems) {

@@ -166,6 +166,7 @@ final class SettingLayers {
                 "weir.admin.port",
                 "weir.admin.token-file",
                 "weir.admin.hosts",
+                "weir.admin.url",
                 "weir.admin.allow-plaintext",
                 "weir.admin.tls.certificate",
                 "weir.admin.tls.key",

@@ -14,6 +14,7 @@ import io.weir.node.state.HttpCalls;
 import io.weir.node.state.Secrets;
 import io.weir.node.state.TlsContexts;
 import io.weir.policy.api.StagingException;
+import io.weir.protocol.admin.AlertsReport;
 import jakarta.mail.Address;
 import jakarta.mail.AuthenticationFailedException;
 import jakarta.mail.Message;
@@ -66,6 +67,7 @@ public final class AlertSender {
 
     private final HttpCalls http;
     private final Secrets secrets;
+    private final Optional<String> adminUrl;
 
     /** By notice: the recipients that have the mail or were rejected for good, while others are still to get it. */
     private final Cache<String, Set<Address>> settled =
@@ -79,6 +81,12 @@ public final class AlertSender {
     };
 
     public AlertSender(HttpCalls http, Secrets secrets) {
+        this(http, secrets, Optional.empty());
+    }
+
+    /** @param adminUrl where people reach the admin API, without a slash at its end; for links to the dashboard */
+    public AlertSender(HttpCalls http, Secrets secrets, Optional<String> adminUrl) {
+        this.adminUrl = adminUrl;
         this.http = http;
         this.secrets = secrets;
     }
@@ -128,14 +136,34 @@ public final class AlertSender {
         return "[" + notice.event().toUpperCase(Locale.ROOT) + "] " + rule.name();
     }
 
-    private static String text(Alert rule, Notice notice) {
-        return String.join(
-                        "\n",
+    private static String summary(Alert rule, Notice notice) {
+        return notice.event().equals("firing") ? AlertText.summary(rule.when(), notice.value()) : "";
+    }
+
+    private String link(Alert rule) {
+        return adminUrl.map(url -> url + "/ui/" + AlertText.subject(rule).page())
+                .orElse("");
+    }
+
+    private String text(Alert rule, Notice notice) {
+        return Stream.of(
                         title(rule, notice) + ": " + notice.value(),
+                        summary(rule, notice),
                         "Rule: " + rule.when().text(),
                         "Time: " + time(notice),
+                        link(rule),
                         rule.description())
+                .filter(line -> !line.isEmpty())
+                .collect(Collectors.joining("\n"))
                 .strip();
+    }
+
+    /** Slack reads {@code <…>} as a link or a mention. Other receivers may pass the text on to it, so mentions are never sent. */
+    private static String escaped(String text, URI url) {
+        boolean slack = (url.getHost() + url.getPath()).matches("(?i)hooks\\.slack(-gov)?\\.com/.*|.*/slack/?");
+        return slack
+                ? text.replace("&", "&amp;").replace("<", "&lt;").replace(">", "&gt;")
+                : text.replaceAll("<(?=[!@#])", "&lt;");
     }
 
     private static Instant time(Notice notice) {
@@ -143,15 +171,10 @@ public final class AlertSender {
     }
 
     private String post(Alert.Webhook webhook, Alert rule, Notice notice) {
-        // Slack reads <…> as a link or a mention.
+        URI url = url(webhook);
         ObjectNode json = JsonNodeFactory.instance
                 .objectNode()
-                .put(
-                        "text",
-                        text(rule, notice)
-                                .replace("&", "&amp;")
-                                .replace("<", "&lt;")
-                                .replace(">", "&gt;"))
+                .put("text", escaped(text(rule, notice), url))
                 .put("mrkdwn", false)
                 .put("id", notice.id())
                 .put("alert", rule.name())
@@ -159,10 +182,17 @@ public final class AlertSender {
                 .put("when", rule.when().text())
                 .put("value", notice.value())
                 .put("description", rule.description())
-                .put("time", time(notice).toString());
+                .put("time", time(notice).toString())
+                .put("summary", summary(rule, notice))
+                .put("link", link(rule));
+        AlertsReport.Subject subject = AlertText.subject(rule);
+        json.putObject("subject")
+                .put("kind", subject.kind())
+                .put("name", subject.name())
+                .put("page", subject.page());
         HttpCalls.Call call = new HttpCalls.Call(
                 "POST",
-                url(webhook),
+                url,
                 Map.of("Content-Type", "application/json", "Idempotency-Key", notice.id()),
                 json.toString().getBytes(StandardCharsets.UTF_8),
                 TIMEOUT,

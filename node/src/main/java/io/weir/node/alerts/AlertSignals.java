@@ -8,6 +8,7 @@ import io.weir.node.usage.ClusterUsage;
 import io.weir.node.usage.ClusterUsage.Dimension;
 import io.weir.protocol.admin.UsageReport.Figures;
 import java.math.BigDecimal;
+import java.math.MathContext;
 import java.math.RoundingMode;
 import java.time.Duration;
 import java.time.Instant;
@@ -156,12 +157,13 @@ public final class AlertSignals {
     }
 
     private static Reading reading(Condition when, double value, String unit) {
-        return new Reading(when.threshold().isMetBy(value), number(value) + unit);
+        String text = number(value) + unit;
+        return new Reading(when.threshold().isMetBy(value), text.replaceAll("(^|\\()1 (request|error)s", "$11 $2"));
     }
 
     private static String number(double value) {
-        return BigDecimal.valueOf(value)
-                .setScale(Math.abs(value) < 1 ? 4 : 1, RoundingMode.HALF_UP)
+        BigDecimal exact = BigDecimal.valueOf(value);
+        return (Math.abs(value) < 1 ? exact.round(new MathContext(2)) : exact.setScale(1, RoundingMode.HALF_UP))
                 .stripTrailingZeros()
                 .toPlainString();
     }

@@ -11,13 +11,19 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 
 /** The state of one rule with its notifications, and all decisions about them. Pure. Times are Unix milliseconds.
  *
- * @param deliveries the oldest first */
-record AlertState(Level level, long since, List<Delivery> deliveries) {
+ * @param deliveries the oldest first
+ * @param history the latest first; release 0.2.0 does not store it */
+record AlertState(Level level, long since, List<Delivery> deliveries, List<Firing> history) {
+    AlertState {
+        history = Objects.requireNonNullElse(history, List.of());
+    }
+
     /** An attempt without a recorded result is repeated after this time, which is longer than any attempt. */
     static final Duration CLAIM = Duration.ofMinutes(1);
 
@@ -25,6 +31,10 @@ record AlertState(Level level, long since, List<Delivery> deliveries) {
     private static final long FIRST_RETRY_MILLIS = 5_000;
     private static final long MAX_RETRY_MILLIS = 300_000;
     private static final int MAX_DELIVERIES = 20;
+    private static final int MAX_HISTORY = 10;
+
+    /** @param to 0 while it fires */
+    record Firing(long from, long to, String value) {}
 
     enum Level {
         OK,
@@ -70,7 +80,7 @@ record AlertState(Level level, long since, List<Delivery> deliveries) {
     }
 
     static AlertState initial(long now) {
-        return new AlertState(Level.OK, now, List.of());
+        return new AlertState(Level.OK, now, List.of(), List.of());
     }
 
     AlertState observe(Alert rule, Reading reading, long now) {
@@ -78,12 +88,12 @@ record AlertState(Level level, long since, List<Delivery> deliveries) {
             return reading.met() ? this : notifying(Level.OK, rule, reading, now);
         }
         if (!reading.met() || isTooNew(rule.when(), now)) {
-            return level == Level.OK ? this : new AlertState(Level.OK, now, deliveries);
+            return level == Level.OK ? this : new AlertState(Level.OK, now, deliveries, history);
         }
         long metSince = level == Level.PENDING ? since : now;
         return now - metSince >= rule.when().hold().toMillis()
                 ? notifying(Level.FIRING, rule, reading, now)
-                : new AlertState(Level.PENDING, metSince, deliveries);
+                : new AlertState(Level.PENDING, metSince, deliveries, history);
     }
 
     /** A new rule waits for one window before it reports missing traffic, because its route may be just as new. */
@@ -113,7 +123,14 @@ record AlertState(Level level, long since, List<Delivery> deliveries) {
         while (all.size() > MAX_DELIVERIES) {
             all.remove(surplus(all));
         }
-        return new AlertState(next, now, all);
+        List<Firing> periods = new ArrayList<>(history);
+        if (next == Level.FIRING) {
+            periods.add(0, new Firing(now, 0, reading.text()));
+        } else {
+            periods.replaceAll(period -> period.to() == 0 ? new Firing(period.from(), now, period.value()) : period);
+        }
+        return new AlertState(
+                next, now, all, periods.stream().limit(MAX_HISTORY).toList());
     }
 
     /** The oldest finished delivery, else the oldest. */
@@ -171,10 +188,13 @@ record AlertState(Level level, long since, List<Delivery> deliveries) {
                 since,
                 deliveries.stream()
                         .map(delivery -> delivery.status() == Status.PENDING ? change.apply(delivery) : delivery)
-                        .toList());
+                        .toList(),
+                history);
     }
 
-    AlertsReport.Alert report(Alert rule, String value) {
+    /** @param measured empty until the deciding node has evaluated the rule; a firing alert then has the value that fired it */
+    AlertsReport.Alert report(Alert rule, String measured) {
+        String value = measured.isEmpty() && level == Level.FIRING ? valueAtStart() : measured;
         List<AlertsReport.Notification> latest =
                 new ArrayList<>(deliveries.stream().map(Delivery::report).toList());
         Collections.reverse(latest);
@@ -182,8 +202,27 @@ record AlertState(Level level, long since, List<Delivery> deliveries) {
                 rule.name(),
                 rule.when().text(),
                 EnumNames.of(level),
-                since == 0 ? "" : Instant.ofEpochMilli(since).toString(),
+                time(since),
                 value,
-                latest);
+                latest,
+                level == Level.OK ? "" : AlertText.summary(rule.when(), value),
+                rule.description(),
+                AlertText.subject(rule),
+                history.stream()
+                        .map(period -> new AlertsReport.Firing(time(period.from()), time(period.to()), period.value()))
+                        .toList());
+    }
+
+    private String valueAtStart() {
+        if (!history.isEmpty()) {
+            return history.get(0).value();
+        }
+        return deliveries.isEmpty()
+                ? "not measured yet"
+                : deliveries.get(deliveries.size() - 1).notice().value();
+    }
+
+    private static String time(long millis) {
+        return millis == 0 ? "" : Instant.ofEpochMilli(millis).toString();
     }
 }

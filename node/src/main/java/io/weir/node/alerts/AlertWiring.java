@@ -59,7 +59,9 @@ public final class AlertWiring {
         this.telemetry = telemetry;
         folder = settings.dataDir().resolve("errors");
         sender = new AlertSender(
-                outbound, new LocalSecrets(CertificateWiring.documentFolder(settings), System.getenv()));
+                outbound,
+                new LocalSecrets(CertificateWiring.documentFolder(settings), System.getenv()),
+                settings.admin().url());
         errors = new ClusterErrors(
                 folder, calls, InstantSource.system(), () -> snapshots.current().revision());
         errors.start();

@@ -37,9 +37,11 @@ import io.weir.node.sessions.SessionResource;
 import io.weir.node.sessions.SessionService.SessionQuery;
 import io.weir.node.state.ExplainService;
 import io.weir.node.state.MaintenanceService;
+import io.weir.node.state.NodeResources;
 import io.weir.node.state.RecentRequests;
 import io.weir.node.status.ClusterResource;
 import io.weir.node.status.DiagnosticsResource;
+import io.weir.node.status.LoadResource;
 import io.weir.node.status.NodeFigures;
 import io.weir.node.status.StatusResource;
 import io.weir.node.telemetry.LogResource;
@@ -78,7 +80,8 @@ public record AdminResources(
         RecentRequests recent,
         ExplainService explainer,
         Supplier<CompletionStage<Map<String, NodeFigures>>> resources,
-        DiagnosticsResource diagnostics)
+        DiagnosticsResource diagnostics,
+        Supplier<NodeResources> held)
         implements AdminExtension {
 
     @Override
@@ -98,6 +101,7 @@ public record AdminResources(
                 new ClusterResource(ports, health),
                 new VersionResource(config, traffic, usage, clock),
                 new KeysResource(config, revocations, usage, clock),
+                new LoadResource(calls, recent, held),
                 new UpstreamResource(config, health),
                 new MaintenanceResource(config, maintenance),
                 new ConcurrencyResource(config, holds, calls, clock),

@@ -258,7 +258,8 @@ final class ControlWiring {
                         settings.cluster(),
                         settings.dataDir(),
                         InstantSource.system(),
-                        system.dispatchers().lookup(DispatcherSelector.blocking())));
+                        system.dispatchers().lookup(DispatcherSelector.blocking())),
+                dataPlane::resources);
         AdminServices ports = new AdminServices(
                 facts,
                 membership.view(),

@@ -12,6 +12,7 @@ import io.weir.node.usage.ClusterUsage;
 import io.weir.node.usage.ClusterUsage.Dimension;
 import io.weir.protocol.admin.LimitView;
 import io.weir.protocol.admin.UsageReport;
+import io.weir.protocol.http.value.Unicode;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
@@ -30,8 +31,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 
 /** {@code /v1/limits/consumers}: who is near a limit. Buckets cannot be listed, so those of the busiest consumers are looked up. */
 public final class ConsumerLimitsResource implements AdminExtension {
-    private static final ClusterUsage.Selection BUSIEST = new ClusterUsage.Selection(
-            List.of(Dimension.CONSUMER, Dimension.ROUTE), Map.of(), ClusterUsage.Sort.REQUESTS, 200);
+    private static final int MAX_PAIRS = 200;
 
     private record Bucket(String consumer, Policy.RateLimit policy, List<String> key) {}
 
@@ -51,18 +51,23 @@ public final class ConsumerLimitsResource implements AdminExtension {
                 AdminRole.VIEWER,
                 "how much of their limits the busiest consumers have used",
                 call -> {
-                    call.allowQuery();
-                    return busiest(usage, Duration.ofMinutes(5))
-                            .thenCombine(busiest(usage, Duration.ofDays(31)), Stream::concat)
+                    call.allowQuery("consumer");
+                    Map<Dimension, String> where = call.query("consumer")
+                            .map(name -> Map.of(Dimension.CONSUMER, Unicode.normalize(name)))
+                            .orElse(Map.of());
+                    return busiest(where, Duration.ofMinutes(5))
+                            .thenCombine(busiest(where, Duration.ofDays(31)), Stream::concat)
                             .thenCompose(rows ->
                                     lookUp(buckets(rows, ports.config().live().document()), limits))
                             .thenCompose(AdminResponses::ok);
                 });
     }
 
-    private static CompletionStage<Stream<UsageReport.Row>> busiest(ClusterUsage usage, Duration period) {
+    private CompletionStage<Stream<UsageReport.Row>> busiest(Map<Dimension, String> where, Duration period) {
+        ClusterUsage.Selection pairs = new ClusterUsage.Selection(
+                List.of(Dimension.CONSUMER, Dimension.ROUTE), where, ClusterUsage.Sort.REQUESTS, MAX_PAIRS);
         Instant now = Instant.now();
-        return usage.stored(new ClusterUsage.Query(now.minus(period), now, BUSIEST, Optional.empty(), false))
+        return usage.stored(new ClusterUsage.Query(now.minus(period), now, pairs, Optional.empty(), false))
                 .thenApply(report -> report.rows().stream());
     }
 

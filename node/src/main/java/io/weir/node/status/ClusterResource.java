@@ -96,7 +96,13 @@ public final class ClusterResource implements AdminExtension {
                 members.stream()
                         .map(member -> member(member, revisions.get(member.name()), views.get(member.name())))
                         .toList(),
-                cutOff);
+                cutOff,
+                ports.cluster().lost().entrySet().stream()
+                        .filter(node -> !cutOff.contains(node.getKey()))
+                        .sorted(Map.Entry.comparingByKey())
+                        .map(node -> new ClusterReport.Lost(
+                                node.getKey(), node.getValue().toString()))
+                        .toList());
     }
 
     private static boolean agreed(Set<@Nullable Object> known) {

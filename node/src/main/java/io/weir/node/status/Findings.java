@@ -223,13 +223,8 @@ final class Findings {
     static List<Finding> ofAlerts(AlertsReport report) {
         return report.alerts().stream()
                 .filter(alert -> alert.state().equals("firing"))
-                .map(alert -> new Finding(
-                        CRITICAL,
-                        "alert",
-                        alert.name(),
-                        "firing: " + alert.when() + ", now " + alert.value(),
-                        alert.since(),
-                        ""))
+                .map(alert ->
+                        new Finding(CRITICAL, "alert", alert.name(), "firing: " + alert.summary(), alert.since(), ""))
                 .toList();
     }
 

@@ -20,6 +20,7 @@ import io.weir.node.rollouts.ClusterRollouts;
 import io.weir.node.rollouts.RolloutCounters;
 import io.weir.node.state.ExplainService;
 import io.weir.node.state.MaintenanceService;
+import io.weir.node.state.NodeResources;
 import io.weir.node.status.DiagnosticsTest;
 import io.weir.node.support.ReplicationResult;
 import io.weir.node.telemetry.Telemetry;
@@ -139,7 +140,8 @@ public final class FakeNode implements LimitQuery, ClusterView, ConfigService, H
                 telemetry.recentRequests(),
                 new NoExplanations(),
                 () -> CompletableFuture.completedFuture(Map.of()),
-                DiagnosticsTest.resource(logCalls, names()));
+                DiagnosticsTest.resource(logCalls, names()),
+                () -> new NodeResources(0, 1, 3, 100, 2, 100, false));
         return new AdminServices(
                 facts,
                 this,

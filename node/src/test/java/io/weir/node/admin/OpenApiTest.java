@@ -15,6 +15,7 @@ import io.weir.protocol.admin.ErrorsReport;
 import io.weir.protocol.admin.ExplainReport;
 import io.weir.protocol.admin.KeysReport;
 import io.weir.protocol.admin.LimitView;
+import io.weir.protocol.admin.LoadReport;
 import io.weir.protocol.admin.NodeReport;
 import io.weir.protocol.admin.ObjectsReport;
 import io.weir.protocol.admin.PartsReport;
@@ -63,6 +64,9 @@ class OpenApiTest {
             Map.entry("Identity", StatusReport.Identity.class),
             Map.entry("Cluster", ClusterReport.class),
             Map.entry("Member", ClusterReport.Member.class),
+            Map.entry("LostNode", ClusterReport.Lost.class),
+            Map.entry("Load", LoadReport.class),
+            Map.entry("NodeLoad", LoadReport.Node.class),
             Map.entry("Node", NodeReport.class),
             Map.entry("NodeListener", NodeReport.Listener.class),
             Map.entry("ConfigChange", ConfigReport.class),
@@ -118,6 +122,8 @@ class OpenApiTest {
             Map.entry("ErrorActivity", ErrorsReport.Activity.class),
             Map.entry("Alerts", AlertsReport.class),
             Map.entry("Alert", AlertsReport.Alert.class),
+            Map.entry("AlertSubject", AlertsReport.Subject.class),
+            Map.entry("AlertFiring", AlertsReport.Firing.class),
             Map.entry("Notification", AlertsReport.Notification.class),
             Map.entry("AlertTest", AlertsReport.Test.class),
             Map.entry("Sessions", SessionsView.class),

@@ -34,6 +34,7 @@ class RolesTest {
         "GET /v1/whoami: viewer",
         "DELETE /v1/cluster/cut-off/{name}: operator",
         "GET /v1/nodes/self: viewer",
+        "GET /v1/cluster/load: viewer",
         "GET /v1/config: viewer",
         "PUT /v1/config: admin",
         "GET /v1/config/schema: viewer",

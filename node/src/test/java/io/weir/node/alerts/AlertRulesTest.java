@@ -9,6 +9,7 @@ import io.weir.node.testkit.LocalCalls;
 import io.weir.node.testkit.TestErrors;
 import io.weir.node.testkit.TestUsage;
 import io.weir.node.usage.ClusterUsage;
+import io.weir.protocol.admin.AlertsReport;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
@@ -82,6 +83,28 @@ class AlertRulesTest {
     void measuresEachSignal(String met, String notMet) {
         assertThat(isMet(met, "")).isTrue();
         assertThat(isMet(notMet, "")).isFalse();
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "p99(orders) > 700ms | 1306.1 ms (40 requests) | orders is slow: p99 1.31 s, limit 700 ms | #/routes/orders",
+                "errors(consumer:acme) > 5% | 7.5% errors | acme is failing: 7.5% errors, limit 5% | #/consumers/acme",
+                "limited(tight) > 20 | 31 requests denied | tight denies requests: 31 requests denied, limit 20 | #/consumers?view=limits&policy=tight",
+                "expiry(*) < 14d | 3 days left | a certificate expires soon: 3 days left, limit 14 days | #/certificates"
+            })
+    void aFiringAlertHasItsValueAndSubjectBeforeItIsMeasuredAgain(
+            String when, String value, String summary, String page) {
+        Alert rule = TestErrors.rule(when, "[]");
+        AlertState firing = AlertState.initial(0).observe(rule, new AlertSignals.Reading(true, value), 1000);
+        assertThat(firing.report(rule, ""))
+                .extracting("value", "summary", "subject.page")
+                .containsExactly(value, summary, page);
+        assertThat(firing.observe(rule, new AlertSignals.Reading(false, ""), 5000)
+                        .report(rule, "")
+                        .history())
+                .containsExactly(new AlertsReport.Firing("1970-01-01T00:00:01Z", "1970-01-01T00:00:05Z", value));
     }
 
     @Test

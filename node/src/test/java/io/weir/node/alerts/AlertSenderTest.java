@@ -3,6 +3,7 @@ package io.weir.node.alerts;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.weir.config.model.Alert;
 import io.weir.node.outbound.OutboundCalls;
@@ -19,6 +20,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.Test;
@@ -34,7 +36,10 @@ class AlertSenderTest {
             new HashMap<>(Map.of("CA", CA.pem(), "RIGHT", "s3cret\n", "WRONG", "other"));
 
     private AlertSender sender() {
-        return new AlertSender(new OutboundCalls(), new LocalSecrets(Path.of("."), environment));
+        return new AlertSender(
+                new OutboundCalls(),
+                new LocalSecrets(Path.of("."), environment),
+                Optional.of("https://weir.example.com"));
     }
 
     private String send(String to) {
@@ -45,18 +50,22 @@ class AlertSenderTest {
                 .join();
     }
 
-    @Test
-    void postsJsonForSlack() throws Exception {
-        try (TestBackend slack = TestBackend.saying("ok")) {
-            environment.put("URL", "http://" + slack.address() + "/s3cret?a=b\n");
+    @ParameterizedTest
+    @CsvSource({
+        "/s3cret/slack?a=b, errors(orders) &gt; 5%, &lt;!channel&gt; &amp; co",
+        "/s3cret?a=b, errors(orders) > 5%, &lt;!channel> & co"
+    })
+    void postsJsonThatIsEscapedOnlyForSlack(String target, String rule, String description) throws Exception {
+        try (TestBackend receiver = TestBackend.saying("ok")) {
+            environment.put("URL", "http://" + receiver.address() + target + "\n");
             assertThat(send("{ webhook: env:URL }")).isEmpty();
-            assertThat(slack.request().target()).isEqualTo("/s3cret?a=b");
-            assertThat(new ObjectMapper()
-                            .readTree(slack.request().body())
-                            .path("text")
-                            .asText())
-                    .startsWith("[FIRING] high: 7%")
-                    .endsWith("&lt;!channel&gt; &amp; co");
+            assertThat(receiver.request().target()).isEqualTo(target);
+            JsonNode json = new ObjectMapper().readTree(receiver.request().body());
+            assertThat(json.path("text").asText())
+                    .startsWith("[FIRING] high: 7%\norders is failing: 7%, limit 5%")
+                    .contains(rule, "https://weir.example.com/ui/#/routes/orders")
+                    .endsWith(description);
+            assertThat(json.at("/subject/kind").asText()).isEqualTo("route");
         }
     }
 

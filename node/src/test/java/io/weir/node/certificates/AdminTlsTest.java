@@ -78,7 +78,12 @@ class AdminTlsTest {
                 required,
                 WHO);
         NodeSettings.Admin settings = new NodeSettings.Admin(
-                new HostPort("127.0.0.1", 0), folder.resolve("token"), List.of(), Optional.of(tls), Optional.empty());
+                new HostPort("127.0.0.1", 0),
+                folder.resolve("token"),
+                List.of(),
+                Optional.of(tls),
+                Optional.empty(),
+                Optional.empty());
         return AdminClient.of(
                 node,
                 AdminListenerSettings.of(

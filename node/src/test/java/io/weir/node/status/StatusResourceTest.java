@@ -137,6 +137,14 @@ class StatusResourceTest {
     }
 
     @Test
+    void reportsTheLoadOfEachNode() throws Exception {
+        JsonNode load = AdminClient.json(admin.get("/v1/cluster/load")).at("/nodes/0");
+        assertThat(load.path("inFlight").asInt()).isEqualTo(2);
+        assertThat(load.path("sockets").asInt()).isEqualTo(3);
+        assertThat(load.path("cpuMillis").asLong()).isPositive();
+    }
+
+    @Test
     void reportsNodes() {
         ClusterReport cluster = new ClusterReport(
                 "a",
@@ -149,7 +157,8 @@ class StatusResourceTest {
                         new ClusterReport.Member("c", "", "core", "up", true, false, false, 1L, null),
                         new ClusterReport.Member("d", "", "core", "up", true, false, false, 2L, null),
                         new ClusterReport.Member("g", "", "core", "up", true, false, false, null, null)),
-                List.of("e"));
+                List.of("e"),
+                List.of());
         assertThat(Findings.ofCluster(cluster, Map.of("e", NOW, "f", NOW)))
                 .map(finding -> finding.name() + " " + finding.text().split(":", 2)[0])
                 .containsExactly(
@@ -213,7 +222,17 @@ class StatusResourceTest {
     @Test
     void reportsOnlyFiringAlerts() {
         List<AlertsReport.Alert> alerts = Stream.of("ok", "pending", "firing")
-                .map(state -> new AlertsReport.Alert(state, "errors > 5%", state, "", "7%", List.of()))
+                .map(state -> new AlertsReport.Alert(
+                        state,
+                        "errors > 5%",
+                        state,
+                        "",
+                        "7%",
+                        List.of(),
+                        "",
+                        "",
+                        new AlertsReport.Subject("all", "", ""),
+                        List.of()))
                 .toList();
         assertThat(Findings.ofAlerts(new AlertsReport(alerts, "a")))
                 .map(Finding::name)

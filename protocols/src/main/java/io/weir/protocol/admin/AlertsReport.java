@@ -12,9 +12,34 @@ public record AlertsReport(List<Alert> alerts, String decidedBy) {
      * @param state {@code ok}, {@code pending} or {@code firing}
      * @param value the current measurement for people, such as {@code 7.5% (30 of 400 requests)}
      * @param notifications the latest first
+     * @param summary a sentence about what is wrong, unless the state is {@code ok}
+     * @param history the last periods in which it fired, the latest first
      */
     public record Alert(
-            String name, String when, String state, String since, String value, List<Notification> notifications) {}
+            String name,
+            String when,
+            String state,
+            String since,
+            String value,
+            List<Notification> notifications,
+            String summary,
+            String description,
+            Subject subject,
+            List<Firing> history) {}
+
+    /**
+     * What a condition is about.
+     *
+     * @param kind {@code all}, {@code api}, {@code route}, {@code upstream}, {@code consumer}, {@code policy} or {@code certificate}
+     * @param page its address within the dashboard, such as {@code #/routes/search}
+     */
+    public record Subject(String kind, String name, String page) {}
+
+    /**
+     * @param to empty while it fires
+     * @param value the measurement at its start
+     */
+    public record Firing(String from, String to, String value) {}
 
     /**
      * @param event {@code firing}, {@code resolved} or {@code test}

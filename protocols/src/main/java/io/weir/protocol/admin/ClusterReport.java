@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param revisionAgreed all members report the same live revision
  * @param cutOff nodes removed as unreachable, which may still be serving
  * @param healthAgreed all members report the same endpoint health
+ * @param lost nodes that stopped replying and were removed, unless they are in {@code cutOff}
  */
 public record ClusterReport(
         String leader,
@@ -19,11 +20,15 @@ public record ClusterReport(
         boolean revisionAgreed,
         boolean healthAgreed,
         List<Member> members,
-        List<String> cutOff) {
+        List<String> cutOff,
+        List<Lost> lost) {
     public ClusterReport {
         cutOff = List.copyOf(cutOff);
         members = List.copyOf(members);
     }
+
+    /** @param since RFC 3339 */
+    public record Lost(String name, String since) {}
 
     /**
      * @param role {@code core} or {@code edge}

@@ -1,0 +1,28 @@
+package io.weir.protocol.admin;
+
+import java.util.List;
+
+/**
+ * {@code GET /v1/cluster/load}.
+ *
+ * @param missing members that did not reply, or are of release 0.2.0
+ */
+public record LoadReport(List<Node> nodes, List<String> missing) {
+    /**
+     * Rates are the differences between two reports, divided by that of {@code uptimeMillis}.
+     *
+     * @param requests HTTP requests that have ended since the start
+     * @param cpuMillis processor time since the start
+     * @param inFlight requests in progress, including WebSockets
+     */
+    public record Node(
+            String name,
+            String version,
+            long uptimeMillis,
+            long requests,
+            long cpuMillis,
+            int processors,
+            int inFlight,
+            int sockets,
+            int maxSockets) {}
+}
