@@ -74,6 +74,9 @@ record Change(Invocation call, String method, String target, Map<String, String>
                 : Json.text(preview, "diff").contains("hidden")) {
             call.approve("set values to \"hidden\", which replaces secrets in a viewer's copy");
         }
+        if (method.equals("PUT") && target.startsWith("/v1/config/parts/")) {
+            noteEffects();
+        }
         List<String> actions = new ArrayList<>();
         List<String> removed = objects(preview, "removed").toList();
         if (!removed.isEmpty()) {
@@ -91,6 +94,20 @@ record Change(Invocation call, String method, String target, Map<String, String>
     }
 
     /** Asks one question for {@code actions} and the access that the change gives back. */
+    private void noteEffects() {
+        String whatIf = "/v1/what-if?part=" + target.substring(target.lastIndexOf('/') + 1);
+        try {
+            JsonNode result = call.api()
+                    .send("POST", whatIf, Map.of("Content-Type", ConfigCommands.mediaType(body)), body)
+                    .json();
+            if (result.path("requests").asInt() > 0) {
+                ExplainCommands.printEffects(result, MAX_NAMED, call.terminal()::note);
+            }
+        } catch (CliException e) {
+            call.terminal().note("warning: the effect on recent requests is not known: " + e.getMessage());
+        }
+    }
+
     private void approve(JsonNode preview, List<String> actions) {
         List<String> all = new ArrayList<>(actions);
         if (!preview.path("restoredAccess").isEmpty()) {

@@ -66,10 +66,22 @@ final class ConfigCommands {
                         ConfigCommands::rollback,
                         Change.options(PART, Command.YES)),
                 new Command(
+                        "revert",
+                        "REV",
+                        "Undoes what one revision of weir history changed, and keeps the later changes.",
+                        call -> new Change(
+                                        call,
+                                        "POST",
+                                        revisionPath(call.operand(0)) + "/revert",
+                                        Map.of("If-Match", etag(call.api().get(PARTS))),
+                                        "")
+                                .reviewAndApply(),
+                        Change.options(Command.YES)),
+                new Command(
                         "confirm",
                         "",
                         "Keeps a change that was made with --confirm.",
-                        call -> new Change(call, "POST", call.withQuery(CONFIRM, "base"), Map.of(), "").apply(),
+                        ConfigCommands::confirm,
                         new Option("--base NUMBER", "only the change that followed this revision"),
                         Change.MESSAGE,
                         Command.OUTPUT));
@@ -242,6 +254,23 @@ final class ConfigCommands {
         return 0;
     }
 
+    private static int confirm(Invocation call) {
+        try {
+            return new Change(call, "POST", call.withQuery(CONFIRM, "base"), Map.of(), "").apply();
+        } catch (CliException e) {
+            if (e.httpStatus() != 409) {
+                throw e;
+            }
+            throw Kind.REVISIONS.list(call).stream()
+                    .filter(revision -> Json.text(revision, "by").equals("automatic rollback")
+                            || Json.text(revision, "message").matches("(confirmed|rolled back) .*"))
+                    .findFirst()
+                    .map(last -> new CliException("no such change waits for confirmation. At " + Json.text(last, "at")
+                            + ", in revision " + Json.text(last, "id") + ": " + Json.text(last, "message")))
+                    .orElse(e);
+        }
+    }
+
     private static int rollback(Invocation call) {
         Api api = call.api();
         String live = etag(api.get(PARTS));
@@ -262,6 +291,15 @@ final class ConfigCommands {
             revision = beforeLastChange(call, part, Json.text(caller, "name"));
         } else {
             revision = call.operand(0);
+            List<String> undone = Kind.REVISIONS.list(call).stream()
+                    .map(one -> Json.text(one, "id"))
+                    .takeWhile(id -> !id.equals(call.operand(0)))
+                    .toList();
+            if (undone.size() > 1 && !call.has("part")) {
+                call.terminal()
+                        .note("This undoes the revisions " + undone.get(undone.size() - 1) + " to " + undone.get(0)
+                                + ". To undo only one: weir revert REV");
+            }
         }
         return new Change(
                         call,

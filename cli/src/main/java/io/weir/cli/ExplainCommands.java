@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.Consumer;
 
 /** {@code explain} and {@code what-if}. */
 final class ExplainCommands {
@@ -100,21 +101,24 @@ final class ExplainCommands {
                         Map.of("Content-Type", ConfigCommands.mediaType(text)),
                         text)
                 .json();
-        int incomplete = call.show(result, () -> {
-            terminal.print(Json.text(result, "changed") + " of " + Json.text(result, "requests")
-                    + " recent requests would change; " + Json.text(result, "uncertain") + " are uncertain.");
-            for (JsonNode change : result.path("changes")) {
-                terminal.print("");
-                terminal.print("Route " + orNone(change, "route") + ", requests: " + Json.text(change, "requests")
-                        + ", consumers: " + orNone(change, "consumers"));
-                for (JsonNode difference : change.path("differences")) {
-                    terminal.print("  " + Json.text(difference, "what") + ": " + orNone(difference, "before") + " -> "
-                            + orNone(difference, "after"));
-                }
-                change.path("examples").forEach(example -> terminal.print("  example: " + example.asText()));
-            }
-        });
+        int incomplete = call.show(result, () -> printEffects(result, Integer.MAX_VALUE, terminal::print));
         return result.path("changes").isEmpty() ? incomplete : 1;
+    }
+
+    /** @param max of the kinds of changes */
+    static void printEffects(JsonNode result, int max, Consumer<String> print) {
+        print.accept(Json.text(result, "changed") + " of " + Json.text(result, "requests")
+                + " recent requests would change; " + Json.text(result, "uncertain") + " are uncertain.");
+        Json.list(result.path("changes")).stream().limit(max).forEach(change -> {
+            print.accept("");
+            print.accept("Route " + orNone(change, "route") + ", requests: " + Json.text(change, "requests")
+                    + ", consumers: " + orNone(change, "consumers"));
+            for (JsonNode difference : change.path("differences")) {
+                print.accept("  " + Json.text(difference, "what") + ": " + orNone(difference, "before") + " -> "
+                        + orNone(difference, "after"));
+            }
+            change.path("examples").forEach(example -> print.accept("  example: " + example.asText()));
+        });
     }
 
     private static String orNone(JsonNode object, String field) {

@@ -102,6 +102,7 @@ final class RuntimeCommands {
                         "POLICY KEY",
                         "Resets a rate limit and its quota for one key." + KEY,
                         call -> limit(call, "DELETE"),
+                        Command.YES,
                         Command.OUTPUT));
     }
 
@@ -200,10 +201,20 @@ final class RuntimeCommands {
     }
 
     private static int limit(Invocation call, String method) {
-        JsonNode limit = call.api()
-                .send(method, Api.query(Api.query("/v1/limits", "policy", call.operand(0)), "key", call.operand(1)));
+        String target = Api.query(Api.query("/v1/limits", "policy", call.operand(0)), "key", call.operand(1));
+        long used = method.equals("DELETE")
+                ? call.api().get(target).at("/quota/used").asLong()
+                : 0;
+        // Scripts for release 0.2.0 have no --yes.
+        if (used > 0 && call.terminal().interactive()) {
+            call.approve("erase a quota's count of " + used);
+        }
+        JsonNode limit = call.api().send(method, target);
+        if (used > 0) {
+            call.terminal().note("The quota's count was " + used + ".");
+        }
         return call.show(limit, () -> new Table(
-                        "policy key tokens leased burst RATE/S=ratePerSecond QUOTA=quota/requests USED=quota/used RESETS=quota/resetsAt | owner")
+                        "policy key tokens leased burst RATE/S=ratePerSecond QUOTA=quota/requests SPENT=quota/spent RESERVED=quota/reserved RESETS=quota/resetsAt | USED=quota/used owner")
                 .print(call, List.of(limit)));
     }
 }

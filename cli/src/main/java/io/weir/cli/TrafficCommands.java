@@ -97,7 +97,7 @@ final class TrafficCommands {
                         new Option("--api NAME", "only this API"),
                         new Option("--key NAME", "only this API key; see weir key list"),
                         new Option(
-                                "--outcome forwarded|cached|denied|failed|local",
+                                "--outcome forwarded|cached|denied|unrouted|failed|local",
                                 "only requests that the gateway handled so"),
                         new Option("-o --output json|yaml|wide|csv", "the format; default: text")),
                 new Command(
@@ -255,7 +255,8 @@ final class TrafficCommands {
         }
         return call.show(report, () -> {
             new Table((call.has("step") ? "time " : "") + keys(by) + "REQUESTS=figures/requests "
-                            + FIGURES.replace(" |", OUTCOMES + " |") + " CACHED=figures/cached last")
+                            + FIGURES.replace(" |", OUTCOMES + " |")
+                            + " CACHED=figures/cached UNROUTED=figures/unrouted last")
                     .print(call, report.path("rows"));
             call.terminal()
                     .note(Json.text(report, "total/requests") + " requests from " + Json.text(report, "from") + " to "

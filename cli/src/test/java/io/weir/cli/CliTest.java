@@ -158,6 +158,7 @@ class CliTest {
         assertThat(run("drain a/unix:/run/x --sessions=move").status).isOne();
         assertThat(requests)
                 .containsExactly(
+                        "GET /v1/limits?policy=p&key=%C3%AB%20%26%2B Bearer t",
                         "DELETE /v1/limits?policy=p&key=%C3%AB%20%26%2B Bearer t",
                         "POST /v1/upstreams/a/endpoints/unix:%2Frun%2Fx/drain?sessions=move Bearer t",
                         "GET /v1/upstreams Bearer t");
@@ -333,7 +334,7 @@ class CliTest {
                         + " 'revocations': [{'id': 'x', 'matches': ['key']}]}";
 
         assertThat(run(line).err).contains("add --yes to", "make the key valid again");
-        assertThat(requests).allMatch(request -> request.startsWith("GET") || request.contains("dry-run"));
+        assertThat(requests).allMatch(request -> request.matches("GET .*|.*dry-run.*|POST /v1/what-if.*"));
         assertThat(run(line + " --yes").status).isZero();
     }
 }

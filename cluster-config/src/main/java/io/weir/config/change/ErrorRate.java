@@ -5,7 +5,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/** Requests, and the responses from 500 on among them. */
+/** Requests, and those among them that got 500 or more, or have lost their route. */
 public record ErrorRate(long requests, long errors) {
     public static final ErrorRate NONE = new ErrorRate(0, 0);
 
@@ -21,7 +21,7 @@ public record ErrorRate(long requests, long errors) {
                 .filter(row -> names.contains(AffectedRoutes.ALL)
                         || names.contains(row.key().get("route")))
                 .map(row ->
-                        new ErrorRate(row.figures().requests(), row.figures().errors()))
+                        new ErrorRate(row.figures().requests(), row.figures().failures()))
                 .reduce(NONE, ErrorRate::plus);
     }
 

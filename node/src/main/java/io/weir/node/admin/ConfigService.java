@@ -36,6 +36,8 @@ public interface ConfigService {
      * @param waited counts against the deadline
      */
     record Origin(String author, String message, boolean retries, Duration waited) {
+        public static final String AUTOMATIC_ROLLBACK = "automatic rollback";
+
         public Origin(String author, String message, boolean retries) {
             this(author, message, retries, Duration.ZERO);
         }

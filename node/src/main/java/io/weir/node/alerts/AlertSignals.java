@@ -67,7 +67,7 @@ public final class AlertSignals {
             case ERRORS ->
                 when.threshold().percent()
                         ? relative(rule, AlertSignals::errorPercent, "% errors")
-                        : reading(when, (double) figures(when, when.window()).errors(), " errors");
+                        : reading(when, (double) figures(when, when.window()).failures(), " errors");
             case P50 -> relative(rule, Figures::p50Millis, " ms");
             case P90 -> relative(rule, Figures::p90Millis, " ms");
             case P95 -> relative(rule, Figures::p95Millis, " ms");
@@ -91,7 +91,7 @@ public final class AlertSignals {
     }
 
     private static double errorPercent(Figures figures) {
-        return 100.0 * figures.errors() / Math.max(1, figures.requests());
+        return 100.0 * figures.failures() / Math.max(1, figures.requests());
     }
 
     private static double burn(Condition when, Figures figures) {

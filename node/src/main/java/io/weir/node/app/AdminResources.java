@@ -36,6 +36,7 @@ import io.weir.node.rollouts.RolloutResource;
 import io.weir.node.sessions.SessionResource;
 import io.weir.node.sessions.SessionService.SessionQuery;
 import io.weir.node.state.ExplainService;
+import io.weir.node.state.FormerRoutes;
 import io.weir.node.state.MaintenanceService;
 import io.weir.node.state.NodeResources;
 import io.weir.node.state.RecentRequests;
@@ -62,6 +63,7 @@ import org.apache.pekko.actor.typed.DispatcherSelector;
 
 /** The admin resources of all features, each with the services that it uses. */
 public record AdminResources(
+        Supplier<FormerRoutes> formerRoutes,
         NodeCalls calls,
         HealthService health,
         SessionQuery sessions,
@@ -116,7 +118,16 @@ public record AdminResources(
                 new ErrorResource(errors, names, clock),
                 new AlertResource(alerts),
                 new StatusResource(
-                        usage, errors, alerts, health, certificates, resources, rollouts::report, holds, clock),
+                        usage,
+                        errors,
+                        alerts,
+                        health,
+                        certificates,
+                        resources,
+                        rollouts::report,
+                        holds,
+                        formerRoutes,
+                        clock),
                 diagnostics,
                 new UsageResource(usage, names, clock),
                 new LogResource(calls, recent, names, blocking),

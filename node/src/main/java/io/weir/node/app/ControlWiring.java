@@ -229,6 +229,7 @@ final class ControlWiring {
                         == snapshots.current().listeners().size(),
                 dataPlane::servesHttp3);
         AdminResources resources = new AdminResources(
+                () -> snapshots.formerRoutes,
                 calls,
                 health,
                 sessions,

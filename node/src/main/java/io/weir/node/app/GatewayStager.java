@@ -5,6 +5,7 @@ import io.weir.node.certificates.NodeCertificates;
 import io.weir.node.configuration.Stager;
 import io.weir.node.dataplane.DataPlane;
 import io.weir.node.dataplane.accept.ListenerSet;
+import io.weir.node.routing.FormerRouteTable;
 import io.weir.node.routing.SnapshotCompiler;
 import io.weir.node.state.Snapshot;
 import io.weir.node.state.Snapshots;
@@ -112,8 +113,11 @@ final class GatewayStager implements Stager {
             @Override
             public void activate() {
                 loaded.activate();
+                Snapshot before = snapshots.current();
                 snapshots.activate(snapshot);
                 sockets.activate();
+                snapshots.formerRoutes =
+                        FormerRouteTable.after(snapshots.formerRoutes, before, snapshot, System.currentTimeMillis());
                 files = read;
                 unused = List.of();
                 pending.decrementAndGet();

@@ -32,7 +32,6 @@ final class AutomaticRollback {
     private static final Duration SAMPLE = Duration.ofSeconds(2);
     private static final int MAX_SAMPLES = 150;
     private static final long RETRY_MILLIS = 2_000;
-    private static final String AUTHOR = "automatic rollback";
 
     private final ConfigService config;
     private final ClusterUsage usage;
@@ -113,7 +112,7 @@ final class AutomaticRollback {
         for (ErrorRate sample : samples) {
             recent = recent.plus(sample);
             if (recent.isClearlyAbove(before)) {
-                return recent + " requests failed, and " + before + " before the change";
+                return recent + " requests failed or lost their route, and " + before + " before the change";
             }
         }
         return "";
@@ -146,7 +145,7 @@ final class AutomaticRollback {
                         next,
                         OptionalLong.of(live.revision()),
                         false,
-                        new ConfigService.Origin(AUTHOR, message, retries))
+                        new ConfigService.Origin(ConfigService.Origin.AUTOMATIC_ROLLBACK, message, retries))
                 .toCompletableFuture()
                 .join();
         if (pending && outcome instanceof Outcome.Accepted) {

@@ -4,6 +4,7 @@ import io.weir.config.change.AffectedRoutes;
 import io.weir.config.change.ConfigDiff;
 import io.weir.config.change.ConfigDiff.ResourceChange;
 import io.weir.config.change.ErrorRate;
+import io.weir.config.change.PlanChanges;
 import io.weir.config.change.RestoredAccess;
 import io.weir.config.model.GatewayConfig;
 import io.weir.config.parse.ConfigReader;
@@ -327,6 +328,7 @@ public final class ConfigChanges {
         List<ResourceChange> changes = ConfigDiff.between(base.document(), next.document());
         List<String> warnings = new ArrayList<>(Warnings.of(next.document()));
         warnings.addAll(ports.certificates().warnings(next.document()));
+        warnings.addAll(PlanChanges.warnings(base.document(), next.document()));
         Optional<Pending> pending = Parts.pendingOf(next.text());
         if (accepted.revision() == base.revision() && pending.isPresent()) {
             warnings.add("a change is pending, and is rolled back unless it is confirmed");

@@ -48,6 +48,13 @@ final class HistoryResource {
                 .add("GET", REVISION + "/diff", AdminRole.VIEWER, "compares two revisions", this::diff)
                 .add("POST", REVISION + "/restore", AdminRole.ADMIN, "restores a revision", this::restore)
                 .alsoForParts()
+                .add(
+                        "POST",
+                        REVISION + "/revert",
+                        AdminRole.ADMIN,
+                        "undoes one revision, and keeps the later ones",
+                        this::revert)
+                .alsoForParts()
                 .add("GET", CONFIRM, AdminRole.VIEWER, "the change that waits for confirmation", this::pending)
                 .add(
                         "POST",
@@ -118,15 +125,40 @@ final class HistoryResource {
         if (to.isPresent()) {
             return compare(call, id, to.get());
         }
+        return base(id).thenCompose(base -> compare(call, base, id));
+    }
+
+    private CompletionStage<String> base(String id) {
         return config.history()
-                .thenCompose(all -> compare(
-                        call,
-                        Long.toString(all.stream()
-                                .filter(one -> one.id().equals(id))
-                                .findFirst()
-                                .orElseThrow(() -> unknown(id))
-                                .base()),
-                        id));
+                .thenApply(all -> Long.toString(all.stream()
+                        .filter(one -> one.id().equals(id))
+                        .findFirst()
+                        .orElseThrow(() -> unknown(id))
+                        .base()));
+    }
+
+    private CompletionStage<HttpResponse> revert(AdminRequest call) {
+        call.allowQuery("dry-run", "confirm");
+        String id = call.segment("id");
+        ChangeOptions options =
+                ChangeOptions.of(call, "reverted revision " + id).ofRevision();
+        return base(id).thenCompose(base -> {
+                    if (base.equals("0")) {
+                        throw AdminException.of(
+                                409,
+                                "cannot-be-reverted",
+                                "The revision cannot be undone by itself",
+                                "Revision " + id + " is the first configuration.");
+                    }
+                    return parts(base);
+                })
+                .thenCombine(parts(id), (before, after) -> new Revert(id, before, after))
+                .thenCompose(revert -> {
+                    revert.after()
+                            .changedSince(revert.before())
+                            .forEach(part -> PartAccess.require(call.caller(), part));
+                    return changes.submit(call, new ConfigChange(options, Optional.empty(), revert::applyTo));
+                });
     }
 
     private CompletionStage<HttpResponse> compare(AdminRequest call, String from, String to) {
@@ -219,6 +251,6 @@ final class HistoryResource {
                 409,
                 "nothing-pending",
                 "No such change waits for confirmation",
-                "GET /v1/config/revisions shows whether it was confirmed or rolled back.");
+                "The history shows whether it was confirmed or rolled back.");
     }
 }

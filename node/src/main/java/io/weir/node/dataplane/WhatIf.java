@@ -4,6 +4,7 @@ import io.weir.config.model.Api;
 import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.Policy;
 import io.weir.config.model.Route;
+import io.weir.config.model.Upstream;
 import io.weir.node.cluster.NodeCalls;
 import io.weir.node.dataplane.exchange.DryRunner;
 import io.weir.node.routing.RouteInspector;
@@ -93,6 +94,7 @@ final class WhatIf {
         List<Sample> samples = newest(
                 replies.byNode().values().stream().flatMap(reply -> reply.samples.stream()), RecentRequests.CAPACITY);
         Set<String> lockedOut = lockedOut(live.document(), candidate);
+        Map<String, Difference> endpoints = changedEndpoints(live.document(), candidate);
         Map<Kind, List<Sample>> changes = new LinkedHashMap<>();
         int uncertain = 0;
         for (List<Sample> alike : samples.stream()
@@ -105,8 +107,13 @@ final class WhatIf {
                     .filter(sample -> !sample.route.equals(was.route())
                             || sample.forwarded && was.upstream().isEmpty())
                     .count();
-            List<Difference> differences =
-                    differences(was, would, before.policiesOf(was.route()), after.policiesOf(would.route()));
+            List<Difference> differences = new ArrayList<>(
+                    differences(was, would, before.policiesOf(was.route()), after.policiesOf(would.route())));
+            if (was.upstream().equals(would.upstream())) {
+                Stream.of(was.upstream().split("[ ,;]+"))
+                        .filter(endpoints::containsKey)
+                        .forEach(name -> differences.add(endpoints.get(name)));
+            }
             if (!differences.isEmpty()) {
                 changes.computeIfAbsent(new Kind(was.route(), differences), kind -> new ArrayList<>())
                         .addAll(alike);
@@ -137,6 +144,31 @@ final class WhatIf {
                         && (consumer.getValue().isEmpty()
                                 || !Collections.disjoint(consumer.getValue(), kept.get(consumer.getKey()))));
         return lost.keySet();
+    }
+
+    /** By upstream: the addresses that go, and those that come. */
+    private static Map<String, Difference> changedEndpoints(GatewayConfig live, GatewayConfig candidate) {
+        Map<String, Upstream> next =
+                candidate.upstreams().stream().collect(Collectors.toMap(Upstream::name, same -> same));
+        Map<String, Difference> changed = new HashMap<>();
+        for (Upstream upstream : live.upstreams()) {
+            Upstream other = next.getOrDefault(upstream.name(), upstream);
+            Difference difference = new Difference("endpoints", only(upstream, other), only(other, upstream));
+            if (!difference.before().equals(difference.after())) {
+                changed.put(upstream.name(), difference);
+            }
+        }
+        return changed;
+    }
+
+    private static String only(Upstream upstream, Upstream other) {
+        Set<String> known =
+                other.endpoints().stream().map(endpoint -> endpoint.id()).collect(Collectors.toSet());
+        return upstream.endpoints().stream()
+                .map(endpoint -> endpoint.id())
+                .filter(id -> !known.contains(id))
+                .limit(MAX_EXAMPLES)
+                .collect(Collectors.joining(", "));
     }
 
     private static Map<String, List<String>> keys(GatewayConfig document) {

@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -104,14 +105,14 @@ final class ClusterQuotas {
         Policy.Quota quota = policy.allowance().quota().orElseThrow();
         Instant end = quota.periodEnd(clock.instant());
         long id = id(policy.name(), quota, end, key);
-        return store(Math.floorMod(id, PARTITIONS))
-                .read()
-                .thenApply(stored -> new LimitView.Quota(
-                        quota.requests(),
-                        sheets(stored).values().stream()
-                                .mapToLong(sheet -> sheet.claimed(id))
-                                .sum(),
-                        end.toString()));
+        return store(Math.floorMod(id, PARTITIONS)).read().thenApply(stored -> {
+            Collection<QuotaSheet> all = sheets(stored).values();
+            Set<Long> running = reachable();
+            long used = all.stream().mapToLong(sheet -> sheet.claimed(id)).sum();
+            long spent =
+                    all.stream().mapToLong(sheet -> sheet.spent(id, running)).sum();
+            return new LimitView.Quota(quota.requests(), used, end.toString(), spent, used - spent);
+        });
     }
 
     /** Only a node writes its own counts, so a reset is a further sheet with their negative sum. */

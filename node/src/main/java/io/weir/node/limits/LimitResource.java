@@ -65,7 +65,13 @@ public final class LimitResource implements AdminExtension {
         if (resets && policy.keys().stream().noneMatch(RequestKey::mayBeSecret)) {
             call.attempt().changed(List.of("limit " + policy.name() + " of " + key + ": reset"));
         }
-        CompletionStage<?> done = resets ? limits.reset(policy, bytes) : CompletableFuture.completedFuture(true);
+        CompletionStage<?> done = !resets
+                ? CompletableFuture.completedFuture(true)
+                : limits.limit(policy, bytes, key).thenCompose(old -> {
+                    Optional.ofNullable(old.quota()).ifPresent(quota -> call.attempt()
+                            .changed(List.of("the quota's count was " + quota.used())));
+                    return limits.reset(policy, bytes);
+                });
         return done.thenCompose(reset -> limits.limit(policy, bytes, key)).thenCompose(AdminResponses::ok);
     }
 

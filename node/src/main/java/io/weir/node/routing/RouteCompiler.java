@@ -313,14 +313,14 @@ final class RouteCompiler {
         specs.add(new RouteSpec(everything, unknown, choice));
     }
 
-    private static String pathPattern(Api api, Api.Version version) {
+    static String pathPattern(Api api, Api.Version version) {
         return (api.versioning().by() == Api.By.PATH
                         ? DeprecationHeaders.versionPath(api, version)
                         : DeprecationHeaders.basePath(api))
                 + "/**";
     }
 
-    private static Match match(Api api, String path) {
+    static Match match(Api api, String path) {
         return new Match(api.hosts(), path, List.of(), List.of(), List.of(), List.of());
     }
 

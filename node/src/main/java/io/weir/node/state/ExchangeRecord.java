@@ -23,6 +23,9 @@ public class ExchangeRecord implements FilterContext.Log {
 
     public @Nullable RoutePlan route;
 
+    /** Of a request without a route that had one until lately. */
+    public FormerRoutes.@Nullable Former formerRoute;
+
     /** See {@link Routing#headers}. */
     public List<HeaderName> routingHeaders = List.of();
 
@@ -163,6 +166,7 @@ public class ExchangeRecord implements FilterContext.Log {
     /** Resets the values that are not set at the end of every exchange. */
     public void clear() {
         route = null;
+        formerRoute = null;
         apiKey = null;
         keyOwner = null;
         cost = 0;

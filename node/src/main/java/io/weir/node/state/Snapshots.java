@@ -13,6 +13,9 @@ public final class Snapshots {
     private final MaintenanceService.Switches maintenance;
     private volatile Snapshot current = Snapshot.EMPTY;
 
+    /** Set after each activation. */
+    public volatile FormerRoutes formerRoutes = FormerRoutes.NONE;
+
     public Snapshots() {
         this(new MaintenanceService.Switches());
     }

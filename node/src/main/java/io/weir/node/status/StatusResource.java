@@ -7,12 +7,14 @@ import io.weir.node.admin.AdminRole;
 import io.weir.node.admin.AdminRoutes;
 import io.weir.node.admin.AdminServices;
 import io.weir.node.admin.AdminStreams;
+import io.weir.node.admin.ConfigService;
 import io.weir.node.alerts.ClusterAlerts;
 import io.weir.node.certificates.CertificateService;
 import io.weir.node.cluster.NodeCalls;
 import io.weir.node.concurrency.HoldService;
 import io.weir.node.errors.ClusterErrors;
 import io.weir.node.health.HealthService;
+import io.weir.node.state.FormerRoutes;
 import io.weir.node.state.NodeResources;
 import io.weir.node.usage.ClusterUsage;
 import io.weir.node.usage.ClusterUsage.Dimension;
@@ -65,6 +67,7 @@ public final class StatusResource implements AdminExtension {
     private final InstantSource clock;
     private final HealthService health;
     private final CertificateService certificates;
+    private volatile List<ConfigService.Revision> history = List.of();
     private final Part<LastMinute> lastMinute;
     private final Part<RolloutsReport> rollouts;
     private final Map<String, Part<List<Finding>>> checks = new TreeMap<>();
@@ -79,6 +82,7 @@ public final class StatusResource implements AdminExtension {
             Supplier<CompletionStage<Map<String, NodeFigures>>> resources,
             Supplier<CompletionStage<RolloutsReport>> rollouts,
             HoldService holds,
+            Supplier<FormerRoutes> former,
             InstantSource clock) {
         checks.put(
                 "holds",
@@ -94,12 +98,17 @@ public final class StatusResource implements AdminExtension {
         checks.put("endpoints", new Part<>(() -> usage.stored(
                         recent(clock.instant(), Dimension.UPSTREAM, Dimension.ENDPOINT))
                 .thenApply(EndpointFindings::of)));
+        checks.put("routes", new Part<>(() -> usage.stored(recent(clock.instant(), Dimension.ROUTE, Dimension.OUTCOME))
+                .thenApply(report -> RevisionFindings.ofUnrouted(report, former.get()))));
         checks.put("alerts", new Part<>(() -> alerts.report().thenApply(Findings::ofAlerts)));
     }
 
     @Override
     public void register(AdminRoutes routes, AdminServices ports, ActorSystem<?> system) {
         Part<ClusterReport> cluster = new Part<>(new ClusterResource(ports, health)::report);
+        checks.put("history", new Part<>(() -> history(ports.config())
+                .thenApply(all -> RevisionFindings.ofRollback(all, clock.instant()).stream()
+                        .toList())));
         checks.put(
                 "certificates",
                 new Part<>(() -> CompletableFuture.completedFuture(certificates.list().stream()
@@ -120,6 +129,14 @@ public final class StatusResource implements AdminExtension {
                     call.caller().roleWord(),
                     call.caller().part()));
         });
+    }
+
+    /** Reads the disk once for each revision. */
+    private CompletionStage<List<ConfigService.Revision>> history(ConfigService config) {
+        long live = config.live().revision();
+        return history.stream().anyMatch(revision -> revision.number() == live)
+                ? CompletableFuture.completedFuture(history)
+                : config.history().thenApply(all -> history = all);
     }
 
     /** Serves this node's figures, and returns a reader for those of all nodes that reply, by name. */

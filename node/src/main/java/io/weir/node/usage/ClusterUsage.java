@@ -91,13 +91,14 @@ public final class ClusterUsage implements AutoCloseable {
         OUTCOME
     }
 
-    /** What the gateway did with a request. {@code LOCAL} is any other response of its own, such as a file or a redirect. */
+    /** What the gateway did with a request. {@code LOCAL} is any other response of its own, such as a file or a redirect. {@code UNROUTED} requests have lost their route in a recent change. */
     public enum Outcome {
         FORWARDED,
         CACHED,
         DENIED,
         FAILED,
-        LOCAL;
+        LOCAL,
+        UNROUTED;
         public final String word = EnumNames.of(this);
     }
 

@@ -81,6 +81,7 @@ final class UsageCounts {
         for (int i = 0; i < used; i++) {
             sketch.getPositiveValueStore().add((int) (bins[i] >>> COUNT_BITS), bins[i] & COUNT_MASK);
         }
+        long unrouted = byClass.getOrDefault(Outcome.UNROUTED.word, 0L);
         return new UsageReport.Figures(
                 requests,
                 byClass.getOrDefault("5xx", 0L),
@@ -93,11 +94,12 @@ final class UsageCounts {
                 percentile(sketch, 95),
                 percentile(sketch, 99),
                 byClass.getOrDefault(Outcome.FORWARDED.word, 0L),
-                byClass.getOrDefault(Outcome.DENIED.word, 0L),
+                byClass.getOrDefault(Outcome.DENIED.word, 0L) + unrouted,
                 byClass.getOrDefault(Outcome.CACHED.word, 0L),
                 byClass.getOrDefault(ABANDONED, 0L),
                 cost,
-                byClass.getOrDefault("", 0L));
+                byClass.getOrDefault("", 0L),
+                unrouted);
     }
 
     /** By nearest rank. The library rounds ranks down, which would hide the slowest of a few requests. */

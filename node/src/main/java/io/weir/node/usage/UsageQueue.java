@@ -4,6 +4,7 @@ import static io.weir.node.usage.ClusterUsage.OTHER;
 
 import io.weir.node.state.EndpointPlan;
 import io.weir.node.state.ExchangeRecord;
+import io.weir.node.state.FormerRoutes;
 import io.weir.node.state.RoutePlan;
 import io.weir.node.usage.ClusterUsage.Outcome;
 import java.util.Objects;
@@ -66,7 +67,8 @@ final class UsageQueue implements Consumer<ExchangeRecord> {
         writing.numbers[at] = exchange.bytesIn;
         writing.numbers[at + 1] = exchange.bytesOut;
         writing.numbers[at + 2] = exchange.startNanos == 0 ? 0 : exchange.latencyNanos();
-        writing.numbers[at + 3] = outcome == Outcome.DENIED ? 0 : Math.max(1, exchange.cost);
+        writing.numbers[at + 3] =
+                outcome == Outcome.DENIED || outcome == Outcome.UNROUTED ? 0 : Math.max(1, exchange.cost);
         if (slot == CHUNK - 1) {
             Chunk free = spare.poll();
             writing.next = free == null ? new Chunk() : free;
@@ -83,6 +85,9 @@ final class UsageQueue implements Consumer<ExchangeRecord> {
         if (exchange.cache != null && FROM_CACHE.contains(exchange.cache)) {
             return Outcome.CACHED;
         }
+        if (exchange.formerRoute != null) {
+            return Outcome.UNROUTED;
+        }
         int status = exchange.effectiveStatus();
         return status == 0 || status >= 500 ? Outcome.FAILED : status >= 400 ? Outcome.DENIED : Outcome.LOCAL;
     }
@@ -91,8 +96,9 @@ final class UsageQueue implements Consumer<ExchangeRecord> {
         RoutePlan route = exchange.route;
         EndpointPlan endpoint = exchange.endpoint;
         int status = exchange.effectiveStatus();
-        texts[at] = route == null ? "" : Objects.requireNonNullElse(route.api(), "");
-        texts[at + 1] = route == null ? "" : route.name();
+        FormerRoutes.Former former = exchange.formerRoute;
+        texts[at] = route != null ? Objects.requireNonNullElse(route.api(), "") : former == null ? "" : former.api();
+        texts[at + 1] = route != null ? route.name() : former == null ? "" : former.route();
         texts[at + 2] = endpoint != null
                 ? endpoint.upstream()
                 : route != null && status >= 500 && route.targets().upstreams().length == 1

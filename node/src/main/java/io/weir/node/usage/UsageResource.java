@@ -54,7 +54,7 @@ public final class UsageResource implements AdminExtension {
             "p99Millis");
     /** They follow all columns of release 0.2.0. */
     private static final List<String> LATER_FIGURES =
-            List.of("forwarded", "denied", "cached", "abandoned", "cost", "unclassified");
+            List.of("forwarded", "denied", "cached", "abandoned", "cost", "unclassified", "unrouted");
 
     private static final Instant LATEST = Instant.parse("9999-12-31T00:00:00Z");
 
@@ -306,7 +306,8 @@ public final class UsageResource implements AdminExtension {
                         figures.cached(),
                         figures.abandoned(),
                         figures.cost(),
-                        figures.unclassified())
+                        figures.unclassified(),
+                        figures.unrouted())
                 .map(String::valueOf);
     }
 

@@ -19,6 +19,7 @@ import io.weir.node.limits.LimitQuery;
 import io.weir.node.rollouts.ClusterRollouts;
 import io.weir.node.rollouts.RolloutCounters;
 import io.weir.node.state.ExplainService;
+import io.weir.node.state.FormerRoutes;
 import io.weir.node.state.MaintenanceService;
 import io.weir.node.state.NodeResources;
 import io.weir.node.status.DiagnosticsTest;
@@ -120,6 +121,7 @@ public final class FakeNode implements LimitQuery, ClusterView, ConfigService, H
                 () -> listening,
                 () -> false);
         AdminResources resources = new AdminResources(
+                () -> FormerRoutes.NONE,
                 logCalls,
                 this,
                 (upstream, max) -> CompletableFuture.completedFuture(

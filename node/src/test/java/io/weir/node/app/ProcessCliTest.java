@@ -388,6 +388,41 @@ class ProcessCliTest {
     }
 
     @Test
+    void noticesARouteThatIsGoneAndRevertsOnlyThatChange() throws IOException {
+        String part = "weir: 1\nroutes: [{ name: search, match: { path: /search/** }, respond: { body: found } }]\n";
+        write("search.yaml", part);
+        change("apply search.yaml --part search");
+        assertThat(statuses("/search/a", "")).containsOnly(200);
+        write("search.yaml", part.replace("/search/", "/serach/"));
+
+        assertThat(run(0, "apply search.yaml").err()).contains("3 of ", "status: 200 -> 404 no-route");
+        String bad = new ObjectMapper()
+                .readTree(run(Set.of(0, 1), "status -o json").out())
+                .path("revision")
+                .asText();
+        assertThat(statuses("/search/b", "")).containsOnly(404);
+        assertThat(statuses("/never", "")).containsOnly(404);
+        Await.until(
+                () -> "status names the revision",
+                () -> statuses("/search/b", "").contains(404)
+                        && run(Set.of(0, 1), "status")
+                                .out()
+                                .contains("search served before. To undo: weir revert " + bad));
+
+        weir("key new latecomer --part search");
+        change("revert " + bad);
+        assertThat(statuses("/search/b", "")).containsOnly(200);
+        assertThat(weir("get consumers")).contains("latecomer");
+        assertThat(run(Set.of(0, 1), "status").out()).doesNotContain("search served before");
+
+        change("apply search.yaml --yes --confirm 10m");
+        Await.until(
+                () -> "an automatic rollback", () -> statuses("/search/c", "").equals(List.of(200, 200, 200)));
+        awaitOutput("status", "is an automatic rollback: .* lost their route");
+        assertThat(run(2, "confirm").err()).contains("was rolled back: ");
+    }
+
+    @Test
     void rotatesAKeyAndBillsItsConsumer() throws IOException {
         String old = weir("key new rotating --name old").strip();
         String next = weir("key new rotating --name next").strip();

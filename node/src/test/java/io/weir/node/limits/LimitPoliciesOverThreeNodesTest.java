@@ -181,7 +181,9 @@ final class LimitPoliciesOverThreeNodesTest {
         }
         try (Nodes nodes = new Nodes()) {
             Policy.RateLimit policy = nodes.use("q", quota + "20 }");
-            assertThat(nodes.view(policy).quota()).isEqualTo(new LimitView.Quota(20, 13, "2027-03-31T22:00:00Z"));
+            assertThat(nodes.view(policy).quota())
+                    .extracting("requests", "used", "resetsAt")
+                    .containsExactly(20L, 13L, "2027-03-31T22:00:00Z");
             assertThat(nodes.get("/").values("RateLimit")).containsExactly("\"q\";r=6;t=60");
             assertThat(nodes.admitted(10)).isEqualTo(6);
             assertThat(nodes.get("/").body()).contains("quota-exceeded");

@@ -33,7 +33,8 @@ class EndpointFindingsTest {
             int[] n = Arrays.stream(endpoint.split(" "))
                     .mapToInt(Integer::parseInt)
                     .toArray();
-            Figures figures = new Figures(n[0], n[1], 0, 0, 0, n[3], n[3], n[3], n[3], n[3], n[0], 0, 0, n[2], n[0], 0);
+            Figures figures =
+                    new Figures(n[0], n[1], 0, 0, 0, n[3], n[3], n[3], n[3], n[3], n[0], 0, 0, n[2], n[0], 0, 0);
             rows.add(new UsageReport.Row(
                     null, Map.of("upstream", "app", "endpoint", "" + rows.size()), figures, null, null));
         }

@@ -106,8 +106,8 @@ class UsageResourceTest {
                 .body()
                 .lines()
                 .toList();
-        assertThat(csv.get(0)).endsWith(",p99Millis,forwarded,denied,cached,abandoned,cost,unclassified");
-        assertThat(csv.get(1)).startsWith("acme,6,1,2,").endsWith(",2,1,1,1,44,0");
+        assertThat(csv.get(0)).endsWith(",p99Millis,forwarded,denied,cached,abandoned,cost,unclassified,unrouted");
+        assertThat(csv.get(1)).startsWith("acme,6,1,2,").endsWith(",2,1,1,1,44,0,0");
         assertThat(admin.get(HOUR + "&route=bill&by=key&outcome=forwarded&format=csv")
                         .body())
                 .contains("\r\nold,1,", "\r\n,1,");

@@ -36,10 +36,11 @@ public record LimitView(
     public record Lease(String node, long tokens, long expiresInMillis) {}
 
     /**
-     * @param used includes what nodes have reserved
+     * @param used {@code spent} and {@code reserved} together
+     * @param reserved claimed by running nodes, which may have spent some of it since
      * @param resetsAt the end of the period (RFC 3339)
      */
-    public record Quota(long requests, long used, String resetsAt) {}
+    public record Quota(long requests, long used, String resetsAt, long spent, long reserved) {}
 
     /** {@code GET /v1/limits/consumers}. */
     public record OfConsumers(List<Use> limits) {}

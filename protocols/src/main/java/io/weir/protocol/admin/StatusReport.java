@@ -21,7 +21,7 @@ public record StatusReport(
         List<RolloutsReport.Rollout> rollouts) {
     /**
      * @param severity {@code critical} or {@code warning}
-     * @param kind {@code upstream}, {@code endpoint}, {@code node}, {@code certificate}, {@code alert}, {@code confirmation}, {@code rollout} or {@code error}
+     * @param kind {@code upstream}, {@code endpoint}, {@code revision}, {@code node}, {@code certificate}, {@code alert}, {@code confirmation}, {@code rollout} or {@code error}
      * @param name of the object; for an error, of its route
      * @param text {@code STATE} or {@code STATE: REASON}, worded to follow the name
      * @param since RFC 3339; empty if unknown

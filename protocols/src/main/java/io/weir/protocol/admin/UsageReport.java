@@ -46,6 +46,7 @@ public record UsageReport(
      * @param cached served from the cache
      * @param abandoned the client left before the response; these may have been forwarded
      * @param cost of the requests that were not denied, as their limits count it
+     * @param unrouted those of the denied that had a route until a recent change
      * @param unclassified counted by release 0.2.0, so missing from forwarded, denied, cached and cost
      */
     public record Figures(
@@ -64,7 +65,13 @@ public record UsageReport(
             long cached,
             long abandoned,
             long cost,
-            long unclassified) {}
+            long unclassified,
+            long unrouted) {
+        /** What operators must hear of: errors, and requests that a change has left without a route. */
+        public long failures() {
+            return errors + unrouted;
+        }
+    }
 
     public record Previous(String from, String to, Figures total) {}
 

@@ -1,0 +1,154 @@
+package io.weir.node.configuration;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.weir.config.parse.ConfigText;
+import io.weir.config.parse.PartText;
+import io.weir.config.parse.Parts;
+import io.weir.config.parse.SyntaxNodes;
+import io.weir.node.admin.AdminException;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.IntStream;
+import java.util.stream.StreamSupport;
+
+/**
+ * Undoes what one revision changed, field by field, and keeps later changes.
+ *
+ * @param before the revision that it replaced
+ */
+record Revert(String id, Parts before, Parts after) {
+    private static final ObjectMapper JSON =
+            new ObjectMapper().enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS);
+    private static final JsonNode ABSENT = MissingNode.getInstance();
+
+    /** @throws AdminException 409 if a later revision has changed the same value */
+    Parts applyTo(Parts live) {
+        Parts next = live;
+        for (String part : after.changedSince(before)) {
+            if (!live.text(part).equals(after.text(part))) {
+                next = next.with(part, objects(part, live.text(part)));
+            } else {
+                next = before.texts().containsKey(part) ? next.with(part, before.text(part)) : next.without(part);
+            }
+        }
+        return next;
+    }
+
+    private String objects(String part, String text) {
+        if (text.isEmpty()) {
+            throw conflict("the part " + part);
+        }
+        if (!defaults(before.text(part)).equals(defaults(after.text(part)))) {
+            throw conflict("the part " + part + ", whose defaults cannot be reverted alone");
+        }
+        PartText old = of(before.text(part));
+        PartText changed = of(after.text(part));
+        PartText live = PartText.of(text);
+        for (String section : PartText.SECTIONS) {
+            Map<String, String> from = byName(changed, section);
+            Map<String, String> to = byName(old, section);
+            Set<String> names = new LinkedHashSet<>(to.keySet());
+            names.addAll(from.keySet());
+            names.removeIf(name -> from.getOrDefault(name, "").equals(to.get(name)));
+            for (String name : names) {
+                String place = section + "/" + name;
+                JsonNode now =
+                        tree(live.find(section, name).map(PartText.Item::json).orElse(""));
+                JsonNode wanted = merge(tree(from.getOrDefault(name, "")), tree(to.getOrDefault(name, "")), now, place);
+                if (!wanted.equals(now)) {
+                    live = live.with(
+                                    section,
+                                    name,
+                                    Optional.of(wanted)
+                                            .filter(value -> !value.isMissingNode())
+                                            .map(value -> SyntaxNodes.fromJson(value.toString())))
+                            .orElseThrow(() -> conflict(
+                                    "the part " + part + ", in which " + place + " cannot be edited in place"));
+                }
+            }
+        }
+        return live.text();
+    }
+
+    private static PartText of(String text) {
+        return PartText.of(text.isEmpty() ? "weir: 1" : text);
+    }
+
+    private static JsonNode defaults(String text) {
+        return tree(text.contains("defaults") ? ConfigFormat.JSON.copy(text, ConfigText.Secrets.SHOWN) : "")
+                .path("defaults");
+    }
+
+    private static Map<String, String> byName(PartText part, String section) {
+        Map<String, String> all = new LinkedHashMap<>();
+        part.items(section).forEach(item -> all.put(item.name(), item.json()));
+        return all;
+    }
+
+    private static JsonNode tree(String json) {
+        try {
+            return JSON.readTree(json);
+        } catch (JsonProcessingException e) {
+            throw new IllegalStateException("an object of a revision is not JSON", e);
+        }
+    }
+
+    /** Makes the change from {@code from} to {@code to} in {@code now}. */
+    private JsonNode merge(JsonNode from, JsonNode to, JsonNode now, String place) {
+        if (from.equals(to) || now.equals(to)) {
+            return now;
+        }
+        if (now.equals(from)) {
+            return to;
+        }
+        if (from.isObject() && to.isObject() && now instanceof ObjectNode object) {
+            ObjectNode merged = object.deepCopy();
+            Set<String> fields = new LinkedHashSet<>();
+            List.of(from, to).forEach(one -> one.fieldNames().forEachRemaining(fields::add));
+            for (String field : fields) {
+                merged.set(field, merge(from.path(field), to.path(field), now.path(field), place + "." + field));
+            }
+            return merged.removeIf(ABSENT::equals);
+        }
+        if (from.isArray() && to.isArray() && now instanceof ArrayNode list) {
+            return mergeItems(items(from), items(to), list.deepCopy(), place);
+        }
+        throw conflict(place);
+    }
+
+    /** Such as endpoints and keys. The items that the revision added must still be as they were. */
+    private JsonNode mergeItems(List<JsonNode> from, List<JsonNode> to, ArrayNode now, String place) {
+        List<JsonNode> added = from.stream().filter(item -> !to.contains(item)).toList();
+        if (!items(now).containsAll(added) || added.isEmpty() && from.containsAll(to)) {
+            throw conflict(place);
+        }
+        now.removeIf(added::contains);
+        IntStream.range(0, to.size())
+                .filter(i -> !from.contains(to.get(i)) && !items(now).contains(to.get(i)))
+                .forEach(i -> now.insert(i, to.get(i)));
+        return now;
+    }
+
+    private static List<JsonNode> items(JsonNode list) {
+        return StreamSupport.stream(list.spliterator(), false).toList();
+    }
+
+    private AdminException conflict(String place) {
+        return AdminException.of(
+                409,
+                "cannot-be-reverted",
+                "The revision cannot be undone by itself",
+                "A revision after " + id + " has also changed " + place
+                        + ". Revert that one first, or edit the configuration. Nothing was changed.");
+    }
+}

@@ -1,0 +1,85 @@
+package io.weir.node.routing;
+
+import io.weir.config.model.Api;
+import io.weir.config.model.GatewayConfig;
+import io.weir.config.model.Route.Match;
+import io.weir.node.routing.decide.RouteTable;
+import io.weir.node.routing.decide.RouteTable.RouteSpec;
+import io.weir.node.state.FormerRoutes;
+import io.weir.node.state.Snapshot;
+import io.weir.policy.api.RouteMatch;
+import io.weir.protocol.http.RequestHead;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/** Keeps the conditions that routes had in the last hour, to tell requests that a change has cut off from those that never had a route. */
+public final class FormerRouteTable implements FormerRoutes {
+    private static final long KEPT_MILLIS = 3_600_000;
+    private static final int MAX = 1_000;
+
+    /** The latest first. */
+    private final List<Map.Entry<Match, Former>> entries;
+
+    private final RouteTable table;
+
+    private FormerRouteTable(List<Map.Entry<Match, Former>> entries) {
+        this.entries = entries;
+        table = RouteTable.of(IntStream.range(0, entries.size())
+                .mapToObj(i -> RouteSpec.of(entries.get(i).getKey(), i))
+                .toList());
+    }
+
+    public static FormerRoutes after(FormerRoutes earlier, Snapshot before, Snapshot after, long nowMillis) {
+        Map<Match, Former> all = matches(before.document(), after.revision(), nowMillis);
+        if (earlier instanceof FormerRouteTable known) {
+            known.entries.stream()
+                    .filter(entry -> isRecent(entry.getValue(), nowMillis))
+                    .forEach(entry -> all.putIfAbsent(entry.getKey(), entry.getValue()));
+        }
+        all.keySet().removeAll(matches(after.document(), 0, 0).keySet());
+        return all.isEmpty()
+                ? NONE
+                : new FormerRouteTable(all.entrySet().stream()
+                        .limit(MAX)
+                        .map(entry -> Map.entry(entry.getKey(), entry.getValue()))
+                        .toList());
+    }
+
+    private static Map<Match, Former> matches(GatewayConfig document, long revision, long nowMillis) {
+        Map<Match, Former> all = new LinkedHashMap<>();
+        document.routes().forEach(route -> all.put(route.match(), new Former(route.name(), "", revision, nowMillis)));
+        for (Api api : document.apis()) {
+            api.versions()
+                    .forEach(version -> all.putIfAbsent(
+                            RouteCompiler.match(api, RouteCompiler.pathPattern(api, version)),
+                            new Former(api.name() + "/" + version.name(), api.name(), revision, nowMillis)));
+        }
+        return all;
+    }
+
+    private static boolean isRecent(Former former, long nowMillis) {
+        return nowMillis - former.sinceMillis() < KEPT_MILLIS;
+    }
+
+    @Override
+    public @Nullable Former match(RequestHead head) {
+        long nowMillis = System.currentTimeMillis();
+        int found =
+                isRecent(entries.get(0).getValue(), nowMillis) ? table.match(head, new RouteMatch()) : RouteTable.NONE;
+        return found >= 0 && isRecent(entries.get(found).getValue(), nowMillis)
+                ? entries.get(found).getValue()
+                : null;
+    }
+
+    @Override
+    public Optional<Former> named(String route) {
+        return entries.stream()
+                .map(Map.Entry::getValue)
+                .filter(former -> former.route().equals(route))
+                .findFirst();
+    }
+}
