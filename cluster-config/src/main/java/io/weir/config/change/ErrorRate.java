@@ -4,6 +4,7 @@ import io.weir.protocol.admin.UsageReport;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.ToLongFunction;
 
 /** Requests, and those among them that got 500 or more, or have lost their route. */
 public record ErrorRate(long requests, long errors) {
@@ -16,12 +17,20 @@ public record ErrorRate(long requests, long errors) {
 
     /** @param routes of {@link AffectedRoutes} */
     public static ErrorRate of(UsageReport byRoute, List<String> routes) {
+        return of(byRoute, routes, UsageReport.Figures::failures);
+    }
+
+    /** Before a change. Requests that an earlier change has cut off do not excuse the next one. */
+    public static ErrorRate baseline(UsageReport byRoute, List<String> routes) {
+        return of(byRoute, routes, UsageReport.Figures::errors);
+    }
+
+    private static ErrorRate of(UsageReport byRoute, List<String> routes, ToLongFunction<UsageReport.Figures> errors) {
         Set<String> names = new HashSet<>(routes);
         return byRoute.rows().stream()
                 .filter(row -> names.contains(AffectedRoutes.ALL)
                         || names.contains(row.key().get("route")))
-                .map(row ->
-                        new ErrorRate(row.figures().requests(), row.figures().failures()))
+                .map(row -> new ErrorRate(row.figures().requests(), errors.applyAsLong(row.figures())))
                 .reduce(NONE, ErrorRate::plus);
     }
 

@@ -268,7 +268,7 @@ public final class ConfigChanges {
             return Optional.of(next);
         }
         List<String> routes = AffectedRoutes.between(base.document(), next.document());
-        ErrorRate rate = ErrorRate.of(first.usage.orElseThrow(), routes);
+        ErrorRate rate = ErrorRate.baseline(first.usage.orElseThrow(), routes);
         long now = System.currentTimeMillis();
         Pending pending = new Pending(
                 base.revision(),
