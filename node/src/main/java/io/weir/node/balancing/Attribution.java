@@ -65,6 +65,12 @@ public final class Attribution {
         boolean clientsDiffer;
     }
 
+    public void forget(int slot) {
+        if (slot < histories.length) {
+            histories[slot] = null;
+        }
+    }
+
     private History history(int slot, long now) {
         if (slot >= histories.length) {
             histories = Arrays.copyOf(histories, 2 * slot + 16);

@@ -2,10 +2,11 @@ package io.weir.node.state;
 
 import io.weir.config.balance.FailurePenalty;
 import io.weir.config.balance.PeakLatency;
+import java.lang.ref.WeakReference;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -173,12 +174,27 @@ public final class EndpointStatus {
 
     /** All endpoints this node has ever known, by upstream and endpoint. Thread-safe; never on the request path. */
     public static final class EndpointStatuses {
-        private final ConcurrentHashMap<String, EndpointStatus> byName = new ConcurrentHashMap<>();
-        private final AtomicInteger slots = new AtomicInteger();
+        private static final int MIN_SWEEP = 1024;
 
-        public EndpointStatus of(String upstream, String endpoint) {
-            return byName.computeIfAbsent(
-                    upstream + '/' + endpoint, key -> new EndpointStatus(upstream, endpoint, slots.getAndIncrement()));
+        /** Weak, because the addresses of pods come and go without end. Plans hold the statuses that are in use. */
+        private final Map<String, WeakReference<EndpointStatus>> byName = new HashMap<>();
+
+        private int slots;
+        private int sweepAt = MIN_SWEEP;
+
+        public synchronized EndpointStatus of(String upstream, String endpoint) {
+            String name = upstream + '/' + endpoint;
+            WeakReference<EndpointStatus> known = byName.get(name);
+            EndpointStatus status = known == null ? null : known.get();
+            if (status == null) {
+                status = new EndpointStatus(upstream, endpoint, slots++);
+                byName.put(name, new WeakReference<>(status));
+            }
+            if (byName.size() >= sweepAt) {
+                byName.values().removeIf(reference -> reference.get() == null);
+                sweepAt = MIN_SWEEP + 2 * byName.size();
+            }
+            return status;
         }
     }
 }

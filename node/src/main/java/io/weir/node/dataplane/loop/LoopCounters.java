@@ -13,7 +13,6 @@ import io.weir.protocol.grpc.GrpcCode;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +25,9 @@ public final class LoopCounters implements LoopLoad {
     private static final int WATCHED_SUCCESSES = 4096;
 
     private static final int SAMPLING = 64;
+
+    /** Above this many endpoints, those without an attempt since the last sweep are dropped: most of them no longer exist. */
+    static final int MIN_SWEEP = 1024;
 
     /** How an attempt has ended. */
     public enum Outcome {
@@ -58,6 +60,7 @@ public final class LoopCounters implements LoopLoad {
         long failures;
         int consecutiveFailures;
         int untilSample;
+        boolean recent;
         // The parts of a Sample.
         int requests;
         int errors;
@@ -76,6 +79,7 @@ public final class LoopCounters implements LoopLoad {
     private @Nullable Tally[] tallies = new Tally[0];
     private Runnable listener = () -> {};
     private boolean changed;
+    private int sweepAt = MIN_SWEEP;
     private int watchedSuccesses;
 
     /** @param ejected called when a run of failures should eject an endpoint */
@@ -94,7 +98,17 @@ public final class LoopCounters implements LoopLoad {
             changed = true;
             listener.run();
         }
-        return Objects.requireNonNull(tallies[endpoint.slot()]);
+        int slot = endpoint.slot();
+        if (slot >= tallies.length) {
+            tallies = Arrays.copyOf(tallies, 2 * slot + 16);
+        }
+        Tally tally = tallies[slot];
+        if (tally == null) {
+            tally = new Tally(endpoint);
+            tallies[slot] = tally;
+            used.add(tally);
+        }
+        return tally;
     }
 
     @Override
@@ -104,16 +118,9 @@ public final class LoopCounters implements LoopLoad {
     }
 
     public void begun(EndpointStatus endpoint) {
-        int slot = endpoint.slot();
-        if (slot >= tallies.length) {
-            tallies = Arrays.copyOf(tallies, 2 * slot + 16);
-        }
-        if (tallies[slot] == null) {
-            Tally added = new Tally(endpoint);
-            tallies[slot] = added;
-            used.add(added);
-        }
-        changing(endpoint).inFlight++;
+        Tally tally = changing(endpoint);
+        tally.inFlight++;
+        tally.recent = true;
     }
 
     /** The attempt is no longer in flight. */
@@ -261,5 +268,20 @@ public final class LoopCounters implements LoopLoad {
             tally.slow = 0;
             tally.logLatency = 0;
         }
+        if (used.size() >= sweepAt) {
+            sweep();
+        }
+    }
+
+    private void sweep() {
+        for (Tally tally : used) {
+            if (!tally.recent && tally.inFlight == 0) {
+                tallies[tally.endpoint.slot()] = null;
+                attribution.forget(tally.endpoint.slot());
+            }
+            tally.recent = false;
+        }
+        used.removeIf(tally -> tallies[tally.endpoint.slot()] == null);
+        sweepAt = used.size() + MIN_SWEEP;
     }
 }

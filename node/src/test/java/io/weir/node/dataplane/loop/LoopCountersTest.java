@@ -9,6 +9,7 @@ import io.weir.node.balancing.RequestSource;
 import io.weir.node.dataplane.loop.LoopCounters.Outcome;
 import io.weir.node.state.EndpointObservations.EndpointObservation;
 import io.weir.node.state.EndpointPlan;
+import io.weir.node.state.EndpointStatus;
 import io.weir.node.state.UpstreamPlan;
 import io.weir.node.testkit.TestExchange;
 import io.weir.node.testkit.TestUpstream;
@@ -40,6 +41,26 @@ final class LoopCountersTest {
         public long clientHash() {
             return RequestSource.client(upstream, request);
         }
+    }
+
+    @Test
+    void endpointsThatAreGoneAreDroppedUnlessTheyHaveARequest() {
+        EndpointStatus.EndpointStatuses statuses = new EndpointStatus.EndpointStatuses();
+        EndpointStatus busy = statuses.of("app", "busy");
+        counters.begun(busy);
+        List<EndpointObservation> seen = new ArrayList<>();
+        for (int pod = 0; pod < 5 * LoopCounters.MIN_SWEEP; pod++) {
+            EndpointStatus status = statuses.of("app", "pod-" + pod);
+            counters.begun(status);
+            counters.ended(status);
+            if (pod % 100 == 0) {
+                seen.clear();
+                counters.collect(seen);
+            }
+        }
+        assertThat(seen).hasSizeLessThan(3 * LoopCounters.MIN_SWEEP);
+        assertThat(counters.inFlight(busy)).isOne();
+        assertThat(statuses.of("app", "busy")).isSameAs(busy);
     }
 
     /** A step is an endpoint, a client, a path, and + (success), - (503), ~ (slow), ! (500) or x (no connection). */
