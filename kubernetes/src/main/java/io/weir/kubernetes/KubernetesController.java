@@ -55,7 +55,13 @@ public final class KubernetesController implements Controller {
         Optional<ObjectKey> service = settings.service()
                 .map(name -> name.split("/"))
                 .map(name -> new ObjectKey(Kind.SERVICE, name[0], name[1]));
-        return new Settings(settings.addressPool(), service, "0.0.0.0", settings.ingressClass());
+        return new Settings(
+                settings.addressPool(),
+                service,
+                "0.0.0.0",
+                settings.ingressClass(),
+                settings.trusted(),
+                settings.proxyProtocol());
     }
 
     private static Thread thread(String name, Job job) {

@@ -337,7 +337,12 @@ public record NodeSettings(
      * @param addressPool an IPv4 network with an address for each Gateway
      */
     public record Kubernetes(
-            Optional<Path> kubeconfig, Optional<String> service, Optional<String> addressPool, String ingressClass) {}
+            Optional<Path> kubeconfig,
+            Optional<String> service,
+            Optional<String> addressPool,
+            String ingressClass,
+            List<String> trusted,
+            boolean proxyProtocol) {}
 
     public enum Role {
         /** Votes, owns shards and keeps the cluster's data. */

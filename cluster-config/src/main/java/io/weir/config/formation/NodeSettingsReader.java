@@ -88,6 +88,12 @@ public final class NodeSettingsReader {
             problems.add(
                     "weir.cluster.secret-file: is missing (weir.kubernetes.enabled expects it, to encrypt the keys from Secrets)");
         }
+        if (settings.kubernetes()
+                .filter(own -> own.proxyProtocol() && own.trusted().isEmpty())
+                .isPresent()) {
+            problems.add(
+                    "weir.kubernetes.trusted: is missing (weir.kubernetes.proxy-protocol expects the networks of the load balancer)");
+        }
         if (!settings.maxLag().isZero() && settings.maxLag().toMillis() < 200) {
             problems.add("weir.node.max-lag: is too short (expected 0, or a duration from 200ms)");
         }
@@ -127,7 +133,9 @@ public final class NodeSettingsReader {
                         "weir.kubernetes.address-pool",
                         NodeSettingsReader::addressPool,
                         "an IPv4 network from /8 to /30, e.g. 127.0.10.0/24"),
-                reader.required("weir.kubernetes.ingress-class", ValueParsers::name, ValueParsers.NAME, "weir")));
+                reader.required("weir.kubernetes.ingress-class", ValueParsers::name, ValueParsers.NAME, "weir"),
+                reader.list("weir.kubernetes.trusted", ValueParsers::network, ValueParsers.NETWORK),
+                reader.flag("weir.kubernetes.proxy-protocol")));
     }
 
     private static Optional<String> addressPool(String text) {

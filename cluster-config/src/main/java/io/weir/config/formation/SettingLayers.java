@@ -201,6 +201,8 @@ final class SettingLayers {
                 "weir.kubernetes.service",
                 "weir.kubernetes.address-pool",
                 "weir.kubernetes.ingress-class",
+                "weir.kubernetes.trusted",
+                "weir.kubernetes.proxy-protocol",
                 "weir.access-log.output",
                 "weir.access-log.rotate",
                 "weir.access-log.keep",

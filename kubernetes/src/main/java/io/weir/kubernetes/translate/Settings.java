@@ -1,5 +1,6 @@
 package io.weir.kubernetes.translate;
 
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -8,9 +9,20 @@ import java.util.Optional;
  * @param addressPool an IPv4 network whose addresses are given to Gateways
  * @param service the Service in front of the nodes, which has the public addresses and ports
  * @param bindAddress where listeners listen without a pool
+ * @param trusted the networks of the proxies in front of all listeners
  */
 public record Settings(
-        Optional<String> addressPool, Optional<ObjectKey> service, String bindAddress, String ingressClass) {
+        Optional<String> addressPool,
+        Optional<ObjectKey> service,
+        String bindAddress,
+        String ingressClass,
+        List<String> trusted,
+        boolean proxyProtocol) {
+    public Settings(
+            Optional<String> addressPool, Optional<ObjectKey> service, String bindAddress, String ingressClass) {
+        this(addressPool, service, bindAddress, ingressClass, List.of(), false);
+    }
+
     /** @throws IllegalArgumentException if the pool is not a network */
     public Settings {
         addressPool.ifPresent(AddressPool::check);

@@ -43,6 +43,9 @@ final class Sockets {
                 .forEach((socket, sharing) -> {
                     Listener first = sharing.get(0);
                     ObjectNode fields = mapping("address", socket);
+                    if (settings.proxyProtocol()) {
+                        fields.put("proxy-protocol", "accept");
+                    }
                     Map<String, JsonNode> targets = targets(sharing, bySite, part);
                     Optional<JsonNode> others = Optional.ofNullable(targets.remove(Hosts.ANY));
                     List<Listener> sites = sharing.stream()
@@ -55,6 +58,9 @@ final class Sockets {
                         }
                     } else {
                         Json.with(fields.setAll(sites(sites, part)), "passthrough", targets);
+                    }
+                    if (settings.proxyProtocol() || !sites.isEmpty()) {
+                        Json.with(fields, "trusted", settings.trusted());
                     }
                     part.add(Item.LISTENERS, first.socketName(settings), first.gateway(), fields);
                 });

@@ -64,6 +64,14 @@ final class TranslatorTest {
     }
 
     @Test
+    void allListenersTrustTheLoadBalancer() {
+        Cluster behind = new Cluster(
+                new Settings(Optional.empty(), Optional.empty(), "0.0.0.0", "weir", List.of("10.0.0.0/8"), true));
+        behind.put("Gateway web", "{gatewayClassName: weir, listeners: [{name: l, port: 80, protocol: HTTP}]}");
+        assertThat(behind.settle().part()).contains("\"proxy-protocol\":\"accept\"", "\"trusted\":[\"10.0.0.0/8\"]");
+    }
+
+    @Test
     void aFullPoolLeavesAGatewayWithoutAddress() {
         Cluster small = new Cluster(new Settings(Optional.of("127.0.10.4/30"), Optional.empty(), "0.0.0.0", "weir"));
         for (String name : List.of("first", "second")) {
