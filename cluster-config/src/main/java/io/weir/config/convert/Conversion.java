@@ -52,7 +52,7 @@ public record Conversion(String yaml, List<Line> report, int routes, int blocked
         Statement source =
                 switch (format) {
                     case NGINX -> NginxParser.parse(file);
-                    case HAPROXY -> HaproxyImport.parse(read(file), file.toString());
+                    case HAPROXY -> HaproxyParser.parse(read(file), file.toString());
                     case KONG, OPENAPI -> Statement.ofYaml(read(file), file.toString());
                 };
         if (source.children.isEmpty() && (format == Format.NGINX || format == Format.HAPROXY)) {

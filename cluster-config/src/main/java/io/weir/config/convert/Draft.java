@@ -30,11 +30,12 @@ final class Draft {
     private static final Map<String, Object> NOT_IMPORTED =
             map("status", 501, "body", "This route was not imported completely.");
     private static final Pattern PLACE = Pattern.compile("(\\w+)\\[(\\d+)]\\.?(.*)");
-    private static final Pattern TIME = Pattern.compile("(\\d{1,9})(ms|s|m|h|d|)");
+    private static final Pattern TIME = Pattern.compile("(\\d{1,9})(ms|s|m|h|d|)(?:(?<=m)in)?");
 
     private final Map<String, List<Item>> sections = new LinkedHashMap<>();
     private final Map<List<Object>, String> shared = new HashMap<>();
-    private final Set<String> names = new HashSet<>();
+    private final Map<String, Object> defaults = map();
+private final Set<String> names = new HashSet<>();
 
     private record Item(Map<String, Object> fields, Statement origin) {}
 
@@ -101,7 +102,11 @@ final class Draft {
         return !part.replaceAll("").isBlank() ? text : millis % 1000 == 0 ? millis / 1000 + "s" : millis + "ms";
     }
 
-    static String quoted(String literal) {
+    static String withPort(String address, int port) {
+return address.matches("unix:.*|.*:\\d+") ? address : address + ":" + port;
+}
+
+static String quoted(String literal) {
         return com.google.re2j.Pattern.quote(literal);
     }
 
@@ -141,7 +146,18 @@ final class Draft {
         return NOT_IMPORTED.equals(route.get("respond"));
     }
 
-    int count(String name) {
+    /** nginx and HAProxy tell /a from /A and /a/, so the error of one is not that of the others. */
+void comparePathsExactly(Statement origin) {
+    defaults.put("paths", map("case", "sensitive", "trailing-slash", "significant"));
+    origin.differs("Weir always sets X-Forwarded-For, -Proto and -Host, and drops those of untrusted clients; it routes and forwards paths in normal form (paths.md)");
+}
+
+/** The fields of an object that was added. */
+Map<String, Object> find(String section, String name) {
+    return section(section).stream().map(Item::fields).filter(fields -> name.equals(fields.get("name"))).findFirst().orElseThrow();
+}
+
+int count(String name) {
         return section(name).size();
     }
 
@@ -223,7 +239,7 @@ final class Draft {
     }
 
     private String yaml() {
-        Map<String, Object> document = map("weir", 1);
+        Map<String, Object> document = map("weir", 1, "defaults", defaults);
         sections.forEach((name, items) ->
                 document.putAll(map(name, items.stream().map(Item::fields).toList())));
         DumperOptions options = new DumperOptions();

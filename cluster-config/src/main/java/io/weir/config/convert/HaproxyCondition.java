@@ -1,274 +1,231 @@
 package io.weir.config.convert;
 
-import static io.weir.config.convert.Draft.map;
 
+import io.weir.config.convert.RequestTest.Kind;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Iterator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
-/**
- * One alternative of an HAProxy condition, as the match of a route.
- *
- * @param sources the condition holds only for these client networks, if there are any
- * @param except it does not hold for these
- * @param exact false if a part was left out, so that the match covers more requests than the condition
- */
-record HaproxyCondition(Map<String, Object> match, List<String> sources, List<String> except, boolean exact) {
-    private static final HaproxyCondition ALWAYS = new HaproxyCondition(Map.of(), List.of(), List.of(), true);
-    private static final HaproxyCondition UNKNOWN = new HaproxyCondition(Map.of(), List.of(), List.of(), false);
+/** Converts the {@code if} or {@code unless} of a rule, with the ACLs that it names. */
+final class HaproxyCondition {
     private static final Pattern FETCH = Pattern.compile(
-            "(?:req\\.)?(path|f?hdr|method|src|url_param|urlp|cook)(?:_(beg|end|reg|sub|dom))?(?:\\(([\\w-]+)\\))?");
-    /** The parts of a regex that contain {@code ^} or {@code $}: escapes, classes, and the anchors themselves. */
-    private static final Pattern ANCHOR = Pattern.compile("\\\\.|\\[\\^?+]?+(?:\\\\.|\\[:\\w+:]|[^]])*+]|[$^]");
+            "(?:req\\.)?(\\w+?)(?:_(beg|end|reg|sub|dom|dir|cnt))?(?:\\(([\\w.-]+)\\))?((?:,.*)?)");
+    private static final Pattern WITHOUT_PORT = Pattern.compile(",(host_only|(field|word)\\(1,:\\)|regsub\\(:[^,]*,\\))");
 
-    private static final String ITEM_START = "(?:^|,)\\s*";
-    private static final String ITEM_END = "\\s*(?:,|$)";
+    private final Statement section;
+    private final HaproxyState state;
 
-    /** The alternatives of the rule's {@code if} or {@code unless}. */
-    static List<HaproxyCondition> of(Statement rule, Statement section) {
-        List<String> words = rule.arguments;
-        int start = Math.max(words.indexOf("if"), words.indexOf("unless"));
-        if (start < 0) {
-            return List.of(ALWAYS);
-        }
-        boolean unless = words.get(start).equals("unless");
-        List<HaproxyCondition> alternatives = new ArrayList<>();
-        List<HaproxyCondition> current = List.of(ALWAYS);
-        int terms = 0;
-        for (Iterator<String> rest = words.subList(start + 1, words.size()).iterator(); rest.hasNext(); ) {
-            String word = rest.next();
-            if (word.matches("(?i)or|\\|\\|")) {
-                alternatives.addAll(current);
-                current = List.of(ALWAYS);
-                continue;
-            }
-            boolean negated = word.startsWith("!");
-            List<HaproxyCondition> term = term(
-                    word.equals("!") && rest.hasNext() ? rest.next() : word.replaceFirst("^!", ""),
-                    rest,
-                    rule,
-                    section);
-            List<HaproxyCondition> factor = negated == unless ? term : List.of(not(term));
-            current = current.stream()
-                    .flatMap(one -> factor.stream().map(one::and))
-                    .toList();
-            terms++;
-        }
-        alternatives.addAll(current);
-        return unless && terms > 1 ? List.of(UNKNOWN) : alternatives;
+    private HaproxyCondition(Statement section, HaproxyState state) {
+        this.section = section;
+        this.state = state;
     }
 
-    private static List<HaproxyCondition> term(String name, Iterator<String> rest, Statement rule, Statement section) {
+    /** The arguments before the condition. */
+    static List<String> action(Statement rule) {
+        return rule.arguments.stream().takeWhile(word -> !word.matches("if|unless")).toList();
+    }
+
+    static Condition of(Statement rule, Statement section, HaproxyState state) {
+        int start = action(rule).size();
+        if (start == rule.arguments.size()) {
+            return Condition.ALWAYS;
+        }
+        Condition earlier = Condition.NEVER;
+        Condition current = Condition.ALWAYS;
+        boolean negated = false;
+        for (Iterator<String> rest = rule.arguments.listIterator(start + 1); rest.hasNext(); ) {
+            String word = rest.next();
+            negated ^= word.startsWith("!");
+            if (word.matches("(?i)or|\\|\\|")) {
+                earlier = earlier.or(current);
+                current = Condition.ALWAYS;
+            } else if (!word.equals("!")) {
+                Condition term = new HaproxyCondition(section, state).term(word.replaceFirst("^!", ""), rest, rule);
+                current = current.and(negated ? term.not() : term);
+                negated = false;
+            }
+        }
+        return rule.argument(start).equals("unless") ? earlier.or(current).not() : earlier.or(current);
+    }
+
+    private Condition term(String name, Iterator<String> rest, Statement rule) {
         if (name.equals("{")) {
             List<String> words = new ArrayList<>();
             while (rest.hasNext() && !words.contains("}")) {
                 words.add(rest.next());
             }
             words.remove("}");
-            return List.of(acl(words, rule, section));
+            return acl(words, rule);
         }
-        List<HaproxyCondition> found = new ArrayList<>();
-        for (Statement acl : section.all("acl")) {
-            if (acl.value().equals(name)) {
-                HaproxyCondition one = acl(acl.arguments.subList(1, acl.arguments.size()), acl, section);
-                found.add(one);
-                if (one.exact) {
-                    acl.taken();
-                }
-            }
-        }
-        if (!found.isEmpty()) {
-            return found;
-        }
-        // METH_GET includes HEAD, as in Weir.
-        return List.of(name.startsWith("METH_") ? matching(map("methods", List.of(name.substring(5)))) : UNKNOWN);
-    }
-
-    private static HaproxyCondition not(List<HaproxyCondition> term) {
-        return term.stream().allMatch(one -> !one.sources.isEmpty())
-                ? new HaproxyCondition(
-                        Map.of(),
-                        List.of(),
-                        term.stream().flatMap(one -> one.sources.stream()).toList(),
-                        true)
-                : UNKNOWN;
-    }
-
-    private static HaproxyCondition matching(Map<String, Object> match) {
-        return new HaproxyCondition(match, List.of(), List.of(), true);
-    }
-
-    /** @param origin gets the differences */
-    private static HaproxyCondition acl(List<String> words, Statement origin, Statement section) {
-        Matcher fetch = FETCH.matcher(words.isEmpty() ? "" : words.get(0));
-        if (!fetch.matches()) {
-            return UNKNOWN;
-        }
-        List<String> values = new ArrayList<>(words.subList(1, words.size()));
-        boolean anyCase = values.remove("-i");
-        String method = Objects.requireNonNullElse(fetch.group(2), "str");
-        if (values.size() > 1 && values.get(0).equals("-m")) {
-            method = values.get(1);
-            values.subList(0, 2).clear();
-        }
-        if (values.isEmpty() || values.get(0).startsWith("-") || !method.matches("str|beg|end|reg|sub|dom")) {
-            return UNKNOWN;
-        }
-        String source = fetch.group(1);
-        String field = Objects.requireNonNullElse(fetch.group(3), "");
-        // Routes see the client's header, but HAProxy sees the edited one.
-        if (section.children.stream()
-                .anyMatch(edit -> edit.name.matches("http-request \\w+-(header|value)")
-                        && edit.value().equalsIgnoreCase(source.equals("cook") ? "Cookie" : field))) {
-            return UNKNOWN;
-        }
-        Patterns patterns = new Patterns(method, values, anyCase);
-        return switch (source) {
-            case "src" -> method.equals("str") ? new HaproxyCondition(Map.of(), values, List.of(), true) : UNKNOWN;
-            case "method" -> method.equals("str") ? methods(values, origin) : UNKNOWN;
-            case "path" -> path(patterns, origin);
-            case "cook" -> cookie(field, patterns, origin);
-            case "hdr", "fhdr" ->
-                field.equalsIgnoreCase("host")
-                        ? host(patterns, origin)
-                        : header(field, source.equals("hdr") ? item(patterns, origin) : patterns.whole());
-            default -> {
-                origin.differs("only the first parameter of that name counts, decoded, and only & separates them;"
-                        + " HAProxy also matches later ones, and those after a ;");
-                yield matching(map("query", map(field, map("regex", patterns.whole()))));
-            }
-        };
+        return section.all("acl").stream()
+                .filter(acl -> acl.value().equals(name))
+                .map(acl -> acl(acl.arguments.subList(1, acl.arguments.size()), acl.taken()))
+                .reduce(Condition::or)
+                .orElseGet(() -> switch (name) {
+                    case "TRUE", "HTTP" -> Condition.ALWAYS;
+                    case "FALSE" -> Condition.NEVER;
+                    case "LOCALHOST" -> acl(List.of("src", "127.0.0.0/8", "::1"), rule);
+                    case "METH_GET" -> acl(List.of("method", "GET", "HEAD"), rule);
+                    default -> name.startsWith("METH_") ? acl(List.of("method", name.substring(5)), rule) : Condition.UNKNOWN;
+                });
     }
 
     /** The values of an ACL, with the way in which they are compared. */
-    private record Patterns(String method, List<String> values, boolean anyCase) {
-        String whole() {
-            return between("^", "$");
+    record Patterns(String method, List<String> values, boolean anyCase) {
+        /** Empty for a flag without an equivalent, or a file that cannot be read. */
+        static Optional<Patterns> of(String usual, List<String> words) {
+            String method = usual;
+            boolean anyCase = false;
+            List<String> values = new ArrayList<>();
+            int at = 0;
+            for (; at < words.size() && words.get(at).startsWith("-"); at++) {
+                String flag = words.get(at);
+                if (flag.equals("-i")) {
+                    anyCase = true;
+                } else if (flag.equals("-m") && at + 1 < words.size()) {
+                    method = words.get(++at);
+                } else if (flag.equals("-f") && at + 1 < words.size()) {
+                    try {
+                        Conversion.read(Path.of(words.get(++at))).lines().map(String::strip).filter(line -> !line.matches("|#.*")).forEach(values::add);
+                    } catch (IOException e) {
+                        return Optional.empty();
+                    }
+                } else if (!flag.matches("--|-n")) {
+                    return Optional.empty();
+                }
+            }
+            values.addAll(words.subList(at, words.size()));
+            return Optional.of(new Patterns(method, values, anyCase));
         }
 
-        /** A regex in which these stand for the two ends of the tested text. */
-        String between(String start, String end) {
-            String any = values.stream()
-                    .map(value -> method.equals("reg") ? anchored(value, start, end) : Draft.quoted(value))
-                    .collect(Collectors.joining("|", anyCase ? "(?i:" : "(?:", ")"));
-            return switch (method) {
-                case "str" -> start + any + end;
-                case "beg" -> start + any;
-                case "end" -> any + end;
-                case "dom" -> "(?:" + start + "|[./?:])" + any + "(?:" + end + "|[./?:])";
-                default -> any;
+        /** Empty if there is no equivalent. */
+        Optional<String> regex() {
+            String any = values.stream().map(value -> method.equals("reg") ? value : Draft.quoted(method.equals("dir") ? value.replaceAll("^/+|/+$", "") : value))
+                    .collect(Collectors.joining("|"));
+            String one = values.size() == 1 ? any : "(?:" + any + ")";
+            String regex = switch (method) {
+                case "str" -> "^" + one + "$";
+                case "beg" -> "^" + one;
+                case "end" -> one + "$";
+                case "dom" -> "(?:^|[./?:])" + one + "(?:$|[./?:])";
+                case "dir" -> "(?:^|[/?])" + one + "(?:$|[/?])";
+                case "found" -> "^";
+                case "reg", "sub" -> one;
+                default -> "";
             };
+            return regex.isEmpty() || values.isEmpty() && !method.equals("found") ? Optional.empty() : Regexes.of(regex, anyCase);
         }
 
-        private static String anchored(String regex, String start, String end) {
-            return ANCHOR.matcher(regex)
-                    .replaceAll(part -> Matcher.quoteReplacement(
-                            switch (part.group()) {
-                                case "^", "\\A" -> start;
-                                case "$", "\\z", "\\Z" -> end;
-                                default -> part.group();
-                            }));
+        Condition test(String subject, Kind kind) {
+            return regex().map(regex -> Condition.of(RequestTest.of(subject, kind, regex))).orElse(Condition.UNKNOWN);
+        }
+
+        Patterns ignoringCase() {
+            return new Patterns(method, values.stream().map(value -> method.equals("reg") ? value : value.toLowerCase(Locale.ROOT)).toList(), true);
         }
     }
 
-    private static HaproxyCondition methods(List<String> values, Statement origin) {
-        List<String> methods =
-                values.stream().map(value -> value.toUpperCase(Locale.ROOT)).toList();
-        if (methods.contains("GET") && !methods.contains("HEAD")) {
-            origin.differs("GET also matches HEAD");
+    /** @param origin gets the differences */
+    private Condition acl(List<String> words, Statement origin) {
+        String expression = words.isEmpty() ? "" : words.get(0);
+        Matcher fetch = FETCH.matcher(state.variables.getOrDefault(expression, expression));
+        Optional<Patterns> found = fetch.matches() ? Patterns.of(Objects.requireNonNullElse(fetch.group(2), "str"), words.subList(1, words.size())) : Optional.empty();
+        if (found.isEmpty()) {
+            return Condition.UNKNOWN;
         }
-        return matching(map("methods", methods));
+        String field = Objects.requireNonNullElse(fetch.group(3), "");
+        boolean host = field.equalsIgnoreCase("Host") && fetch.group(1).endsWith("hdr");
+        String converters = fetch.group(4).replace(",lower", "");
+        Patterns patterns = converters.equals(fetch.group(4)) ? found.get() : found.get().ignoringCase();
+        boolean bareHost = host && WITHOUT_PORT.matcher(converters).matches();
+        if (!converters.isEmpty() && !bareHost && !(converters.equals(",url_dec") && fetch.group(1).equals("path"))) {
+            return Condition.UNKNOWN;
+        }
+        return switch (fetch.group(1)) {
+            case "always_true", "always_false" -> Condition.of(fetch.group(1).equals("always_true"));
+            case "ssl_fc" -> patterns.values.isEmpty() ? state.listeners(HaproxyState.Port::tls) : Condition.UNKNOWN;
+            case "dst_port" -> patterns.values.stream().allMatch(value -> value.matches("\\d+|eq")) ? state.listeners(port -> patterns.values.contains(port.number())) : Condition.UNKNOWN;
+            case "src" -> patterns.method.matches("str|ip") ? Condition.of(new RequestTest("address", Kind.NETWORKS, patterns.values.stream().distinct().toList())) : Condition.UNKNOWN;
+            case "method" -> patterns.method.equals("str")
+                    ? Condition.of(RequestTest.oneOf(RequestTest.METHODS, patterns.values.stream().map(value -> value.toUpperCase(Locale.ROOT)).toList())) : Condition.UNKNOWN;
+            case "path" -> path(patterns, origin);
+            case "url", "pathq" -> state.path.isUnchanged() ? patterns.test("uri", Kind.REGEX) : Condition.UNKNOWN;
+            case "ssl_fc_sni" -> state.listeners(HaproxyState.Port::tls).and(host(patterns, RequestTest.HOSTS, origin.differs("the request's host is tested instead of SNI")));
+            case "hdr", "fhdr" -> isEdited(field) || field.isEmpty() ? Condition.UNKNOWN
+                    : host ? host(patterns, bareHost ? RequestTest.HOSTS : RequestTest.AUTHORITY, origin)
+                    : field("headers:" + field.toLowerCase(Locale.ROOT), fetch.group(1).equals("hdr") ? Kind.ANY : Kind.REGEX, patterns);
+            case "cook" -> isEdited("Cookie") || field.isEmpty() ? Condition.UNKNOWN : cookie(field, patterns, origin);
+            case "url_param", "urlp" -> field.isEmpty() ? Condition.UNKNOWN : field("query:" + field, Kind.ANY, patterns);
+            case "env" -> environment(field, patterns, origin);
+            default -> Condition.UNKNOWN;
+        };
     }
 
-    private static HaproxyCondition path(Patterns patterns, Statement origin) {
+    /** Routes see the client's header, but HAProxy sees the edited one. */
+    private boolean isEdited(String header) {
+        return state.set.containsKey(header) || state.added.containsKey(header);
+    }
+
+    private static Condition environment(String name, Patterns patterns, Statement origin) {
+        String value = System.getenv(name);
+        if (value == null || !patterns.method.equals("bool")) {
+            return Condition.UNKNOWN;
+        }
+        origin.differs("it has the value that " + name + " had during the import");
+        return Condition.of(value.matches("0*[1-9]\\d*"));
+    }
+
+    private static Condition field(String subject, Kind kind, Patterns patterns) {
+        Condition present = Condition.of(RequestTest.of(subject, Kind.REGEX, "^"));
+        String count = String.join(" ", patterns.values);
+        return switch (patterns.method) {
+            case "found" -> present;
+            case "cnt" -> count.matches("(eq )?0|lt 1") ? present.not() : count.matches("gt 0|ge 1") ? present : Condition.UNKNOWN;
+            default -> patterns.test(subject, kind);
+        };
+    }
+
+    /** HAProxy also reads cookies with spaces around the equals sign, and after commas. */
+private static Condition cookie(String name, Patterns patterns, Statement origin) {
+    Optional<String> value = new Patterns("sub", patterns.values, false).regex().map(any -> patterns.anyCase ? "(?i:" + any + ")" : any);
+    if (value.isEmpty() || !patterns.method.matches("str|beg|end|sub")) {
+        origin.differs("a cookie with spaces around its equals sign does not count");
+        return field("cookies:" + name, Kind.ANY, patterns);
+    }
+    return Condition.of(RequestTest.of("headers:cookie", Kind.REGEX, "(?:^|[;,])\\s*" + Draft.quoted(name) + "\\s*=\\s*"
+            + (patterns.method.matches("str|beg") ? "" : "[^;]*") + value.get() + (patterns.method.matches("str|end") ? "\\s*(?:[;,]|$)" : "")));
+}
+
+private Condition path(Patterns patterns, Statement origin) {
         if (patterns.values.stream().anyMatch(value -> value.matches(".*(//|%|/\\./|\\\\?\\.\\\\?\\.).*"))) {
-            origin.differs(
-                    "paths are matched in normal form: without dot segments, doubled slashes and needless escapes");
+            origin.differs("paths are matched in normal form: without dot segments, doubled slashes and needless escapes");
         }
-        return matching(map("path", map("regex", patterns.whole())));
-    }
-
-    private static HaproxyCondition header(String name, String regex) {
-        return matching(map("headers", map(name, map("regex", regex))));
-    }
-
-    /** HAProxy tests each item of a comma-separated list. */
-    private static String item(Patterns patterns, Statement origin) {
-        if (patterns.method.equals("reg")) {
-            origin.differs("the regex can also match across the commas of a list");
+        boolean plain = !patterns.anyCase && patterns.method.matches("str|beg") && patterns.values.stream().allMatch(value -> value.matches("(/[\\w.~-]+)*/?") && !value.isEmpty());
+        if (plain) {
+            return patterns.values.stream()
+                    .map(value -> patterns.method.equals("beg") && value.equals("/") ? Condition.ALWAYS
+                            : state.path.passes(RequestTest.of(RequestTest.PATH, patterns.method.equals("str") ? Kind.ONE_OF : Kind.PREFIX, value), state.requests))
+                    .reduce(Condition.NEVER, Condition::or);
         }
-        return patterns.between(ITEM_START, ITEM_END);
+        return patterns.regex().map(regex -> state.path.passes(RequestTest.of(RequestTest.PATH, Kind.REGEX, Regexes.forEncodedPaths(regex)), state.requests)).orElse(Condition.UNKNOWN);
     }
 
-    /** HAProxy tests the port too, which {@code hosts} ignores. */
-    private static HaproxyCondition host(Patterns patterns, Statement origin) {
+    private static Condition host(Patterns patterns, String subject, Statement origin) {
+        if (patterns.method.matches("found|cnt")) {
+            return field(RequestTest.AUTHORITY, Kind.REGEX, patterns);
+        }
         if (!patterns.anyCase) {
             origin.differs("the case of the host is ignored");
         }
-        HaproxyCondition header = header("Host", new Patterns(patterns.method, patterns.values, true).whole());
-        List<String> hosts = patterns.values.stream()
-                .map(host -> host.replaceFirst(":\\d+$", "").toLowerCase(Locale.ROOT))
-                .distinct()
-                .toList();
-        return patterns.method.equals("str") ? matching(map("hosts", hosts)).and(header) : header;
-    }
-
-    /** HAProxy tests every cookie of that name, while {@code cookies} tests the first. */
-    private static HaproxyCondition cookie(String name, Patterns patterns, Statement origin) {
-        if (name.isEmpty()) {
-            return UNKNOWN;
-        }
-        String before = "(?:^|[;,])\\s*" + Draft.quoted(name) + "\\s*=\\s*";
-        String end = "\\s*(?:[;,]|$)";
-        if (patterns.method.equals("reg")) {
-            origin.differs("the regex can also match beyond the end of the cookie");
-        }
-        String any = patterns.between("", end);
-        boolean anchored = patterns.method.matches("str|beg")
-                || patterns.method.equals("reg")
-                        && patterns.values.stream().allMatch(value -> value.matches("\\^(\\([^()]*\\)|[^|()])*"));
-        if (!anchored && !any.equals(patterns.between("^", end))) {
-            return UNKNOWN; // only some alternatives begin at the start of the value
-        }
-        return header("Cookie", before + (anchored ? "" : "[^;]*") + any);
-    }
-
-    private HaproxyCondition and(HaproxyCondition other) {
-        Map<String, Object> both = new LinkedHashMap<>(match);
-        boolean kept = sources.isEmpty() || other.sources.isEmpty();
-        for (Map.Entry<String, Object> part : other.match.entrySet()) {
-            Object own = both.putIfAbsent(part.getKey(), part.getValue());
-            if (part.getKey().matches("headers|query")
-                    && own instanceof Map<?, ?> first
-                    && part.getValue() instanceof Map<?, ?> second) {
-                Map<Object, Object> fields = new LinkedHashMap<>(first);
-                second.forEach(fields::putIfAbsent);
-                both.put(part.getKey(), fields);
-                kept &= fields.size() == first.size() + second.size();
-            } else {
-                kept &= own == null;
-            }
-        }
-        return new HaproxyCondition(
-                both,
-                sources.isEmpty() ? other.sources : sources,
-                Stream.concat(except.stream(), other.except.stream()).toList(),
-                exact && other.exact && kept);
-    }
-
-    boolean isMatch() {
-        return exact && sources.isEmpty() && except.isEmpty();
-    }
-
-    boolean isOnlyAddresses() {
-        return exact && match.isEmpty() && sources.isEmpty() != except.isEmpty();
+        Patterns lower = patterns.ignoringCase();
+        return patterns.method.equals("str") ? Condition.of(RequestTest.oneOf(subject, lower.values)) : lower.test(subject, Kind.REGEX);
     }
 }

@@ -1,96 +1,97 @@
 package io.weir.config.convert;
 
+import java.io.IOException;
+import java.nio.file.Path;
+import java.nio.file.Files;
 import static io.weir.config.convert.Draft.map;
 
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.HashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
-/** Converts HAProxy's frontends and backends. The order of its rules becomes the priority of routes. */
+/** Converts HAProxy's frontends to listeners and its backends to upstreams. */
 final class HaproxyImport {
     private static final Pattern QUIC = Pattern.compile("^quic[46]@");
-    private static final Pattern WORD =
-            Pattern.compile("#.*|\"((?:[^\"\\\\]++|\\\\.)*+)\"|'([^']*)'|((?:\\\\.|[^\\s#])++)");
-    private static final Pattern SECTION = Pattern.compile(
-            "global|defaults|frontend|backend|listen|resolvers|userlist|peers|cache|mailers|program|ring|http-errors|crt-store|log-forward|fcgi-app");
-    private static final Set<String> TWO_WORDS =
-            Set.of("option", "timeout", "http-request", "http-response", "http-check", "tcp-request");
-    private static final Pattern DECIDES = Pattern.compile(
-            "block|redirect|use-server|reqi?(deny|rep|tarpit)|tcp-request (connection|content|session)|http-response deny|http-request (deny|auth|reject|tarpit|silent-drop|redirect|return|use-service|lua\\..*|(set|replace)-(path|pathq|uri|query|method))");
+    private static final Pattern TUNING = Pattern.compile(
+            "no|id|description|backlog|fullconn|http-reuse|hash-type|retry-on|load-server-state-from-file|unique-id-format|filter|tcp-request inspect-delay|timeout (queue|check|tarpit|\\w+-fin)"
+                    + "|option (forwardfor|redispatch|http-keep-alive|http-server-close|httpclose|forceclose|http-pretend-keepalive|http-ignore-probes|http-buffer-request|http-no-delay"
+                    + "|(cli|srv|)tcpka|abortonclose|prefer-last-server|splice-\\w+|tcp-smart-\\w+|nolinger|contstats|socket-stats|independent-streams|idle-close-on-response)");
+    private static final Pattern LOGS = Pattern.compile("log|log-tag|(error-)?log-format|capture|declare|http-(request|response) (capture|set-log-level)|option (\\w*log\\w*|\\w*log-[\\w-]+)");
+
+    /** The importer has used these wherever they have an effect. */
+    private static final Pattern CONVERTED = Pattern.compile(
+            "backend|acl|mode|maxconn|retries|balance|cookie|default_backend|use_backend|default-server|compression|errorfile|http-check \\w+|option (httpchk|allbackups|tcp-check)"
+                    + "|timeout (connect|client|server|http-request|http-keep-alive)");
 
     private final Draft draft;
     private final Map<String, Statement> backends = new HashMap<>();
     private final Map<Statement, Statement> defaults = new HashMap<>();
+    private final RouteList routes = new RouteList();
+    private final List<String> httpListeners = new ArrayList<>();
     private boolean testsAddresses;
+    private String certificates = "";
 
     HaproxyImport(Draft draft) {
         this.draft = draft;
-    }
-
-    static Statement parse(String text, String file) throws IOException {
-        Statement root = new Statement(file + ":1", List.of(""));
-        int number = 0;
-        for (String line : text.split("\n", -1)) {
-            String place = file + ":" + ++number;
-            List<String> words = WORD.matcher(line)
-                    .results()
-                    .flatMap(word -> Stream.of(word.group(1), word.group(2), word.group(3)))
-                    .filter(Objects::nonNull)
-                    .map(word -> word.replaceAll("\\\\([ #\"\\\\])", "$1"))
-                    .collect(Collectors.toCollection(ArrayList::new));
-            if (words.isEmpty()) {
-                continue;
-            }
-            if (words.size() > 1 && TWO_WORDS.contains(words.get(0))) {
-                words.set(0, words.get(0) + " " + words.remove(1));
-            }
-            boolean opens = SECTION.matcher(words.get(0)).matches();
-            if (words.get(0).equals(".if") || !opens && root.children.isEmpty()) {
-                throw new IOException(
-                        place
-                                + ": is conditional or outside a section (expected global, defaults, frontend, backend or listen)");
-            }
-            (opens ? root : root.children.get(root.children.size() - 1)).children.add(new Statement(place, words));
-        }
-        return root;
     }
 
     void convert(Statement root) {
         Statement latest = new Statement(root.place, List.of("defaults"));
         for (Statement section : root.children) {
             latest = section.name.equals("defaults") ? section.taken() : latest;
-            defaults.put(
-                    section,
-                    root.all("defaults").stream()
-                            .filter(named -> section.argument(1).equals("from")
-                                    && named.value().equals(section.argument(2)))
-                            .findFirst()
-                            .orElse(latest));
-            section.all("log", "log-format", "option httplog", "option tcplog", "option dontlognull")
-                    .forEach(one -> one.notNeeded("logs are node settings (weir.access-log)"));
-            section.all("option forwardfor", "option redispatch", "option http-keep-alive", "http-reuse")
-                    .forEach(one -> one.notNeeded("Weir always does this"));
+            defaults.put(section, root.all("defaults").stream()
+                    .filter(named -> section.argument(1).equals("from") && named.value().equals(section.argument(2)))
+                    .findFirst().orElse(latest));
         }
-        root.all("global", "resolvers", "peers")
-                .forEach(section -> section.notNeeded("process, DNS and cluster are node settings"));
+        certificates = root.child("global").child("crt-base").value();
+        root.all("global", "resolvers", "peers", "cache", "ring", "mailers").forEach(section -> section.notNeeded("process, DNS, memory and cluster are node settings"));
         root.all("backend", "listen").forEach(section -> backends.put(section.value(), section));
-        testsAddresses = root.children.stream()
-                .flatMap(section -> section.children.stream())
-                .anyMatch(line -> line.arguments.contains("src"));
+        testsAddresses = root.children.stream().flatMap(section -> section.children.stream()).anyMatch(line -> line.arguments.contains("src") || line.arguments.contains("LOCALHOST"));
         root.all("frontend", "listen").forEach(this::frontend);
+        routes.write(draft, httpListeners);
+        judgeRest(root);
+    }
+
+    /** Gives a verdict to the lines that no route has used. */
+    private static void judgeRest(Statement parent) {
+        for (Statement line : parent.children) {
+            if (!line.isOpen()) {
+                judgeRest(line);
+            } else if (TUNING.matcher(line.name).matches() && !line.value().matches("spoe|fcgi-app|lua.*|bwlim.*")) {
+                line.notNeeded("Weir's own default applies");
+            } else if (LOGS.matcher(line.name).matches()) {
+                line.notNeeded("logs are node settings (weir.access-log)");
+            } else if (line.name.equals("stats")) {
+                line.differs("statistics are on Weir's admin port; their path is routed like any other");
+            } else if (line.name.equals("timeout tunnel")) {
+                line.differs("set the idle time of WebSockets with the policy websocket");
+            } else if (CONVERTED.matcher(line.name).matches() || HaproxyRules.decides(line) || line.name.matches("http-(request|response) (set|add|del)-header")) {
+                line.notNeeded("no route depends on it");
+            }
+        }
+    }
+
+    boolean testsAddresses() {
+        return testsAddresses;
+    }
+
+    Optional<Statement> backend(String name) {
+        return Optional.ofNullable(backends.get(name));
+    }
+
+    Optional<Statement> defaultBackend(Statement frontend) {
+        return frontend.all("server", "server-template").isEmpty() ? backend(setting(frontend, "default_backend").value()) : Optional.of(frontend);
+    }
+
+    /** With those of its defaults. */
+    List<Statement> lines(Statement section) {
+        return Stream.of(defaults.getOrDefault(section, section), section).distinct().flatMap(level -> level.children.stream()).toList();
     }
 
     private Statement setting(Statement section, String name) {
@@ -107,19 +108,9 @@ final class HaproxyImport {
     private void time(Statement section, String name, Map<String, Object> fields, String path) {
         Statement timeout = setting(section, "timeout " + name);
         if (timeout.isPresent()) {
-            Draft.set(fields, path, Draft.duration(timeout.value(), "ms"));
+            String time = Draft.duration(timeout.value(), "ms");
+Draft.set(fields, path, time.equals("0s") && !path.endsWith("response") ? "1d" : time); // HAProxy's 0 is no limit
         }
-    }
-
-    private List<Statement> rules(Statement section) {
-        return Stream.of(defaults.getOrDefault(section, section), section)
-                .flatMap(level -> level.children.stream())
-                .filter(rule ->
-                        DECIDES.matcher(rule.name).matches() && !rule.value().matches("accept|track-sc\\d|capture")
-                                || testsAddresses && rule.name.equals("http-request set-src"))
-                .sorted(Comparator.comparing((Statement rule) -> rule.name.equals("redirect"))
-                        .thenComparing(rule -> !rule.name.startsWith("tcp-request")))
-                .toList();
     }
 
     private boolean isDisabled(Statement section) {
@@ -137,29 +128,17 @@ final class HaproxyImport {
             return;
         }
         boolean http = setting(section.taken(), "mode").value().equals("http");
-        Statement backend = section.all("server").isEmpty()
-                ? backends.get(setting(section, "default_backend").value())
-                : section;
-        if (!http
-                        && (backend == null
-                                || !rules(section).isEmpty()
-                                || !rules(backend).isEmpty()
-                                || !section.all("use_backend").isEmpty())
-                || backend == null && !section.all("stats").isEmpty()) {
-            section.takenWhole()
-                    .impossible(
-                            http
-                                    ? "statistics are on Weir's admin port"
-                                    : "of TCP frontends, only those with one backend and no rules are imported");
+        if (defaultBackend(section).isEmpty() && section.all("use_backend", "redirect", "http-request redirect", "monitor-uri").isEmpty()
+                && !section.all("stats", "http-request use-service").isEmpty()) {
+            section.notNeeded("statistics and metrics are on Weir's admin port");
             return;
         }
-        Optional<String> target = http || backend == null ? Optional.empty() : upstream(backend, false);
+        Optional<Map<String, Object>> target = http ? Optional.empty() : tcp(section);
         if (!http && target.isEmpty()) {
-            section.all("bind")
-                    .forEach(bind -> bind.impossible("its backend cannot be imported; the listener is left out"));
+            section.all("bind").forEach(bind -> bind.impossible("its rules or its backend cannot be imported; " + Draft.NO_LISTENER));
             return;
         }
-        List<String> listeners = new ArrayList<>();
+        List<HaproxyState.Port> ports = new ArrayList<>();
         for (Statement bind : section.all("bind")) {
             if (!Collections.disjoint(bind.arguments, List.of("interface", "namespace", "crt-list"))) {
                 bind.impossible(
@@ -179,13 +158,69 @@ final class HaproxyImport {
                 if (http) {
                     quicBinds(section, bind, address).forEach(quic -> Draft.addHttp3(listener, quic));
                 }
-                target.ifPresent(name -> Draft.set(listener, "tcp.to", name));
-                listeners.add(draft.share("listeners", section.value(), bind, listener));
+                target.ifPresent(tcp -> listener.put("tcp", tcp));
+ports.add(new HaproxyState.Port(draft.share("listeners", section.value(), bind, listener), address.replaceFirst(".*:", ""), listener.containsKey("tls")));
             }
         }
-        if (http && !listeners.isEmpty()) {
-            routes(section, backend, listeners.stream().distinct().toList());
+        if (http && !ports.isEmpty()) {
+            List<String> names = ports.stream().map(HaproxyState.Port::listener).toList();
+            if (httpListeners.isEmpty()) {
+                draft.comparePathsExactly(section);
+            }
+            httpListeners.addAll(names);
+            Requests requests = Requests.ALL.with(RequestTest.oneOf(RequestTest.LISTENERS, names)).orElseThrow();
+            routes.add(section.value(), new HaproxyRules(draft, this, section).convert(new HaproxyState(requests, ports)));
         }
+    }
+
+    /** The field {@code tcp} of a listener; empty unless the backend is fixed or chosen by names in SNI. */
+    private Optional<Map<String, Object>> tcp(Statement frontend) {
+        Map<String, Object> names = map();
+        for (Statement choice : frontend.all("use_backend")) {
+            Optional<String> upstream = backend(choice.value()).flatMap(this::tcpUpstream);
+            Optional<List<String>> hosts = serverNames(choice, frontend);
+            if (upstream.isEmpty() || hosts.isEmpty()) {
+                choice.impossible("TCP is routed by whole names and domains in SNI only");
+                return Optional.empty();
+            }
+            choice.differs("the most specific name wins, whatever the order of the rules");
+            hosts.get().forEach(host -> names.putIfAbsent(host, upstream.get()));
+        }
+        Optional<String> rest = defaultBackend(frontend).flatMap(this::tcpUpstream);
+        return hasRules(frontend) || rest.isEmpty() && (names.isEmpty() || defaultBackend(frontend).isPresent())
+                ? Optional.empty() : Optional.of(map("to", rest.orElse(""), "sni", names));
+    }
+
+    private Optional<String> tcpUpstream(Statement backend) {
+        return hasRules(backend) ? Optional.empty() : upstream(backend, false);
+    }
+
+    private boolean hasRules(Statement section) {
+        List<Statement> rules = lines(section).stream().filter(rule -> HaproxyRules.decides(rule) && !rule.value().equals("accept") && !rule.name.matches("http-.*|redirect")).toList();
+        rules.forEach(rule -> rule.impossible("TCP listeners have no rules"));
+        return !rules.isEmpty();
+    }
+
+    private static Optional<List<String>> serverNames(Statement choice, Statement frontend) {
+        List<String> hosts = new ArrayList<>();
+        String condition = String.join(" ", choice.arguments).replaceFirst("^\\S+ if ", "");
+        for (String term : condition.split(" (or|\\|\\|) ", -1)) {
+            List<String> tests = term.matches("\\{ [^{}]* }") ? List.of(term.substring(2, term.length() - 2))
+                    : frontend.all("acl").stream().filter(acl -> acl.value().equals(term))
+                            .map(acl -> String.join(" ", acl.taken().arguments.subList(1, acl.arguments.size()))).toList();
+            for (String test : tests.isEmpty() ? List.of("") : tests) {
+                List<String> words = List.of(test.split(" ", -1));
+                Optional<HaproxyCondition.Patterns> patterns = HaproxyCondition.Patterns.of(words.get(0).endsWith("_end") ? "end" : "str", words.subList(1, words.size()))
+                        .filter(found -> words.get(0).matches("req[._]ssl_sni|ssl_fc_sni(_end)?") && found.method().matches("str|end"));
+                if (patterns.isEmpty()) {
+                    return Optional.empty();
+                }
+                for (String host : patterns.get().ignoringCase().values()) {
+                    hosts.addAll(patterns.get().method().equals("str") ? List.of(host) : host.startsWith(".") ? List.of("*" + host) : List.of(host, "*." + host));
+                }
+            }
+        }
+        return Optional.of(hosts);
     }
 
     /** The binds for QUIC that differ from this one for TCP only in their ALPN. Weir has one set of TLS options for both. */
@@ -204,10 +239,20 @@ final class HaproxyImport {
                 .replaceAll(" (alpn \\S+|allow-0rtt|accept-proxy)", "");
     }
 
-    private Map<String, Object> listener(Statement section, Statement bind, String address, boolean http) {
+    /** A folder stands for its files. */
+private Stream<String> certificateFiles(String name) {
+    String path = name.startsWith("/") || certificates.isEmpty() ? name : certificates + "/" + name;
+    try (Stream<Path> files = Files.list(Path.of(path))) {
+        return files.map(Path::toString).filter(one -> !one.matches(".*(/\\.[^/]*|\\.(key|issuer|ocsp|sctl))")).sorted().toList().stream();
+    } catch (IOException notAFolder) {
+        return Stream.of(path);
+    }
+}
+
+private Map<String, Object> listener(Statement section, Statement bind, String address, boolean http) {
         Map<String, Object> listener = map(
                 "address",
-                address.replaceFirst("^(\\*|::|\\[::]|):(?=\\d+$)", "0.0.0.0:"),
+                address.replaceFirst("^ipv[46]@", "").replaceFirst("^(\\*|::|\\[::]|):(?=\\d+$)", "0.0.0.0:"),
                 "limits",
                 map("connections", Draft.number(setting(section, "maxconn").value())));
         List<String> words = bind.arguments;
@@ -217,16 +262,19 @@ final class HaproxyImport {
                     "tls.certificates",
                     IntStream.range(1, words.size())
                             .filter(at -> words.get(at - 1).equals("crt"))
-                            .mapToObj(at -> draft.share(
+                            .mapToObj(words::get).flatMap(this::certificateFiles).map(path -> draft.share(
                                     "certificates",
                                     section.value(),
                                     bind,
-                                    map("chain", "file:" + words.get(at), "key", "file:" + words.get(at))))
+                                    map("chain", "file:" + path, "key", "file:" + path + (Files.exists(Path.of(path + ".key")) ? ".key" : ""))))
                             .toList());
             if (words.contains("strict-sni")) {
                 Draft.set(listener, "tls.strict-sni", true);
             }
-            bind.differs("each crt must be one file with chain and key; Weir's own ciphers and protocols apply");
+            bind.differs("Weir's own ciphers and protocols apply, and files that are added to a folder later are not used");
+if (IntStream.range(1, words.size()).anyMatch(at -> words.get(at - 1).equals("crt") && certificateFiles(words.get(at)).anyMatch(path -> path.endsWith("/")))) {
+    bind.impossible("its folder of certificates cannot be read here; name each file in certificates");
+}
         }
         if (after(words, "verify").matches("required|optional")) {
             Draft.set(
@@ -252,165 +300,8 @@ final class HaproxyImport {
         return listener;
     }
 
-    private void routes(Statement section, @Nullable Statement backend, List<String> listeners) {
-        record Rule(Statement origin, Map<String, Object> match, Map<String, Object> action) {}
-        List<Rule> ordered = new ArrayList<>();
-        List<String> policies = new ArrayList<>();
-        for (Statement rule : Stream.concat(rules(section).stream(), section.all("use_backend").stream())
-                .toList()) {
-            if (addPolicies(rule, section, policies)) {
-                continue;
-            }
-            for (HaproxyCondition condition : HaproxyCondition.of(rule, section)) {
-                Map<String, Object> action = condition.isMatch() ? action(rule, section, policies) : map();
-                if (action.isEmpty()) {
-                    rule.impossible(Draft.BLOCKED);
-                    Draft.block(action);
-                }
-                ordered.add(new Rule(rule, condition.match(), action));
-            }
-        }
-        if (backend != null) {
-            ordered.add(new Rule(section, Map.of(), forward(section, backend, policies)));
-        }
-        int priority = ordered.size();
-        for (Rule rule : ordered) {
-            Map<String, Object> route = map("match", map("listeners", listeners), "priority", --priority);
-            Draft.nested(route, "match").putAll(rule.match);
-            route.putAll(rule.action);
-            draft.add("routes", section.value() + "-" + route.getOrDefault("to", "rule"), rule.origin, route);
-        }
-    }
-
-    /** Converts a rule that applies to all routes of its section, and returns whether it is one. */
-    private boolean addPolicies(Statement rule, Statement section, List<String> policies) {
-        if (rule.name.endsWith("redirect")
-                && String.join(" ", rule.arguments)
-                        .matches("scheme https( code \\d+)?( (if ! ?|unless )\\{ ssl_fc })?")) {
-            return policies.add(draft.policy("https-redirect", rule, map("status", status(rule, "code", 302))));
-        }
-        List<HaproxyCondition> conditions = HaproxyCondition.of(rule, section);
-        if (!denies(rule) || !conditions.stream().allMatch(HaproxyCondition::isOnlyAddresses)) {
-            return false;
-        }
-        if (!denyStatus(rule).toString().equals("403")) {
-            rule.differs("the status is 403");
-        }
-        conditions.forEach(
-                one -> policies.add(draft.policy("address", rule, map("allow", one.except(), "deny", one.sources()))));
-        return true;
-    }
-
-    private static boolean denies(Statement rule) {
-        return rule.name.matches("block|http-request (deny|reject)")
-                || rule.name.startsWith("tcp-request") && rule.value().equals("reject");
-    }
-
-    private static Object status(Statement rule, String keyword, int otherwise) {
-        return rule.arguments.contains(keyword) ? Draft.number(after(rule.arguments, keyword)) : otherwise;
-    }
-
-    private static Object denyStatus(Statement rule) {
-        return status(rule, rule.arguments.contains("status") ? "status" : "deny_status", 403);
-    }
-
-    /** Empty if there is no equivalent. */
-    private Map<String, Object> action(Statement rule, Statement section, List<String> policies) {
-        List<String> words = rule.arguments;
-        Statement backend = rule.name.equals("use_backend") ? backends.get(rule.value()) : null;
-        if (backend != null) {
-            return forward(section, backend, policies);
-        }
-        if (denies(rule)) {
-            return map("respond", map("status", denyStatus(rule)));
-        }
-        if (rule.name.endsWith("redirect")
-                && rule.value().matches("location|prefix")
-                && !rule.argument(1).contains("%[")
-                && Collections.disjoint(words, List.of("append-slash", "set-cookie", "clear-cookie"))) {
-            String rest =
-                    rule.value().equals("location") ? "" : words.contains("drop-query") ? "{path}" : "{path}?{query}";
-            String start = !rest.isEmpty() && rule.argument(1).equals("/") ? "" : rule.argument(1);
-            return map(
-                    "policies",
-                    List.copyOf(policies),
-                    "redirect",
-                    map("status", status(rule, "code", 302), "location", start + rest));
-        }
-        boolean fixed = rule.name.endsWith("return")
-                && words.stream().noneMatch(word -> word.matches(".*files?|lf-string|hdr"));
-        return fixed
-                ? map(
-                        "policies",
-                        List.copyOf(policies),
-                        "respond",
-                        map(
-                                "status",
-                                status(rule, "status", 200),
-                                "content-type",
-                                after(words, "content-type"),
-                                "body",
-                                after(words, "string")))
-                : map();
-    }
-
-    private Map<String, Object> forward(Statement frontend, Statement backend, List<String> inherited) {
-        List<String> policies = new ArrayList<>(inherited);
-        List<Statement> unknown = backend.equals(frontend)
-                ? List.of()
-                : rules(backend).stream()
-                        .filter(rule -> !addPolicies(rule, backend, policies))
-                        .toList();
-        Optional<String> upstream = upstream(backend, true);
-        Map<String, Object> route = map(
-                "policies",
-                policies.stream().distinct().toList(),
-                "to",
-                upstream.orElse(""),
-                "request-headers",
-                headers("http-request", frontend, backend),
-                "response-headers",
-                headers("http-response", backend, frontend));
-        for (Statement rule : unknown) {
-            rule.impossible(Draft.BLOCKED);
-        }
-        if (!unknown.isEmpty() || upstream.isEmpty()) {
-            Draft.block(route);
-        }
-        return route;
-    }
-
-    private static Map<String, Object> headers(String side, Statement first, Statement second) {
-        Map<String, Object> edits = map();
-        Set<String> removed = new LinkedHashSet<>();
-        Stream.of(first, second)
-                .flatMap(section ->
-                        section.all(side + " set-header", side + " add-header", side + " del-header").stream())
-                .forEach(edit -> {
-                    String verb = edit.taken().name.substring(side.length() + 1, side.length() + 4);
-                    boolean plain = edit.arguments.size() == (verb.equals("del") ? 1 : 2)
-                            && !edit.argument(1).contains("%");
-                    if (!plain && edit.value().matches("(?i)X-Forwarded-(For|Proto|Host)")) {
-                        edit.notNeeded("Weir sets this header itself");
-                    } else if (plain && !verb.equals("del")) {
-                        Draft.nested(edits, verb).put(edit.value(), edit.argument(1));
-                        edit.setsHeader(edit.value());
-                    } else {
-                        if (!plain) {
-                            edit.impossible(
-                                    "it has a condition or a variable; in requests, the header is always removed");
-                        }
-                        if (plain || side.equals("http-request")) {
-                            removed.add(edit.value());
-                        }
-                    }
-                });
-        edits.putAll(map("remove", List.copyOf(removed)));
-        return edits;
-    }
-
     /** Empty if Weir would use servers that HAProxy does not. */
-    private Optional<String> upstream(Statement backend, boolean http) {
+    Optional<String> upstream(Statement backend, boolean http) {
         setting(backend.taken(), "mode");
         if (isDisabled(backend)) {
             backend.takenWhole().impossible("it is disabled; " + Draft.BLOCKED);
@@ -450,7 +341,9 @@ final class HaproxyImport {
             case "source" -> Draft.set(upstream, "balance.hash", "address");
             case "url_param" -> Draft.set(upstream, "balance.hash", "query:" + balance.argument(1));
             case "hdr" -> Draft.set(upstream, "balance.hash", method.replaceFirst("hdr\\((.*)\\)", "header:$1"));
-            default -> balance.impossible("round-robin is used instead");
+            case "first" -> upstream.put("balance", "first");
+default -> balance.differs("round-robin is used instead");
         }
     }
 }
+

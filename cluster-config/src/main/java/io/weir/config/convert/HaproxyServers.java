@@ -43,10 +43,10 @@ final class HaproxyServers {
                 .toList()) {
             if (line.name.equals("default-server")) {
                 inherited.addAll(line.taken().arguments);
-            } else if (line.name.equals("server")) {
+            } else if (line.name.matches("server(-template)?")) {
                 List<String> words = Stream.concat(
                                 inherited.stream(),
-                                line.taken().arguments.stream().skip(2))
+                                line.taken().arguments.stream().skip(line.name.equals("server") ? 2 : 3))
                         .toList();
                 endpoints.add(endpoint(line, words, allBackups));
                 options(line, words, upstream);
@@ -76,7 +76,8 @@ final class HaproxyServers {
         boolean disabled = words.lastIndexOf("disabled") > words.lastIndexOf("enabled");
         Map<String, Object> endpoint = map(
                 "address",
-                server.argument(1).replaceFirst("^(unix@)?/", "unix:/"),
+                server.argument(server.name.equals("server") ? 1 : 2).replaceFirst("^(unix@)?/", "unix:/").replaceFirst("^ipv[46]@", "")
+.replaceFirst("^_", "srv:_").replaceFirst("^(0\\.0\\.0\\.0|\\*|):(?=\\d+$)", "127.0.0.1:"),
                 "weight",
                 Draft.number(disabled ? "0" : after(words, "weight")));
         if (isOn(words, "backup")) {
@@ -112,7 +113,7 @@ final class HaproxyServers {
 
     /** Weir has TLS and checks for a whole upstream: those of the first server that has them. */
     private void adopt(Statement server, Map<String, Object> own, Map<String, Object> upstream) {
-        boolean first = server.equals(backend.all("server").get(0));
+        boolean first = server.equals(backend.all("server", "server-template").get(0));
         if (!first && !Objects.equals(own.get("tls"), upstream.get("tls"))) {
             close(server, "its TLS settings are not those of the first server");
         }
@@ -152,7 +153,10 @@ final class HaproxyServers {
         if (words.contains("addr")) {
             close(server, "checks go to the server's own address");
         }
-        Stream.concat(lines("option external-check").stream(), lines("tcp-check").stream())
+        Stream.of("pgsql", "mysql", "redis", "ldap", "smtp", "ssl-hello")
+.flatMap(protocol -> lines("option " + protocol + (protocol.equals("smtp") ? "chk" : protocol.equals("ssl-hello") ? "-chk" : "-check")).stream())
+.forEach(line -> line.differs("the probe only opens a connection"));
+Stream.concat(lines("option external-check").stream(), lines("tcp-check").stream().filter(line -> !line.arguments.equals(List.of("connect"))))
                 .forEach(line -> close(line, "such checks have no equivalent"));
         List<String> connect = single("http-check connect").arguments;
         if (connect.contains("addr")) {
@@ -203,7 +207,7 @@ final class HaproxyServers {
     private Map<String, Object> httpProbe() {
         List<Statement> options = lines("option httpchk");
         Statement option = options.get(options.size() - 1);
-        boolean pathOnly = option.arguments.size() < 2;
+        boolean pathOnly = option.arguments.size() < 2 && !option.value().matches("[A-Z]+");
         Statement send = single("http-check send");
         List<String> words = send.arguments;
         String method = words.contains("meth") ? after(words, "meth") : pathOnly ? "OPTIONS" : option.value();

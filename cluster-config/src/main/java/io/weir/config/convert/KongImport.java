@@ -200,7 +200,7 @@ final class KongImport {
         boolean tls = url.group(1).endsWith("s");
         Map<String, Object> upstream = map(
                 "endpoints",
-                List.of(NginxRoutes.withPort(url.group(2), tls ? 443 : 80)),
+                List.of(Draft.withPort(url.group(2), tls ? 443 : 80)),
                 "protocol",
                 url.group(1).startsWith("grpc") ? "h2" : "",
                 "timeouts",
@@ -245,7 +245,7 @@ final class KongImport {
                 of(pool, "upstream", "targets").stream()
                         .map(target -> map(
                                 "address",
-                                NginxRoutes.withPort(target.text("target", ""), 8000),
+                                Draft.withPort(target.text("target", ""), 8000),
                                 "weight",
                                 Draft.number(target.text("weight", "100"))))
                         .toList());

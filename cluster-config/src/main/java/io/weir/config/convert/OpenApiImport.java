@@ -36,7 +36,7 @@ final class OpenApiImport {
         Map<String, Object> upstream = map("endpoints", List.of("127.0.0.1:3000"), "host", "endpoint");
         if (absolute.matches()) {
             boolean tls = absolute.group(1).endsWith("s");
-            upstream.put("endpoints", List.of(NginxRoutes.withPort(absolute.group(2), tls ? 443 : 80)));
+            upstream.put("endpoints", List.of(Draft.withPort(absolute.group(2), tls ? 443 : 80)));
             upstream.putAll(tls ? Map.of("tls", map()) : Map.of());
         } else {
             version.impossible("it names no backend: replace the endpoint 127.0.0.1:3000");

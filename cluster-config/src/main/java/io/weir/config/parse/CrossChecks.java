@@ -40,8 +40,8 @@ final class CrossChecks {
             List<String> policies,
             List<String> behind,
             Action action,
-            String path,
-            List<String> groups,
+boolean files,
+String path, List<String> groups,
             List<FieldEdits> edits,
             ConfigLocation policiesAt,
             ConfigLocation at) {
@@ -155,8 +155,7 @@ final class CrossChecks {
                 routables.add(new Routable(
                         route.policies(),
                         List.of(),
-                        branch.action(),
-                        route.match().path(),
+                        branch.action(), route.files().isPresent(), route.match().path(),
                         route.match().groups(),
                         List.of(branch.request(), branch.response()),
                         policiesAt,
@@ -173,8 +172,7 @@ final class CrossChecks {
             routables.add(new Routable(
                     List.copyOf(policies),
                     behind(api, version),
-                    version.to(),
-                    "",
+                    version.to(), false, "",
                     List.of(),
                     List.of(version.request(), version.response()),
                     fields.place("policies"),
@@ -305,7 +303,8 @@ final class CrossChecks {
             String message = owner + " cannot " + kind.word() + " gRPC calls";
             mistakes.add(taker.policiesAt, message, "a route without grpc-web and transcode");
         }
-        if (kind.has(PolicyKind.Rule.NEEDS_UPSTREAM) && !(taker.action instanceof Action.Forward)) {
+        boolean choosesFile = taker.files && policy instanceof RewritePolicy rewrite && rewrite.request().path().isPresent() && rewrite.response().isEmpty();
+if (kind.has(PolicyKind.Rule.NEEDS_UPSTREAM) && !(taker.action instanceof Action.Forward) && !choosesFile) {
             mistakes.add(taker.policiesAt, owner + " has nothing to " + kind.word(), "a route that forwards");
         }
     }

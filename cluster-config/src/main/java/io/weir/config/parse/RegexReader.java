@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Reads the regular expressions of routes. RE2 matches in time linear in the input and in the size of the expression. */
-final class RegexReader {
+public final class RegexReader {
     private static final String EXPECTED = "a regular expression in RE2 syntax, such as ^/items/([0-9]+)$";
     private static final int MAX_LENGTH = 1024;
     private static final int MAX_SIZE = 2000;
@@ -87,7 +87,7 @@ final class RegexReader {
     }
 
     /** Plain text with which every match of an expression that is anchored by {@code ^} begins; otherwise empty. */
-    static String literalPrefix(Pattern regex) {
+    public static String literalPrefix(Pattern regex) {
         List<String> tokens = new ArrayList<>();
         int depth = 0;
         for (Matcher matcher = TOKEN.matcher(regex.pattern()); matcher.find(); ) {
@@ -112,7 +112,7 @@ final class RegexReader {
     }
 
     /** The path pattern that covers all matches: {@code /a/**} for {@code ^/a/b+}. */
-    static String enclosingPath(Pattern regex) {
+    public static String enclosingPath(Pattern regex) {
         String prefix = literalPrefix(regex);
         return prefix.substring(0, Math.max(0, prefix.lastIndexOf('/'))) + "/**";
     }

@@ -1,5 +1,6 @@
 package io.weir.node.routing;
 
+import java.util.stream.Collectors;
 import io.weir.config.model.Api;
 import io.weir.config.model.FieldEdits;
 import io.weir.config.model.GatewayConfig;
@@ -193,11 +194,12 @@ final class RouteCompiler {
         if (route.action() instanceof Action.Split split) {
             add(route, split);
         } else if (route.files().isPresent()) {
-            // Some file systems ignore case.
+            // Some file systems ignore case, unless the defaults say otherwise.
             guarded.add(GuardedRoute.forwarding(
                     chain.guards(route.policies()),
                     chain.opens(route.policies()),
-                    EnumSet.allOf(PathHandling.Aspect.class)));
+                    EnumSet.allOf(PathHandling.Aspect.class).stream()
+.filter(aspect -> PathHandling.NONE.mayIgnore(aspect, document.defaults().paths())).collect(Collectors.toSet())));
             addPlan(route);
         } else {
             guard(route.policies(), route.action());
