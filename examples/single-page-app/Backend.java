@@ -4,17 +4,8 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 
-/** The files and the API of a small application. Run it with {@code java Backend.java PORT}. */
+/** The API of a small application. Run it with {@code java Backend.java PORT}. */
 public class Backend {
-    private static final String PAGE =
-            "<!doctype html><title>Notes</title><main></main><script src=\"/app.js\"></script>\n";
-    private static final String SCRIPT =
-            """
-            fetch("/api/notes", { headers: { Accept: "application/json" } })
-              .then(response => response.json())
-              .then(notes => document.querySelector("main").textContent = `${location.pathname}: ${notes}`);
-            """;
-
     public static void main(String[] arguments) throws IOException {
         HttpServer server = HttpServer.create(new InetSocketAddress("127.0.0.1", Integer.parseInt(arguments[0])), 0);
         server.createContext("/", Backend::handle);
@@ -24,8 +15,6 @@ public class Backend {
 
     private static void handle(HttpExchange exchange) throws IOException {
         switch (exchange.getRequestURI().getPath()) {
-            case "/index.html" -> send(exchange, 200, "text/html", PAGE);
-            case "/app.js" -> send(exchange, 200, "text/javascript", SCRIPT);
             case "/notes" -> send(exchange, 200, "application/json", "[\"Buy milk\"]\n");
             case "/login" -> {
                 exchange.getResponseHeaders().add("Location", "/notes");

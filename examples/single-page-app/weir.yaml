@@ -3,10 +3,8 @@ weir: 1
 listeners:
   - { name: public, address: "127.0.0.1:8080", policies: [pages] }
 upstreams:
-  - { name: files, endpoints: ["127.0.0.1:9401"] } # any server of static files
   - { name: api, endpoints: ["127.0.0.1:9401"] }
 policies:
-  - { name: index, rewrite: { request: { path: /index.html } } }
   - { name: own-pages, csrf: {} }
   - { name: works, maintenance: { enabled: false, retry-after: 5m } }
   - name: pages
@@ -15,10 +13,6 @@ policies:
 routes:
   - { name: api, match: { path: /api/** }, path-rewrite: { strip-prefix: /api }, policies: [own-pages, works], to: api }
   # A missing file gets 404, not the page. /api/** is more specific, so /api/report.json stays with the API.
-  - { name: files, match: { path: { regex: '\.(js|css|json|map|png|svg|ico|woff2)$' } }, to: files }
+  - { name: files, match: { path: { regex: '\.(js|css|json|map|png|svg|ico|woff2)$' } }, files: { root: public } }
   # All other paths belong to the router in the browser.
-  - name: page
-    match: { methods: [GET] }
-    policies: [index, works]
-    response-headers: { set: { Cache-Control: no-cache } }
-    to: files
+  - { name: page, policies: [works], files: { root: public, fallback: /index.html } }

@@ -1,6 +1,5 @@
 package io.weir.config.convert;
 
-
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -26,7 +25,9 @@ record Condition(List<Alternative> alternatives) {
     }
 
     private static Condition of(RequestTest test, boolean holds) {
-        return test.values().isEmpty() ? of(!holds) : new Condition(List.of(new Alternative(List.of(new Term(test, holds)), true)));
+        return test.values().isEmpty()
+                ? of(!holds)
+                : new Condition(List.of(new Alternative(List.of(new Term(test, holds)), true)));
     }
 
     boolean isExact() {
@@ -34,7 +35,9 @@ record Condition(List<Alternative> alternatives) {
     }
 
     Condition or(Condition other) {
-        return new Condition(Stream.concat(alternatives.stream(), other.alternatives.stream()).distinct().toList());
+        return new Condition(Stream.concat(alternatives.stream(), other.alternatives.stream())
+                .distinct()
+                .toList());
     }
 
     Condition and(Condition other) {
@@ -42,15 +45,20 @@ record Condition(List<Alternative> alternatives) {
             return UNKNOWN;
         }
         return new Condition(alternatives.stream()
-                .flatMap(one -> other.alternatives.stream().map(two -> new Alternative(
-                        Stream.concat(one.terms.stream(), two.terms.stream()).toList(), one.exact && two.exact)))
+                .flatMap(one -> other.alternatives.stream()
+                        .map(two -> new Alternative(
+                                Stream.concat(one.terms.stream(), two.terms.stream())
+                                        .toList(),
+                                one.exact && two.exact)))
                 .toList());
     }
 
     Condition not() {
         return alternatives.stream()
                 .map(one -> one.exact
-                        ? one.terms.stream().map(term -> of(term.test, !term.holds)).reduce(NEVER, Condition::or)
+                        ? one.terms.stream()
+                                .map(term -> of(term.test, !term.holds))
+                                .reduce(NEVER, Condition::or)
                         : UNKNOWN)
                 .reduce(ALWAYS, Condition::and);
     }

@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.yaml.snakeyaml.DumperOptions;
 import org.yaml.snakeyaml.Yaml;
 
@@ -35,7 +36,7 @@ final class Draft {
     private final Map<String, List<Item>> sections = new LinkedHashMap<>();
     private final Map<List<Object>, String> shared = new HashMap<>();
     private final Map<String, Object> defaults = map();
-private final Set<String> names = new HashSet<>();
+    private final Set<String> names = new HashSet<>();
 
     private record Item(Map<String, Object> fields, Statement origin) {}
 
@@ -103,10 +104,10 @@ private final Set<String> names = new HashSet<>();
     }
 
     static String withPort(String address, int port) {
-return address.matches("unix:.*|.*:\\d+") ? address : address + ":" + port;
-}
+        return address.matches("unix:.*|.*:\\d+") ? address : address + ":" + port;
+    }
 
-static String quoted(String literal) {
+    static String quoted(String literal) {
         return com.google.re2j.Pattern.quote(literal);
     }
 
@@ -147,17 +148,22 @@ static String quoted(String literal) {
     }
 
     /** nginx and HAProxy tell /a from /A and /a/, so the error of one is not that of the others. */
-void comparePathsExactly(Statement origin) {
-    defaults.put("paths", map("case", "sensitive", "trailing-slash", "significant"));
-    origin.differs("Weir always sets X-Forwarded-For, -Proto and -Host, and drops those of untrusted clients; it routes and forwards paths in normal form (paths.md)");
-}
+    void comparePathsExactly(Statement origin) {
+        defaults.put("paths", map("case", "sensitive", "trailing-slash", "significant"));
+        origin.differs(
+                "Weir always sets X-Forwarded-For, -Proto and -Host, and drops those of untrusted clients; it routes and forwards paths in normal form (paths.md)");
+    }
 
-/** The fields of an object that was added. */
-Map<String, Object> find(String section, String name) {
-    return section(section).stream().map(Item::fields).filter(fields -> name.equals(fields.get("name"))).findFirst().orElseThrow();
-}
+    /** The fields of an object that was added. */
+    Map<String, Object> find(String section, String name) {
+        return section(section).stream()
+                .map(Item::fields)
+                .filter(fields -> name.equals(fields.get("name")))
+                .findFirst()
+                .orElseThrow();
+    }
 
-int count(String name) {
+    int count(String name) {
         return section(name).size();
     }
 
@@ -203,6 +209,9 @@ int count(String name) {
         }
         if (item.fields.equals(before)) {
             section(section).remove(item);
+            if (section.equals("listeners")) {
+                section("routes").removeIf(route -> !keepsListener(route.fields, item.fields.get("name")));
+            }
             // Its requests now go to a route that is as specific.
             for (Item other : section.equals("routes") ? section(section) : List.<Item>of()) {
                 if (Pattern.compile("(?<![\\w.-])" + Pattern.quote(String.valueOf(other.fields.get("name")))
@@ -221,9 +230,19 @@ int count(String name) {
         }
     }
 
+    /** Takes a listener from a route, and returns whether it has another. Weir's default listener must not take its place. */
+    private boolean keepsListener(Map<String, Object> route, @Nullable Object gone) {
+        if (route.get("match") instanceof Map<?, ?> match && match.get("listeners") instanceof List<?> names) {
+            List<?> others = names.stream().filter(name -> !name.equals(gone)).toList();
+            nested(route, "match").put("listeners", others);
+            return !others.isEmpty();
+        }
+        return !section("listeners").isEmpty();
+    }
+
     /** Drops a condition that is rejected, so that the route's requests do not fall through to one without its rules. */
     private static void widen(Map<String, Object> route, String field) {
-        Matcher condition = Pattern.compile("match\\.(path|hosts|methods|headers|query|cookies)")
+        Matcher condition = Pattern.compile("match\\.(path|hosts|methods|headers|query|cookies|address|uri|not)")
                 .matcher(field);
         if (!condition.lookingAt()) {
             return;
@@ -231,6 +250,9 @@ int count(String name) {
         Map<String, Object> wider = new LinkedHashMap<>(nested(route, "match"));
         String regex =
                 wider.remove(condition.group(1)) instanceof Map<?, ?> path ? String.valueOf(path.get("regex")) : "";
+        if (!wider.containsKey("methods")) {
+            wider.remove("strict-methods");
+        }
         int ahead = regex.replace("(?=", "(?!").indexOf("(?!");
         if (ahead > 0 && !regex.contains("|")) {
             wider.put("path", map("regex", regex.substring(0, ahead)));

@@ -1,6 +1,5 @@
 package io.weir.config.convert;
 
-
 import io.weir.config.convert.RequestTest.Kind;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -16,9 +15,10 @@ import java.util.stream.Collectors;
 
 /** Converts the {@code if} or {@code unless} of a rule, with the ACLs that it names. */
 final class HaproxyCondition {
-    private static final Pattern FETCH = Pattern.compile(
-            "(?:req\\.)?(\\w+?)(?:_(beg|end|reg|sub|dom|dir|cnt))?(?:\\(([\\w.-]+)\\))?((?:,.*)?)");
-    private static final Pattern WITHOUT_PORT = Pattern.compile(",(host_only|(field|word)\\(1,:\\)|regsub\\(:[^,]*,\\))");
+    private static final Pattern FETCH =
+            Pattern.compile("(?:req\\.)?(\\w+?)(?:_(beg|end|reg|sub|dom|dir|cnt))?(?:\\(([\\w.-]+)\\))?((?:,.*)?)");
+    private static final Pattern WITHOUT_PORT =
+            Pattern.compile(",(host_only|(field|word)\\(1,:\\)|regsub\\(:[^,]*,\\))");
 
     private final Statement section;
     private final HaproxyState state;
@@ -30,7 +30,9 @@ final class HaproxyCondition {
 
     /** The arguments before the condition. */
     static List<String> action(Statement rule) {
-        return rule.arguments.stream().takeWhile(word -> !word.matches("if|unless")).toList();
+        return rule.arguments.stream()
+                .takeWhile(word -> !word.matches("if|unless"))
+                .toList();
     }
 
     static Condition of(Statement rule, Statement section, HaproxyState state) {
@@ -74,7 +76,8 @@ final class HaproxyCondition {
                     case "FALSE" -> Condition.NEVER;
                     case "LOCALHOST" -> acl(List.of("src", "127.0.0.0/8", "::1"), rule);
                     case "METH_GET" -> acl(List.of("method", "GET", "HEAD"), rule);
-                    default -> name.startsWith("METH_") ? acl(List.of("method", name.substring(5)), rule) : Condition.UNKNOWN;
+                    default ->
+                        name.startsWith("METH_") ? acl(List.of("method", name.substring(5)), rule) : Condition.UNKNOWN;
                 });
     }
 
@@ -94,7 +97,11 @@ final class HaproxyCondition {
                     method = words.get(++at);
                 } else if (flag.equals("-f") && at + 1 < words.size()) {
                     try {
-                        Conversion.read(Path.of(words.get(++at))).lines().map(String::strip).filter(line -> !line.matches("|#.*")).forEach(values::add);
+                        Conversion.read(Path.of(words.get(++at)))
+                                .lines()
+                                .map(String::strip)
+                                .filter(line -> !line.matches("|#.*"))
+                                .forEach(values::add);
                     } catch (IOException e) {
                         return Optional.empty();
                     }
@@ -103,33 +110,47 @@ final class HaproxyCondition {
                 }
             }
             values.addAll(words.subList(at, words.size()));
-            return Optional.of(new Patterns(method, values, anyCase));
+            // HAProxy puts in the value of an environment variable.
+            return Optional.of(new Patterns(method, values, anyCase))
+                    .filter(any -> values.stream().noneMatch(value -> value.matches(".*\\$\\{?[A-Za-z_].*")));
         }
 
         /** Empty if there is no equivalent. */
         Optional<String> regex() {
-            String any = values.stream().map(value -> method.equals("reg") ? value : Draft.quoted(method.equals("dir") ? value.replaceAll("^/+|/+$", "") : value))
+            String any = values.stream()
+                    .map(value -> method.equals("reg")
+                            ? value
+                            : Draft.quoted(method.equals("dir") ? value.replaceAll("^/+|/+$", "") : value))
                     .collect(Collectors.joining("|"));
             String one = values.size() == 1 ? any : "(?:" + any + ")";
-            String regex = switch (method) {
-                case "str" -> "^" + one + "$";
-                case "beg" -> "^" + one;
-                case "end" -> one + "$";
-                case "dom" -> "(?:^|[./?:])" + one + "(?:$|[./?:])";
-                case "dir" -> "(?:^|[/?])" + one + "(?:$|[/?])";
-                case "found" -> "^";
-                case "reg", "sub" -> one;
-                default -> "";
-            };
-            return regex.isEmpty() || values.isEmpty() && !method.equals("found") ? Optional.empty() : Regexes.of(regex, anyCase);
+            String regex =
+                    switch (method) {
+                        case "str" -> "^" + one + "$";
+                        case "beg" -> "^" + one;
+                        case "end" -> one + "$";
+                        case "dom" -> "(?:^|[./?:])" + one + "(?:$|[./?:])";
+                        case "dir" -> "(?:^|[/?])" + one + "(?:$|[/?])";
+                        case "found" -> "^";
+                        case "reg", "sub" -> one;
+                        default -> "";
+                    };
+            return regex.isEmpty() || values.isEmpty() && !method.equals("found")
+                    ? Optional.empty()
+                    : Regexes.of(regex, anyCase);
         }
 
         Condition test(String subject, Kind kind) {
-            return regex().map(regex -> Condition.of(RequestTest.of(subject, kind, regex))).orElse(Condition.UNKNOWN);
+            return regex().map(regex -> Condition.of(RequestTest.of(subject, kind, regex)))
+                    .orElse(Condition.UNKNOWN);
         }
 
         Patterns ignoringCase() {
-            return new Patterns(method, values.stream().map(value -> method.equals("reg") ? value : value.toLowerCase(Locale.ROOT)).toList(), true);
+            return new Patterns(
+                    method,
+                    values.stream()
+                            .map(value -> method.equals("reg") ? value : value.toLowerCase(Locale.ROOT))
+                            .toList(),
+                    true);
         }
     }
 
@@ -137,33 +158,65 @@ final class HaproxyCondition {
     private Condition acl(List<String> words, Statement origin) {
         String expression = words.isEmpty() ? "" : words.get(0);
         Matcher fetch = FETCH.matcher(state.variables.getOrDefault(expression, expression));
-        Optional<Patterns> found = fetch.matches() ? Patterns.of(Objects.requireNonNullElse(fetch.group(2), "str"), words.subList(1, words.size())) : Optional.empty();
+        Optional<Patterns> found = fetch.matches()
+                ? Patterns.of(Objects.requireNonNullElse(fetch.group(2), "str"), words.subList(1, words.size()))
+                : Optional.empty();
         if (found.isEmpty()) {
             return Condition.UNKNOWN;
         }
         String field = Objects.requireNonNullElse(fetch.group(3), "");
         boolean host = field.equalsIgnoreCase("Host") && fetch.group(1).endsWith("hdr");
         String converters = fetch.group(4).replace(",lower", "");
-        Patterns patterns = converters.equals(fetch.group(4)) ? found.get() : found.get().ignoringCase();
+        Patterns patterns =
+                converters.equals(fetch.group(4)) ? found.get() : found.get().ignoringCase();
         boolean bareHost = host && WITHOUT_PORT.matcher(converters).matches();
-        if (!converters.isEmpty() && !bareHost && !(converters.equals(",url_dec") && fetch.group(1).equals("path"))) {
+        if (!converters.isEmpty()
+                && !bareHost
+                && !(converters.equals(",url_dec") && fetch.group(1).equals("path"))) {
             return Condition.UNKNOWN;
         }
         return switch (fetch.group(1)) {
             case "always_true", "always_false" -> Condition.of(fetch.group(1).equals("always_true"));
             case "ssl_fc" -> patterns.values.isEmpty() ? state.listeners(HaproxyState.Port::tls) : Condition.UNKNOWN;
-            case "dst_port" -> patterns.values.stream().allMatch(value -> value.matches("\\d+|eq")) ? state.listeners(port -> patterns.values.contains(port.number())) : Condition.UNKNOWN;
-            case "src" -> patterns.method.matches("str|ip") ? Condition.of(new RequestTest("address", Kind.NETWORKS, patterns.values.stream().distinct().toList())) : Condition.UNKNOWN;
-            case "method" -> patterns.method.equals("str")
-                    ? Condition.of(RequestTest.oneOf(RequestTest.METHODS, patterns.values.stream().map(value -> value.toUpperCase(Locale.ROOT)).toList())) : Condition.UNKNOWN;
+            case "dst_port" ->
+                patterns.values.stream().allMatch(value -> value.matches("\\d+|eq"))
+                        ? state.listeners(port -> patterns.values.contains(port.number()))
+                        : Condition.UNKNOWN;
+            case "src" ->
+                patterns.method.matches("str|ip")
+                        ? Condition.of(new RequestTest(
+                                "address",
+                                Kind.NETWORKS,
+                                patterns.values.stream().distinct().toList()))
+                        : Condition.UNKNOWN;
+            case "method" ->
+                patterns.method.equals("str")
+                        ? Condition.of(RequestTest.oneOf(
+                                RequestTest.METHODS,
+                                patterns.values.stream()
+                                        .map(value -> value.toUpperCase(Locale.ROOT))
+                                        .toList()))
+                        : Condition.UNKNOWN;
             case "path" -> path(patterns, origin);
             case "url", "pathq" -> state.path.isUnchanged() ? patterns.test("uri", Kind.REGEX) : Condition.UNKNOWN;
-            case "ssl_fc_sni" -> state.listeners(HaproxyState.Port::tls).and(host(patterns, RequestTest.HOSTS, origin.differs("the request's host is tested instead of SNI")));
-            case "hdr", "fhdr" -> isEdited(field) || field.isEmpty() ? Condition.UNKNOWN
-                    : host ? host(patterns, bareHost ? RequestTest.HOSTS : RequestTest.AUTHORITY, origin)
-                    : field("headers:" + field.toLowerCase(Locale.ROOT), fetch.group(1).equals("hdr") ? Kind.ANY : Kind.REGEX, patterns);
+            case "ssl_fc_sni" ->
+                state.listeners(HaproxyState.Port::tls)
+                        .and(host(
+                                patterns,
+                                RequestTest.HOSTS,
+                                origin.differs("the request's host is tested instead of SNI")));
+            case "hdr", "fhdr" ->
+                isEdited(field) || field.isEmpty()
+                        ? Condition.UNKNOWN
+                        : host
+                                ? host(patterns, bareHost ? RequestTest.HOSTS : RequestTest.AUTHORITY, origin)
+                                : field(
+                                        "headers:" + field.toLowerCase(Locale.ROOT),
+                                        fetch.group(1).equals("hdr") ? Kind.ANY : Kind.REGEX,
+                                        patterns);
             case "cook" -> isEdited("Cookie") || field.isEmpty() ? Condition.UNKNOWN : cookie(field, patterns, origin);
-            case "url_param", "urlp" -> field.isEmpty() ? Condition.UNKNOWN : field("query:" + field, Kind.ANY, patterns);
+            case "url_param", "urlp" ->
+                field.isEmpty() ? Condition.UNKNOWN : field("query:" + field, Kind.ANY, patterns);
             case "env" -> environment(field, patterns, origin);
             default -> Condition.UNKNOWN;
         };
@@ -188,34 +241,55 @@ final class HaproxyCondition {
         String count = String.join(" ", patterns.values);
         return switch (patterns.method) {
             case "found" -> present;
-            case "cnt" -> count.matches("(eq )?0|lt 1") ? present.not() : count.matches("gt 0|ge 1") ? present : Condition.UNKNOWN;
+            case "cnt" ->
+                count.matches("(eq )?0|lt 1")
+                        ? present.not()
+                        : count.matches("gt 0|ge 1") ? present : Condition.UNKNOWN;
             default -> patterns.test(subject, kind);
         };
     }
 
     /** HAProxy also reads cookies with spaces around the equals sign, and after commas. */
-private static Condition cookie(String name, Patterns patterns, Statement origin) {
-    Optional<String> value = new Patterns("sub", patterns.values, false).regex().map(any -> patterns.anyCase ? "(?i:" + any + ")" : any);
-    if (value.isEmpty() || !patterns.method.matches("str|beg|end|sub")) {
-        origin.differs("a cookie with spaces around its equals sign does not count");
-        return field("cookies:" + name, Kind.ANY, patterns);
-    }
-    return Condition.of(RequestTest.of("headers:cookie", Kind.REGEX, "(?:^|[;,])\\s*" + Draft.quoted(name) + "\\s*=\\s*"
-            + (patterns.method.matches("str|beg") ? "" : "[^;]*") + value.get() + (patterns.method.matches("str|end") ? "\\s*(?:[;,]|$)" : "")));
-}
-
-private Condition path(Patterns patterns, Statement origin) {
-        if (patterns.values.stream().anyMatch(value -> value.matches(".*(//|%|/\\./|\\\\?\\.\\\\?\\.).*"))) {
-            origin.differs("paths are matched in normal form: without dot segments, doubled slashes and needless escapes");
+    private static Condition cookie(String name, Patterns patterns, Statement origin) {
+        Optional<String> value = new Patterns("sub", patterns.values, false)
+                .regex()
+                .map(any -> patterns.anyCase ? "(?i:" + any + ")" : any);
+        if (value.isEmpty() || !patterns.method.matches("str|beg|end|sub")) {
+            origin.differs("a cookie with spaces around its equals sign does not count");
+            return field("cookies:" + name, Kind.ANY, patterns);
         }
-        boolean plain = !patterns.anyCase && patterns.method.matches("str|beg") && patterns.values.stream().allMatch(value -> value.matches("(/[\\w.~-]+)*/?") && !value.isEmpty());
+        return Condition.of(RequestTest.of(
+                "headers:cookie",
+                Kind.REGEX,
+                "(?:^|[;,])\\s*" + Draft.quoted(name) + "\\s*=\\s*"
+                        + (patterns.method.matches("str|beg") ? "" : "[^;]*") + value.get()
+                        + (patterns.method.matches("str|end") ? "\\s*(?:[;,]|$)" : "")));
+    }
+
+    private Condition path(Patterns patterns, Statement origin) {
+        if (patterns.values.stream().anyMatch(value -> value.matches(".*(//|%|/\\./|\\\\?\\.\\\\?\\.).*"))) {
+            origin.differs(
+                    "paths are matched in normal form: without dot segments, doubled slashes and needless escapes");
+        }
+        boolean plain = !patterns.anyCase
+                && patterns.method.matches("str|beg")
+                && patterns.values.stream().allMatch(value -> value.matches("(/[\\w.~-]+)*/?") && !value.isEmpty());
         if (plain) {
             return patterns.values.stream()
-                    .map(value -> patterns.method.equals("beg") && value.equals("/") ? Condition.ALWAYS
-                            : state.path.passes(RequestTest.of(RequestTest.PATH, patterns.method.equals("str") ? Kind.ONE_OF : Kind.PREFIX, value), state.requests))
+                    .map(value -> patterns.method.equals("beg") && value.equals("/")
+                            ? Condition.ALWAYS
+                            : state.path.passes(
+                                    RequestTest.of(
+                                            RequestTest.PATH,
+                                            patterns.method.equals("str") ? Kind.ONE_OF : Kind.PREFIX,
+                                            value),
+                                    state.requests))
                     .reduce(Condition.NEVER, Condition::or);
         }
-        return patterns.regex().map(regex -> state.path.passes(RequestTest.of(RequestTest.PATH, Kind.REGEX, Regexes.forEncodedPaths(regex)), state.requests)).orElse(Condition.UNKNOWN);
+        return patterns.regex()
+                .map(regex -> state.path.passes(
+                        RequestTest.of(RequestTest.PATH, Kind.REGEX, Regexes.forEncodedPaths(regex)), state.requests))
+                .orElse(Condition.UNKNOWN);
     }
 
     private static Condition host(Patterns patterns, String subject, Statement origin) {
@@ -226,6 +300,8 @@ private Condition path(Patterns patterns, Statement origin) {
             origin.differs("the case of the host is ignored");
         }
         Patterns lower = patterns.ignoringCase();
-        return patterns.method.equals("str") ? Condition.of(RequestTest.oneOf(subject, lower.values)) : lower.test(subject, Kind.REGEX);
+        return patterns.method.equals("str")
+                ? Condition.of(RequestTest.oneOf(subject, lower.values))
+                : lower.test(subject, Kind.REGEX);
     }
 }

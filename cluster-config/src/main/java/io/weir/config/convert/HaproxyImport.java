@@ -1,10 +1,10 @@
 package io.weir.config.convert;
 
-import java.io.IOException;
-import java.nio.file.Path;
-import java.nio.file.Files;
 import static io.weir.config.convert.Draft.map;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -22,11 +22,12 @@ final class HaproxyImport {
             "no|id|description|backlog|fullconn|http-reuse|hash-type|retry-on|load-server-state-from-file|unique-id-format|filter|tcp-request inspect-delay|timeout (queue|check|tarpit|\\w+-fin)"
                     + "|option (forwardfor|redispatch|http-keep-alive|http-server-close|httpclose|forceclose|http-pretend-keepalive|http-ignore-probes|http-buffer-request|http-no-delay"
                     + "|(cli|srv|)tcpka|abortonclose|prefer-last-server|splice-\\w+|tcp-smart-\\w+|nolinger|contstats|socket-stats|independent-streams|idle-close-on-response)");
-    private static final Pattern LOGS = Pattern.compile("log|log-tag|(error-)?log-format|capture|declare|http-(request|response) (capture|set-log-level)|option (\\w*log\\w*|\\w*log-[\\w-]+)");
+    private static final Pattern LOGS = Pattern.compile(
+            "log|log-tag|(error-)?log-format|capture|declare|http-(request|response) (capture|set-log-level)|option (\\w*log\\w*|\\w*log-[\\w-]+)");
 
     /** The importer has used these wherever they have an effect. */
     private static final Pattern CONVERTED = Pattern.compile(
-            "backend|acl|mode|maxconn|retries|balance|cookie|default_backend|use_backend|default-server|compression|errorfile|http-check \\w+|option (httpchk|allbackups|tcp-check)"
+            "backend|server|acl|mode|maxconn|retries|balance|cookie|default_backend|use_backend|default-server|compression|errorfile|http-check \\w+|option (httpchk|allbackups|tcp-check)"
                     + "|timeout (connect|client|server|http-request|http-keep-alive)");
 
     private final Draft draft;
@@ -45,14 +46,21 @@ final class HaproxyImport {
         Statement latest = new Statement(root.place, List.of("defaults"));
         for (Statement section : root.children) {
             latest = section.name.equals("defaults") ? section.taken() : latest;
-            defaults.put(section, root.all("defaults").stream()
-                    .filter(named -> section.argument(1).equals("from") && named.value().equals(section.argument(2)))
-                    .findFirst().orElse(latest));
+            defaults.put(
+                    section,
+                    root.all("defaults").stream()
+                            .filter(named -> section.argument(1).equals("from")
+                                    && named.value().equals(section.argument(2)))
+                            .findFirst()
+                            .orElse(latest));
         }
         certificates = root.child("global").child("crt-base").value();
-        root.all("global", "resolvers", "peers", "cache", "ring", "mailers").forEach(section -> section.notNeeded("process, DNS, memory and cluster are node settings"));
+        root.all("global", "resolvers", "peers", "cache", "ring", "mailers")
+                .forEach(section -> section.notNeeded("process, DNS, memory and cluster are node settings"));
         root.all("backend", "listen").forEach(section -> backends.put(section.value(), section));
-        testsAddresses = root.children.stream().flatMap(section -> section.children.stream()).anyMatch(line -> line.arguments.contains("src") || line.arguments.contains("LOCALHOST"));
+        testsAddresses = root.children.stream()
+                .flatMap(section -> section.children.stream())
+                .anyMatch(line -> line.arguments.contains("src") || line.arguments.contains("LOCALHOST"));
         root.all("frontend", "listen").forEach(this::frontend);
         routes.write(draft, httpListeners);
         judgeRest(root);
@@ -69,9 +77,13 @@ final class HaproxyImport {
                 line.notNeeded("logs are node settings (weir.access-log)");
             } else if (line.name.equals("stats")) {
                 line.differs("statistics are on Weir's admin port; their path is routed like any other");
+            } else if (line.name.equals("http-check disable-on-404")) {
+                line.differs("a server whose check gets 404 is down, also for its sticky sessions");
             } else if (line.name.equals("timeout tunnel")) {
                 line.differs("set the idle time of WebSockets with the policy websocket");
-            } else if (CONVERTED.matcher(line.name).matches() || HaproxyRules.decides(line) || line.name.matches("http-(request|response) (set|add|del)-header")) {
+            } else if (CONVERTED.matcher(line.name).matches()
+                    || HaproxyRules.decides(line)
+                    || line.name.matches("http-[\\w-]+ ((set|add|del)-header|set-var.*)")) {
                 line.notNeeded("no route depends on it");
             }
         }
@@ -86,12 +98,17 @@ final class HaproxyImport {
     }
 
     Optional<Statement> defaultBackend(Statement frontend) {
-        return frontend.all("server", "server-template").isEmpty() ? backend(setting(frontend, "default_backend").value()) : Optional.of(frontend);
+        return frontend.all("server", "server-template").isEmpty()
+                ? backend(setting(frontend, "default_backend").value())
+                : Optional.of(frontend);
     }
 
     /** With those of its defaults. */
     List<Statement> lines(Statement section) {
-        return Stream.of(defaults.getOrDefault(section, section), section).distinct().flatMap(level -> level.children.stream()).toList();
+        return Stream.of(defaults.getOrDefault(section, section), section)
+                .distinct()
+                .flatMap(level -> level.children.stream())
+                .toList();
     }
 
     private Statement setting(Statement section, String name) {
@@ -109,7 +126,10 @@ final class HaproxyImport {
         Statement timeout = setting(section, "timeout " + name);
         if (timeout.isPresent()) {
             String time = Draft.duration(timeout.value(), "ms");
-Draft.set(fields, path, time.equals("0s") && !path.endsWith("response") ? "1d" : time); // HAProxy's 0 is no limit
+            Draft.set(
+                    fields,
+                    path,
+                    time.equals("0s") && !path.endsWith("response") ? "1d" : time); // HAProxy's 0 is no limit
         }
     }
 
@@ -128,14 +148,18 @@ Draft.set(fields, path, time.equals("0s") && !path.endsWith("response") ? "1d" :
             return;
         }
         boolean http = setting(section.taken(), "mode").value().equals("http");
-        if (defaultBackend(section).isEmpty() && section.all("use_backend", "redirect", "http-request redirect", "monitor-uri").isEmpty()
+        if (defaultBackend(section).isEmpty()
+                && section.all("use_backend", "redirect", "http-request redirect", "monitor-uri")
+                        .isEmpty()
                 && !section.all("stats", "http-request use-service").isEmpty()) {
             section.notNeeded("statistics and metrics are on Weir's admin port");
             return;
         }
         Optional<Map<String, Object>> target = http ? Optional.empty() : tcp(section);
         if (!http && target.isEmpty()) {
-            section.all("bind").forEach(bind -> bind.impossible("its rules or its backend cannot be imported; " + Draft.NO_LISTENER));
+            section.all("bind")
+                    .forEach(bind ->
+                            bind.impossible("its rules or its backend cannot be imported; " + Draft.NO_LISTENER));
             return;
         }
         List<HaproxyState.Port> ports = new ArrayList<>();
@@ -159,7 +183,10 @@ Draft.set(fields, path, time.equals("0s") && !path.endsWith("response") ? "1d" :
                     quicBinds(section, bind, address).forEach(quic -> Draft.addHttp3(listener, quic));
                 }
                 target.ifPresent(tcp -> listener.put("tcp", tcp));
-ports.add(new HaproxyState.Port(draft.share("listeners", section.value(), bind, listener), address.replaceFirst(".*:", ""), listener.containsKey("tls")));
+                ports.add(new HaproxyState.Port(
+                        draft.share("listeners", section.value(), bind, listener),
+                        address.replaceFirst(".*:", ""),
+                        listener.containsKey("tls")));
             }
         }
         if (http && !ports.isEmpty()) {
@@ -168,8 +195,11 @@ ports.add(new HaproxyState.Port(draft.share("listeners", section.value(), bind, 
                 draft.comparePathsExactly(section);
             }
             httpListeners.addAll(names);
-            Requests requests = Requests.ALL.with(RequestTest.oneOf(RequestTest.LISTENERS, names)).orElseThrow();
-            routes.add(section.value(), new HaproxyRules(draft, this, section).convert(new HaproxyState(requests, ports)));
+            Requests requests = Requests.ALL
+                    .with(RequestTest.oneOf(RequestTest.LISTENERS, names))
+                    .orElseThrow();
+            routes.add(
+                    section.value(), new HaproxyRules(draft, this, section).convert(new HaproxyState(requests, ports)));
         }
     }
 
@@ -187,8 +217,11 @@ ports.add(new HaproxyState.Port(draft.share("listeners", section.value(), bind, 
             hosts.get().forEach(host -> names.putIfAbsent(host, upstream.get()));
         }
         Optional<String> rest = defaultBackend(frontend).flatMap(this::tcpUpstream);
-        return hasRules(frontend) || rest.isEmpty() && (names.isEmpty() || defaultBackend(frontend).isPresent())
-                ? Optional.empty() : Optional.of(map("to", rest.orElse(""), "sni", names));
+        return hasRules(frontend)
+                        || rest.isEmpty()
+                                && (names.isEmpty() || defaultBackend(frontend).isPresent())
+                ? Optional.empty()
+                : Optional.of(map("to", rest.orElse(""), "sni", names));
     }
 
     private Optional<String> tcpUpstream(Statement backend) {
@@ -196,7 +229,11 @@ ports.add(new HaproxyState.Port(draft.share("listeners", section.value(), bind, 
     }
 
     private boolean hasRules(Statement section) {
-        List<Statement> rules = lines(section).stream().filter(rule -> HaproxyRules.decides(rule) && !rule.value().equals("accept") && !rule.name.matches("http-.*|redirect")).toList();
+        List<Statement> rules = lines(section).stream()
+                .filter(rule -> HaproxyRules.decides(rule)
+                        && !rule.value().equals("accept")
+                        && !rule.name.matches("http-.*|redirect"))
+                .toList();
         rules.forEach(rule -> rule.impossible("TCP listeners have no rules"));
         return !rules.isEmpty();
     }
@@ -205,18 +242,26 @@ ports.add(new HaproxyState.Port(draft.share("listeners", section.value(), bind, 
         List<String> hosts = new ArrayList<>();
         String condition = String.join(" ", choice.arguments).replaceFirst("^\\S+ if ", "");
         for (String term : condition.split(" (or|\\|\\|) ", -1)) {
-            List<String> tests = term.matches("\\{ [^{}]* }") ? List.of(term.substring(2, term.length() - 2))
-                    : frontend.all("acl").stream().filter(acl -> acl.value().equals(term))
-                            .map(acl -> String.join(" ", acl.taken().arguments.subList(1, acl.arguments.size()))).toList();
+            List<String> tests = term.matches("\\{ [^{}]* }")
+                    ? List.of(term.substring(2, term.length() - 2))
+                    : frontend.all("acl").stream()
+                            .filter(acl -> acl.value().equals(term))
+                            .map(acl -> String.join(" ", acl.taken().arguments.subList(1, acl.arguments.size())))
+                            .toList();
             for (String test : tests.isEmpty() ? List.of("") : tests) {
                 List<String> words = List.of(test.split(" ", -1));
-                Optional<HaproxyCondition.Patterns> patterns = HaproxyCondition.Patterns.of(words.get(0).endsWith("_end") ? "end" : "str", words.subList(1, words.size()))
-                        .filter(found -> words.get(0).matches("req[._]ssl_sni|ssl_fc_sni(_end)?") && found.method().matches("str|end"));
+                Optional<HaproxyCondition.Patterns> patterns = HaproxyCondition.Patterns.of(
+                                words.get(0).endsWith("_end") ? "end" : "str", words.subList(1, words.size()))
+                        .filter(found -> words.get(0).matches("req[._]ssl_sni|ssl_fc_sni(_end)?")
+                                && found.method().matches("str|end"));
                 if (patterns.isEmpty()) {
                     return Optional.empty();
                 }
                 for (String host : patterns.get().ignoringCase().values()) {
-                    hosts.addAll(patterns.get().method().equals("str") ? List.of(host) : host.startsWith(".") ? List.of("*" + host) : List.of(host, "*." + host));
+                    hosts.addAll(
+                            patterns.get().method().equals("str")
+                                    ? List.of(host)
+                                    : host.startsWith(".") ? List.of("*" + host) : List.of(host, "*." + host));
                 }
             }
         }
@@ -240,16 +285,21 @@ ports.add(new HaproxyState.Port(draft.share("listeners", section.value(), bind, 
     }
 
     /** A folder stands for its files. */
-private Stream<String> certificateFiles(String name) {
-    String path = name.startsWith("/") || certificates.isEmpty() ? name : certificates + "/" + name;
-    try (Stream<Path> files = Files.list(Path.of(path))) {
-        return files.map(Path::toString).filter(one -> !one.matches(".*(/\\.[^/]*|\\.(key|issuer|ocsp|sctl))")).sorted().toList().stream();
-    } catch (IOException notAFolder) {
-        return Stream.of(path);
+    private Stream<String> certificateFiles(String name) {
+        String path = name.startsWith("/") || certificates.isEmpty() ? name : certificates + "/" + name;
+        try (Stream<Path> files = Files.list(Path.of(path))) {
+            return files
+                    .map(Path::toString)
+                    .filter(one -> !one.matches(".*(/\\.[^/]*|\\.(key|issuer|ocsp|sctl))"))
+                    .sorted()
+                    .toList()
+                    .stream();
+        } catch (IOException notAFolder) {
+            return Stream.of(path);
+        }
     }
-}
 
-private Map<String, Object> listener(Statement section, Statement bind, String address, boolean http) {
+    private Map<String, Object> listener(Statement section, Statement bind, String address, boolean http) {
         Map<String, Object> listener = map(
                 "address",
                 address.replaceFirst("^ipv[46]@", "").replaceFirst("^(\\*|::|\\[::]|):(?=\\d+$)", "0.0.0.0:"),
@@ -262,19 +312,28 @@ private Map<String, Object> listener(Statement section, Statement bind, String a
                     "tls.certificates",
                     IntStream.range(1, words.size())
                             .filter(at -> words.get(at - 1).equals("crt"))
-                            .mapToObj(words::get).flatMap(this::certificateFiles).map(path -> draft.share(
+                            .mapToObj(words::get)
+                            .flatMap(this::certificateFiles)
+                            .map(path -> draft.share(
                                     "certificates",
                                     section.value(),
                                     bind,
-                                    map("chain", "file:" + path, "key", "file:" + path + (Files.exists(Path.of(path + ".key")) ? ".key" : ""))))
+                                    map(
+                                            "chain",
+                                            "file:" + path,
+                                            "key",
+                                            "file:" + path + (Files.exists(Path.of(path + ".key")) ? ".key" : ""))))
                             .toList());
             if (words.contains("strict-sni")) {
                 Draft.set(listener, "tls.strict-sni", true);
             }
-            bind.differs("Weir's own ciphers and protocols apply, and files that are added to a folder later are not used");
-if (IntStream.range(1, words.size()).anyMatch(at -> words.get(at - 1).equals("crt") && certificateFiles(words.get(at)).anyMatch(path -> path.endsWith("/")))) {
-    bind.impossible("its folder of certificates cannot be read here; name each file in certificates");
-}
+            bind.differs(
+                    "Weir's own ciphers and protocols apply, and files that are added to a folder later are not used");
+            if (IntStream.range(1, words.size())
+                    .anyMatch(at -> words.get(at - 1).equals("crt")
+                            && certificateFiles(words.get(at)).anyMatch(path -> path.endsWith("/")))) {
+                bind.impossible("its folder of certificates cannot be read here; name each file in certificates");
+            }
         }
         if (after(words, "verify").matches("required|optional")) {
             Draft.set(
@@ -342,8 +401,7 @@ if (IntStream.range(1, words.size()).anyMatch(at -> words.get(at - 1).equals("cr
             case "url_param" -> Draft.set(upstream, "balance.hash", "query:" + balance.argument(1));
             case "hdr" -> Draft.set(upstream, "balance.hash", method.replaceFirst("hdr\\((.*)\\)", "header:$1"));
             case "first" -> upstream.put("balance", "first");
-default -> balance.differs("round-robin is used instead");
+            default -> balance.differs("round-robin is used instead");
         }
     }
 }
-

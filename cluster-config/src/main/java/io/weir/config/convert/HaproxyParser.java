@@ -1,6 +1,5 @@
 package io.weir.config.convert;
 
-
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,7 +19,8 @@ final class HaproxyParser {
             Pattern.compile("#.*|\"((?:[^\"\\\\]++|\\\\.)*+)\"|'([^']*)'|((?:\\\\.|[^\\s#])++)");
     private static final Pattern SECTION = Pattern.compile(
             "global|defaults|frontend|backend|listen|resolvers|userlist|peers|cache|mailers|program|ring|http-errors|crt-store|log-forward|fcgi-app");
-    private static final Set<String> TWO_WORDS = Set.of("option", "timeout", "http-request", "http-response", "http-after-response", "http-check", "tcp-request");
+    private static final Set<String> TWO_WORDS = Set.of(
+            "option", "timeout", "http-request", "http-response", "http-after-response", "http-check", "tcp-request");
 
     private final Statement root;
 
@@ -38,7 +38,8 @@ final class HaproxyParser {
         int number = 0;
         for (String line : text.split("\n", -1)) {
             String place = file + ":" + ++number;
-            List<String> words = WORD.matcher(line).results()
+            List<String> words = WORD.matcher(line)
+                    .results()
                     .flatMap(word -> Stream.of(word.group(1), word.group(2), word.group(3)))
                     .filter(Objects::nonNull)
                     .map(word -> word.replaceAll("\\\\([ #\"\\\\])", "$1"))
@@ -68,7 +69,9 @@ final class HaproxyParser {
             }
             return;
         }
-        Optional<Branch> closed = open.stream().filter(branch -> branch.skipped || !branch.decided).findFirst();
+        Optional<Branch> closed = open.stream()
+                .filter(branch -> branch.skipped || !branch.decided)
+                .findFirst();
         boolean opens = SECTION.matcher(line.name).matches();
         if (line.name.equals(UNDECIDED)) {
             boolean decided = line.arguments.size() == 1 && line.value().matches("(feature|version_atleast)\\(.*");
@@ -76,15 +79,21 @@ final class HaproxyParser {
             if (decided) {
                 line.differs("it is taken to hold");
             } else {
-                line.takenWhole().impossible("its condition is not known, so its lines are left out");
+                line.takenWhole();
             }
         }
         if (closed.isPresent()) {
-            closed.filter(branch -> !branch.decided).ifPresent(branch -> branch.start.children.add(line));
+            closed.filter(branch -> !branch.decided && !line.name.startsWith("."))
+                    .ifPresent(branch -> {
+                        branch.start.children.add(line);
+                        branch.start.impossible("its condition is not known, so its lines are left out"
+                                + (line.name.equals("bind") ? "; " + Draft.NO_LISTENER : ""));
+                    });
         } else if (opens || root.children.isEmpty() && line.name.startsWith(".")) {
             root.children.add(line);
         } else if (root.children.isEmpty()) {
-            throw new IOException(line.place + ": is outside a section (expected global, defaults, frontend, backend or listen)");
+            throw new IOException(
+                    line.place + ": is outside a section (expected global, defaults, frontend, backend or listen)");
         } else {
             root.children.get(root.children.size() - 1).children.add(line);
         }

@@ -34,13 +34,18 @@ final class HaproxyRoute {
 
     /** Those of the backend come first, as for responses. */
     private List<Statement> lines(String names) {
-        return Stream.of(backend, frontend).flatMap(section -> file.lines(section).stream()).distinct().filter(line -> line.name.matches(names)).toList();
+        return Stream.of(backend, frontend)
+                .flatMap(section -> file.lines(section).stream())
+                .distinct()
+                .filter(line -> line.name.matches(names))
+                .toList();
     }
 
     List<Leaf> respond(HaproxyState state, Map<String, Object> action, Statement origin) {
         return responses(state, lines("http-after-response (set|add|del)-header"), List.of(), (known, edits) -> {
             Map<String, Object> route = map("policies", List.copyOf(known.policies));
-            action.forEach((field, value) -> route.put(field, value instanceof Map<?, ?> inner ? new LinkedHashMap<>(inner) : value));
+            action.forEach((field, value) ->
+                    route.put(field, value instanceof Map<?, ?> inner ? new LinkedHashMap<>(inner) : value));
             responseHeaders(edits, route);
             return new Leaf(known.requests, route, origin);
         });
@@ -53,8 +58,14 @@ final class HaproxyRoute {
             Draft.block(route);
             return List.of(new Leaf(state.requests, route, backend));
         }
-        List<Statement> edits = lines(EDIT.pattern()).stream().sorted(Comparator.comparing(line -> line.name.contains("after"))).toList();
-        return responses(state, edits, List.of(), (known, applied) -> forward(known.copy(known.requests), upstream.get(), applied));
+        List<Statement> edits = lines(EDIT.pattern()).stream()
+                .sorted(Comparator.comparing(line -> line.name.contains("after")))
+                .toList();
+        return responses(
+                state,
+                edits,
+                List.of(),
+                (known, applied) -> forward(known.copy(known.requests), upstream.get(), applied));
     }
 
     private interface Builder {
@@ -69,15 +80,23 @@ final class HaproxyRoute {
         Statement edit = edits.get(0).taken();
         List<Statement> later = edits.subList(1, edits.size());
         Condition condition = HaproxyCondition.of(edit, backend.children.contains(edit) ? backend : frontend, state);
-        boolean known = condition.isExact() && condition.alternatives().stream().flatMap(one -> one.terms().stream())
-                .allMatch(term -> term.test().subject().equals(RequestTest.LISTENERS));
+        boolean known = condition.isExact()
+                && condition.alternatives().stream()
+                        .flatMap(one -> one.terms().stream())
+                        .allMatch(term -> term.test().subject().equals(RequestTest.LISTENERS));
         if (!known || edit.argument(1).contains("%") || edit.arguments.contains("-m")) {
             edit.impossible("it depends on the response, or has a variable");
             return responses(state, later, applied, builder);
         }
-        return state.requests.split(condition).map(
-                matched -> responses(state.copy(matched), later, Stream.concat(applied.stream(), Stream.of(edit)).toList(), builder),
-                others -> responses(state.copy(others), later, applied, builder));
+        return state.requests
+                .split(condition)
+                .map(
+                        matched -> responses(
+                                state.copy(matched),
+                                later,
+                                Stream.concat(applied.stream(), Stream.of(edit)).toList(),
+                                builder),
+                        others -> responses(state.copy(others), later, applied, builder));
     }
 
     private static void responseHeaders(List<Statement> edits, Map<String, Object> route) {
@@ -86,7 +105,9 @@ final class HaproxyRoute {
         for (Statement edit : edits) {
             boolean old = edit.name.equals("rspadd");
             String name = edit.value().replaceFirst(":.*", "");
-            String value = old ? edit.value().replaceFirst("[^:]*: *", "") : edit.name.contains("del-") ? "" : edit.argument(1);
+            String value = old
+                    ? edit.value().replaceFirst("[^:]*: *", "")
+                    : edit.name.contains("del-") ? "" : edit.argument(1);
             if (name.matches("(?i)Connection|Keep-Alive|Date|Alt-Svc|X-Request-Id")) {
                 edit.notNeeded("Weir sets this header itself");
             } else if (old || edit.name.contains("add-")) {
@@ -100,15 +121,24 @@ final class HaproxyRoute {
     }
 
     /** Edits with variables go into the policy. */
-    private static void write(Map<String, String> set, Map<String, String> added, Map<String, Object> route, String field, Map<String, Object> rewrite) {
-        Map.of("set", set, "add", added).entrySet().stream().sorted(Map.Entry.comparingByKey()).forEach(edits -> edits.getValue().forEach((name, value) -> {
-            if (value.contains("{") && field.startsWith("request")) {
-                Draft.nested(rewrite, "request.headers." + edits.getKey()).put(name, value);
-            } else if (!value.isEmpty()) {
-                Draft.nested(route, field + "." + edits.getKey()).put(name, value);
-            }
-        }));
-        List<String> removed = set.keySet().stream().filter(name -> "".equals(set.get(name))).toList();
+    private static void write(
+            Map<String, String> set,
+            Map<String, String> added,
+            Map<String, Object> route,
+            String field,
+            Map<String, Object> rewrite) {
+        Map.of("set", set, "add", added).entrySet().stream()
+                .sorted(Map.Entry.comparingByKey())
+                .forEach(edits -> edits.getValue().forEach((name, value) -> {
+                    if (value.contains("{") && field.startsWith("request")) {
+                        Draft.nested(rewrite, "request.headers." + edits.getKey())
+                                .put(name, value);
+                    } else if (!value.isEmpty()) {
+                        Draft.nested(route, field + "." + edits.getKey()).put(name, value);
+                    }
+                }));
+        List<String> removed =
+                set.keySet().stream().filter(name -> "".equals(set.get(name))).toList();
         if (!removed.isEmpty()) {
             Draft.set(route, field + ".remove", removed);
         }
@@ -137,7 +167,8 @@ final class HaproxyRoute {
             state.policies.add(draft.policy("rewrite", backend, rewrite));
         }
         addPolicies(state.policies);
-        Map<String, Object> route = map("policies", state.policies.stream().distinct().toList());
+        Map<String, Object> route =
+                map("policies", state.policies.stream().distinct().toList());
         route.putAll(fields);
         return new Leaf(requests.get(), route, backend);
     }
@@ -145,11 +176,14 @@ final class HaproxyRoute {
     private void addPolicies(List<String> policies) {
         List<Statement> compression = lines("compression");
         compression.forEach(line -> line.differs("all usual text types are compressed, with gzip"));
-        compression.stream().filter(line -> line.value().startsWith("algo")).findFirst()
+        compression.stream()
+                .filter(line -> line.value().startsWith("algo"))
+                .findFirst()
                 .ifPresent(line -> policies.add(draft.policy("compress", line, map("encodings", List.of("gzip")))));
         List<Statement> cache = lines("http-request cache-use|http-response cache-store");
         if (cache.size() == 2 && cache.stream().allMatch(line -> line.arguments.size() == 1)) {
-            cache.forEach(line -> line.differs("64 MiB of memory; only responses with a lifetime of their own are stored"));
+            cache.forEach(
+                    line -> line.differs("64 MiB of memory; only responses with a lifetime of their own are stored"));
             policies.add(draft.policy("cache", cache.get(0), map("heuristic", 0)));
         }
         Map<String, Object> pages = map();
@@ -169,7 +203,11 @@ final class HaproxyRoute {
             String[] parts = Conversion.read(Path.of(line.argument(1))).split("\n\n", 2);
             line.differs("only its body is used, and clients that ask for JSON get Weir's own error");
             // Weir reports a server that cannot be reached with 502.
-            return Optional.of(map("status", line.value().equals("503") ? List.of(502, 503) : Draft.number(line.value()), "body", parts[parts.length - 1]));
+            return Optional.of(map(
+                    "status",
+                    line.value().equals("503") ? List.of(502, 503) : Draft.number(line.value()),
+                    "body",
+                    parts[parts.length - 1]));
         } catch (IOException e) {
             line.differs(line.argument(1) + " cannot be read here, so clients get Weir's own error");
             return Optional.empty();

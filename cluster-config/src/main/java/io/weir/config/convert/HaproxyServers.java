@@ -76,8 +76,11 @@ final class HaproxyServers {
         boolean disabled = words.lastIndexOf("disabled") > words.lastIndexOf("enabled");
         Map<String, Object> endpoint = map(
                 "address",
-                server.argument(server.name.equals("server") ? 1 : 2).replaceFirst("^(unix@)?/", "unix:/").replaceFirst("^ipv[46]@", "")
-.replaceFirst("^_", "srv:_").replaceFirst("^(0\\.0\\.0\\.0|\\*|):(?=\\d+$)", "127.0.0.1:"),
+                server.argument(server.name.equals("server") ? 1 : 2)
+                        .replaceFirst("^(unix@)?/", "unix:/")
+                        .replaceFirst("^ipv[46]@", "")
+                        .replaceFirst("^_", "srv:_")
+                        .replaceFirst("^(0\\.0\\.0\\.0|\\*|):(?=\\d+$)", "127.0.0.1:"),
                 "weight",
                 Draft.number(disabled ? "0" : after(words, "weight")));
         if (isOn(words, "backup")) {
@@ -154,9 +157,13 @@ final class HaproxyServers {
             close(server, "checks go to the server's own address");
         }
         Stream.of("pgsql", "mysql", "redis", "ldap", "smtp", "ssl-hello")
-.flatMap(protocol -> lines("option " + protocol + (protocol.equals("smtp") ? "chk" : protocol.equals("ssl-hello") ? "-chk" : "-check")).stream())
-.forEach(line -> line.differs("the probe only opens a connection"));
-Stream.concat(lines("option external-check").stream(), lines("tcp-check").stream().filter(line -> !line.arguments.equals(List.of("connect"))))
+                .flatMap(protocol -> lines("option " + protocol
+                                + (protocol.equals("smtp") ? "chk" : protocol.equals("ssl-hello") ? "-chk" : "-check"))
+                        .stream())
+                .forEach(line -> line.differs("the probe only opens a connection"));
+        Stream.concat(
+                        lines("option external-check").stream(),
+                        lines("tcp-check").stream().filter(line -> !line.arguments.equals(List.of("connect"))))
                 .forEach(line -> close(line, "such checks have no equivalent"));
         List<String> connect = single("http-check connect").arguments;
         if (connect.contains("addr")) {

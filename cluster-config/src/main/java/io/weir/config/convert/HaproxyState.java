@@ -1,6 +1,5 @@
 package io.weir.config.convert;
 
-
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -53,13 +52,18 @@ final class HaproxyState {
     }
 
     Condition listeners(Predicate<Port> holds) {
-        return Condition.of(RequestTest.oneOf(RequestTest.LISTENERS, ports.stream().filter(holds).map(Port::listener).toList()));
+        return Condition.of(RequestTest.oneOf(
+                RequestTest.LISTENERS,
+                ports.stream().filter(holds).map(Port::listener).toList()));
     }
 
     /** The template for a log-format string; empty if a part has no equivalent. */
     Optional<String> template(String format) {
-        String template = FORMAT.matcher(format).replaceAll(found -> Matcher.quoteReplacement(
-                found.group().length() == 1 ? found.group().repeat(2) : value(Objects.requireNonNullElse(found.group(1), found.group()))));
+        String template = FORMAT.matcher(format)
+                .replaceAll(found -> Matcher.quoteReplacement(
+                        found.group().length() == 1
+                                ? found.group().repeat(2)
+                                : value(Objects.requireNonNullElse(found.group(1), found.group()))));
         return Optional.of(template).filter(text -> !text.contains("{?}"));
     }
 
@@ -67,7 +71,8 @@ final class HaproxyState {
         Matcher header = Pattern.compile("(?:req\\.)?f?hdr\\(([\\w-]+)\\)").matcher(expression);
         if (header.matches()) {
             String name = header.group(1);
-            return set.getOrDefault(name, name.equalsIgnoreCase("Host") ? "{request.authority}" : "{request.header." + name + "}");
+            return set.getOrDefault(
+                    name, name.equalsIgnoreCase("Host") ? "{request.authority}" : "{request.header." + name + "}");
         }
         return switch (expression) {
             case "%%" -> "%";
@@ -86,7 +91,11 @@ final class HaproxyState {
     }
 
     private String ofPorts(Function<Port, String> value, String otherwise) {
-        List<String> values = ports.stream().filter(port -> requests.values(RequestTest.LISTENERS).contains(port.listener)).map(value).distinct().toList();
+        List<String> values = ports.stream()
+                .filter(port -> requests.values(RequestTest.LISTENERS).contains(port.listener))
+                .map(value)
+                .distinct()
+                .toList();
         return values.size() == 1 ? values.get(0) : otherwise;
     }
 }

@@ -1,6 +1,5 @@
 package io.weir.config.convert;
 
-
 import io.weir.config.convert.RequestTest.Kind;
 import io.weir.config.convert.RouteList.Leaf;
 import java.util.ArrayList;
@@ -18,9 +17,27 @@ final class NginxConditions {
     /** Each branch becomes at least one route. */
     static final int MAX_BRANCHES = 2000;
 
-    private static final Pattern FIELD = Pattern.compile("\\{(request\\.header\\.|query\\.|\\?cookie_|\\?http_(?=cookie))([\\w-]+)}");
-    private static final List<String> METHODS = List.of("GET", "HEAD", "POST", "PUT", "PATCH", "DELETE", "OPTIONS", "TRACE",
-            "PROPFIND", "PROPPATCH", "MKCOL", "COPY", "MOVE", "LOCK", "UNLOCK", "REPORT", "SEARCH", "PURGE");
+    private static final Pattern FIELD =
+            Pattern.compile("\\{(request\\.header\\.|query\\.|\\?cookie_|\\?http_(?=cookie))([\\w-]+)}");
+    private static final List<String> METHODS = List.of(
+            "GET",
+            "HEAD",
+            "POST",
+            "PUT",
+            "PATCH",
+            "DELETE",
+            "OPTIONS",
+            "TRACE",
+            "PROPFIND",
+            "PROPPATCH",
+            "MKCOL",
+            "COPY",
+            "MOVE",
+            "LOCK",
+            "UNLOCK",
+            "REPORT",
+            "SEARCH",
+            "PURGE");
 
     private NginxConditions() {}
 
@@ -51,8 +68,12 @@ final class NginxConditions {
         com.google.re2j.Matcher fixed = pattern.matcher(values.size() == 1 ? values.get(0) : "");
         boolean constant = values.size() == 1 && fixed.find();
         pattern.namedGroups().forEach((name, number) -> {
-            String value = constant ? Objects.requireNonNullElse(fixed.group(number), "")
-                    : state.requests.required().contains(test) && !test.subject().equals("uri") ? "{match." + name + "}" : "{?" + name + "}";
+            String value = constant
+                    ? Objects.requireNonNullElse(fixed.group(number), "")
+                    : state.requests.required().contains(test)
+                                    && !test.subject().equals("uri")
+                            ? "{match." + name + "}"
+                            : "{?" + name + "}";
             state.variables.put(name, value);
             state.variables.put(String.valueOf(number), value);
         });
@@ -66,19 +87,27 @@ final class NginxConditions {
         words.set(0, words.get(0).replaceFirst("^\\(", ""));
         words.set(words.size() - 1, words.get(words.size() - 1).replaceFirst("\\)$", ""));
         if (words.get(0).isEmpty()) {
-words.remove(0);
-}
-        if (words.size() % 2 == 0 && !words.isEmpty() && words.get(words.size() - 1).isEmpty()) {
+            words.remove(0);
+        }
+        if (words.size() % 2 == 0
+                && !words.isEmpty()
+                && words.get(words.size() - 1).isEmpty()) {
             words.remove(words.size() - 1);
         }
         if (words.size() == 1) {
-            return new Test(compare(state.expand(words.get(0)), "~", "^0?$", state).condition.not());
+            return new Test(compare(state.expand(words.get(0)), "~", "^0?$", state)
+                    .condition
+                    .not());
         }
         if (words.size() != 3) {
             return new Test(Condition.UNKNOWN);
         }
         String operator = words.get(1).replaceFirst("^!", "");
-        Test found = compare(state.expand(words.get(0)), operator, operator.equals("=") ? state.expand(words.get(2)) : words.get(2), state);
+        Test found = compare(
+                state.expand(words.get(0)),
+                operator,
+                operator.equals("=") ? state.expand(words.get(2)) : words.get(2),
+                state);
         return operator.equals(words.get(1)) ? found : new Test(found.condition.not());
     }
 
@@ -86,17 +115,25 @@ words.remove(0);
     static Test compare(String template, String operator, String operand, NginxState state) {
         boolean equal = operator.equals("=");
         boolean ofPath = template.equals(state.path.text());
-        Optional<String> regex = equal ? Optional.of("^" + Draft.quoted(operand) + "$").filter(any -> !operand.contains("{"))
+        Optional<String> regex = equal
+                ? Optional.of("^" + Draft.quoted(operand) + "$").filter(any -> !operand.contains("{"))
                 : Regexes.of(ofPath ? Regexes.forEncodedPaths(operand) : operand, operator.equals("~*"));
         if (regex.isEmpty()) {
             String start = operand.replaceFirst("\\(\\?[!=<].*", "");
             boolean narrows = ofPath && !equal && !start.equals(operand) && !operand.contains("|");
-            return new Test(narrows ? Condition.UNKNOWN.and(compare(template, operator, start, state).condition) : Condition.UNKNOWN);
+            return new Test(
+                    narrows
+                            ? Condition.UNKNOWN.and(compare(template, operator, start, state).condition)
+                            : Condition.UNKNOWN);
         }
-        Predicate<String> holds = text -> Regexes.compile(regex.get()).matcher(text).find();
+        Predicate<String> holds =
+                text -> Regexes.compile(regex.get()).matcher(text).find();
         if (ofPath) {
-            RequestTest test = equal ? RequestTest.of(RequestTest.PATH, Kind.ONE_OF, Regexes.encoded(operand)) : RequestTest.of(RequestTest.PATH, Kind.REGEX, regex.get());
-            return new Test(state.path.passes(test, state.requests), Optional.of(test).filter(any -> !equal));
+            RequestTest test = equal
+                    ? RequestTest.of(RequestTest.PATH, Kind.ONE_OF, Regexes.encoded(operand))
+                    : RequestTest.of(RequestTest.PATH, Kind.REGEX, regex.get());
+            return new Test(
+                    state.path.passes(test, state.requests), Optional.of(test).filter(any -> !equal));
         }
         if (!template.contains("{")) {
             return new Test(Condition.of(holds.test(template)));
@@ -106,8 +143,12 @@ words.remove(0);
             case "{?https}" -> listeners(state, socket -> holds.test(socket.tls ? "on" : ""));
             case "{request.port}" -> listeners(state, socket -> holds.test(socket.port()));
             case "{request.method}" -> new Test(methods(equal ? List.of(operand) : METHODS, holds));
-            case "{client.address}" -> new Test(equal ? Condition.of(RequestTest.of("address", Kind.NETWORKS, operand)) : Condition.UNKNOWN);
-            case "{request.host}" -> equal ? new Test(Condition.of(RequestTest.of(RequestTest.HOSTS, Kind.ONE_OF, operand))) : matching(RequestTest.HOSTS, regex.get());
+            case "{client.address}" ->
+                new Test(equal ? Condition.of(RequestTest.of("address", Kind.NETWORKS, operand)) : Condition.UNKNOWN);
+            case "{request.host}" ->
+                equal
+                        ? new Test(Condition.of(RequestTest.of(RequestTest.HOSTS, Kind.ONE_OF, operand)))
+                        : matching(RequestTest.HOSTS, regex.get());
             case "{request.authority}" -> matching(RequestTest.AUTHORITY, regex.get());
             case "{request.uri}" -> matching("uri", regex.get());
             case "{request.query}" -> new Test(query(regex.get(), holds.test("")));
@@ -118,7 +159,9 @@ words.remove(0);
     /** A regex that accepts an invented method is taken to name those that it rejects. */
     private static Condition methods(List<String> known, Predicate<String> holds) {
         boolean others = holds.test("OTHER");
-        Condition listed = Condition.of(RequestTest.oneOf(RequestTest.METHODS, known.stream().filter(method -> holds.test(method) != others).toList()));
+        Condition listed = Condition.of(RequestTest.oneOf(
+                RequestTest.METHODS,
+                known.stream().filter(method -> holds.test(method) != others).toList()));
         return others ? listed.not() : listed;
     }
 
@@ -128,7 +171,8 @@ words.remove(0);
         if (!anchored && regex.replace("[^", "").contains("^")) {
             return Condition.UNKNOWN;
         }
-        Condition some = matching("uri", "^[^?]*\\?" + (anchored ? regex.substring(1) : ".*?(?:" + regex + ")")).condition;
+        Condition some =
+                matching("uri", "^[^?]*\\?" + (anchored ? regex.substring(1) : ".*?(?:" + regex + ")")).condition;
         return whenEmpty ? none.or(some) : some;
     }
 
@@ -138,12 +182,19 @@ words.remove(0);
         if (!field.matches()) {
             return new Test(Condition.UNKNOWN);
         }
-        String subject = (field.group(1).equals("query.") ? "query:" : field.group(1).equals("?cookie_") ? "cookies:" : "headers:") + field.group(2);
+        String subject = (field.group(1).equals("query.")
+                        ? "query:"
+                        : field.group(1).equals("?cookie_") ? "cookies:" : "headers:")
+                + field.group(2);
         if (regex.equals("^$") || regex.equals("^0?$")) {
-            return new Test(matching(subject, regex.equals("^$") ? "." : "[^0]|..").condition.not());
+            return new Test(matching(subject, regex.equals("^$") ? "." : "[^0]|..")
+                    .condition
+                    .not());
         }
         Test present = matching(subject, regex);
-        return whenEmpty ? new Test(present.condition.or(matching(subject, ".").condition.not())) : present;
+        return whenEmpty
+                ? new Test(present.condition.or(matching(subject, ".").condition.not()))
+                : present;
     }
 
     private static Test matching(String subject, String regex) {
@@ -152,30 +203,40 @@ words.remove(0);
     }
 
     private static Test listeners(NginxState state, Predicate<NginxImport.Socket> holds) {
-        return new Test(Condition.of(RequestTest.oneOf(RequestTest.LISTENERS, state.sockets.stream().filter(holds).map(socket -> socket.name).toList())));
+        return new Test(Condition.of(RequestTest.oneOf(
+                RequestTest.LISTENERS,
+                state.sockets.stream().filter(holds).map(socket -> socket.name).toList())));
     }
 
     /** Divides the requests by the entries of the maps that the texts use, and goes on with their results as variables. */
     static List<Leaf> bind(NginxState state, List<String> texts, Function<NginxState, List<Leaf>> then) {
-        for (String name : texts.stream().flatMap(text -> NginxState.names(text).stream()).toList()) {
+        for (String name :
+                texts.stream().flatMap(text -> NginxState.names(text).stream()).toList()) {
             for (Statement table : state.scope.http().all("map", "geo")) {
-                if (!state.variables.containsKey(name) && table.argument(table.arguments.size() - 1).equals("$" + name)) {
+                if (!state.variables.containsKey(name)
+                        && table.argument(table.arguments.size() - 1).equals("$" + name)) {
                     NginxState unknown = state.copy(state.requests);
                     unknown.variables.put(name, "{?" + name + "}"); // also ends circular definitions
-                    return bind(unknown, List.of(table.value()), known -> lookUp(table, name, known, next -> bind(next, texts, then)));
+                    return bind(
+                            unknown,
+                            List.of(table.value()),
+                            known -> lookUp(table, name, known, next -> bind(next, texts, then)));
                 }
             }
         }
         return then.apply(state);
     }
 
-    private static List<Leaf> lookUp(Statement table, String name, NginxState state, Function<NginxState, List<Leaf>> then) {
+    private static List<Leaf> lookUp(
+            Statement table, String name, NginxState state, Function<NginxState, List<Leaf>> then) {
         List<Statement> entries = table.children.stream()
                 .filter(entry -> !entry.name.matches("default|hostnames|volatile"))
                 .sorted(Comparator.comparingInt(entry -> order(table, entry)))
                 .toList();
-        List<Test> tests = entries.stream().map(entry -> entry(table, entry, state)).toList();
-        if (!tests.stream().allMatch(test -> test.condition.isExact()) || (long) state.branches * (entries.size() + 1) > MAX_BRANCHES) {
+        List<Test> tests =
+                entries.stream().map(entry -> entry(table, entry, state)).toList();
+        if (!tests.stream().allMatch(test -> test.condition.isExact())
+                || (long) state.branches * (entries.size() + 1) > MAX_BRANCHES) {
             table.takenWhole().impossible("routes cannot test its source, or it has too many entries");
             return then.apply(state);
         }
@@ -186,18 +247,22 @@ words.remove(0);
         for (int i = 0; i < entries.size() && rest.isPresent(); i++) {
             Requests.Split split = rest.get().split(tests.get(i).condition);
             for (Requests matched : split.matched()) {
-                leaves.addAll(assign(tests.get(i).enter(state, matched), name, entries.get(i).value(), then));
+                leaves.addAll(assign(
+                        tests.get(i).enter(state, matched), name, entries.get(i).value(), then));
             }
             rest = split.rest();
         }
-        rest.ifPresent(others -> leaves.addAll(assign(state.copy(others), name, table.child("default").value(), then)));
+        rest.ifPresent(others -> leaves.addAll(
+                assign(state.copy(others), name, table.child("default").value(), then)));
         return leaves;
     }
 
     /** Longer networks come first; names come before longer wildcards, shorter ones and regexes. */
     private static int order(Statement table, Statement entry) {
         if (table.name.equals("geo")) {
-            return entry.name.matches(".*/\\d{1,3}") ? -Integer.parseInt(entry.name.replaceFirst(".*/", "")) : Integer.MIN_VALUE;
+            return entry.name.matches(".*/\\d{1,3}")
+                    ? -Integer.parseInt(entry.name.replaceFirst(".*/", ""))
+                    : Integer.MIN_VALUE;
         }
         return entry.name.startsWith("~") ? 0 : entry.name.matches("[*.].*") ? -entry.name.length() : Integer.MIN_VALUE;
     }
@@ -205,7 +270,8 @@ words.remove(0);
     private static Test entry(Statement table, Statement entry, NginxState state) {
         String key = entry.name;
         if (table.name.equals("geo")) {
-            boolean plain = key.matches("[\\da-fA-F.:/]+") && (table.arguments.size() == 1 || table.value().equals("$remote_addr"));
+            boolean plain = key.matches("[\\da-fA-F.:/]+")
+                    && (table.arguments.size() == 1 || table.value().equals("$remote_addr"));
             return new Test(plain ? Condition.of(RequestTest.of("address", Kind.NETWORKS, key)) : Condition.UNKNOWN);
         }
         String source = state.expand(table.value());
@@ -218,7 +284,9 @@ words.remove(0);
         if (source.equals("{client.address}") || key.isEmpty()) {
             return compare(source, "=", key, state);
         }
-        String regex = table.all("hostnames").isEmpty() ? Draft.quoted(key) : Draft.quoted(key).replace("\\*", ".+").replaceFirst("^\\\\\\.", "(?:.+\\\\.)?");
+        String regex = table.all("hostnames").isEmpty()
+                ? Draft.quoted(key)
+                : Draft.quoted(key).replace("\\*", ".+").replaceFirst("^\\\\\\.", "(?:.+\\\\.)?");
         return compare(source, "~*", "^" + regex + "$", state); // nginx ignores the case of keys
     }
 

@@ -1,6 +1,5 @@
 package io.weir.config.convert;
 
-
 import java.util.regex.Pattern;
 
 /** Gives a verdict to the directives of nginx that no route has used. */

@@ -40,12 +40,19 @@ final class NginxFiles {
             return Optional.empty();
         }
         NginxScope scope = NginxLocations.of(path, state);
-        boolean own = scope.own().equals(state.scope.location()) || scope.own().name.equals("server");
-        if (scope.handler().isPresent() || !own && !scope.own().all("return", "rewrite").isEmpty() || !NginxAccess.rules(state.scope).containsAll(NginxAccess.rules(scope))) {
+        boolean own =
+                scope.own().equals(state.scope.location()) || scope.own().name.equals("server");
+        if (scope.handler().isPresent()
+                || !own && !scope.own().all("return", "rewrite").isEmpty()
+                || !NginxAccess.rules(state.scope).containsAll(NginxAccess.rules(scope))) {
             return Optional.empty();
         }
         return scope.first("root", "alias")
-                .map(root -> state.expand(root.value()) + (root.name.equals("root") ? path : path.substring(Math.min(path.length(), scope.path().length()))))
+                .map(root -> state.expand(root.value())
+                        + (root.name.equals("root")
+                                ? path
+                                : path.substring(
+                                        Math.min(path.length(), scope.path().length()))))
                 .map(file -> file.replaceAll("/+", "/"))
                 .filter(file -> !file.contains("{"));
     }
@@ -53,7 +60,8 @@ final class NginxFiles {
     List<Leaf> convert() {
         List<String> items = tried.arguments.subList(0, Math.max(0, tried.arguments.size() - 1));
         String last = tried.isPresent() ? tried.argument(items.size()) : "=404";
-        Optional<Statement> notFound = NginxResponses.errorPage(scope, "404").filter(page -> page.arguments.stream().anyMatch(word -> word.matches("=(200)?")));
+        Optional<Statement> notFound = NginxResponses.errorPage(scope, "404")
+                .filter(page -> page.arguments.stream().anyMatch(word -> word.matches("=(200)?")));
         if (last.equals("=404") && notFound.isPresent()) {
             last = NginxResponses.target(notFound.get().taken());
         }
@@ -64,7 +72,9 @@ final class NginxFiles {
             if (root.isPresent()) {
                 tried.differs("its files are not looked for");
             }
-            return jump.apply(named.get()).stream().map(leaf -> guarded(leaf, leaf.route())).toList();
+            return jump.apply(named.get()).stream()
+                    .map(leaf -> guarded(leaf, leaf.route()))
+                    .toList();
         }
         if (root.isEmpty()) {
             if (tried.isPresent() || !scope.all("index").isEmpty()) {
@@ -78,21 +88,33 @@ final class NginxFiles {
         if (!useRoot(root.get(), !ownPath)) {
             return List.of(route.blocked(root.get(), "it depends on a value that routes do not have"));
         }
-        Optional<Statement> obstacle = candidates(ownPath ? items : items.stream().skip(1).toList());
+        Optional<Statement> obstacle =
+                candidates(ownPath ? items : items.stream().skip(1).toList());
         if (obstacle.isPresent()) {
-            return List.of(route.blocked(obstacle.get(), "its file belongs to a location with other rules, or has a variable"));
+            return List.of(route.blocked(
+                    obstacle.get(), "its file belongs to a location with other rules, or has a variable"));
         }
-        files.putAll(map("precompressed", scope.enabled("gzip_static").or(() -> scope.enabled("brotli_static")).isPresent() ? (Object) true : ""));
+        files.putAll(map(
+                "precompressed",
+                scope.enabled("gzip_static")
+                                .or(() -> scope.enabled("brotli_static"))
+                                .isPresent()
+                        ? (Object) true
+                        : ""));
         scope.enabled("autoindex").ifPresent(line -> line.impossible("Weir lists no folders"));
-        root.get().differs("names that begin with a dot and links out of the folder are not served; a folder without an index gets 404, and other methods than GET and HEAD get 405 or go to the fallback's backend");
+        root.get()
+                .differs(
+                        "names that begin with a dot and links out of the folder are not served; a folder without an index gets 404, and other methods than GET and HEAD get 405 or go to the fallback's backend");
         route.fields.put("files", files);
         if (!files.containsKey("fallback") && named.isEmpty() && !fallback(last)) {
-            return List.of(route.blocked(tried.isPresent() ? tried : scope.own(), "its fallback is not a file below the same root, a status or a named location"));
+            return List.of(route.blocked(
+                    tried.isPresent() ? tried : scope.own(),
+                    "its fallback is not a file below the same root, a status or a named location"));
         }
         if (named.isEmpty()) {
-NginxAccess.limitBody(route, root.get());
-}
-NginxResponses.add(route);
+            NginxAccess.limitBody(route, root.get());
+        }
+        NginxResponses.add(route);
         return named.isEmpty() || files.containsKey("fallback")
                 ? List.of(route.leaf(scope.location()))
                 : jump.apply(named.get()).stream().map(this::before).toList();
@@ -102,8 +124,10 @@ NginxResponses.add(route);
     private boolean useRoot(Statement root, boolean fixed) {
         String folder = state.expand(root.value());
         boolean alias = root.name.equals("alias");
-        boolean whole = alias && (NginxScope.isRegex(scope.location()) || scope.location().value().startsWith("=") && !folder.endsWith("/")
-                || folder.matches(".*/[^/]+\\.\\w+") && scope.path().matches(".*\\.\\w+"));
+        boolean whole = alias
+                && (NginxScope.isRegex(scope.location())
+                        || scope.location().value().startsWith("=") && !folder.endsWith("/")
+                        || folder.matches(".*/[^/]+\\.\\w+") && scope.path().matches(".*\\.\\w+"));
         if (whole) {
             int cut = folder.lastIndexOf('/', folder.contains("{") ? folder.indexOf('{') : folder.length());
             files.put("root", folder.substring(0, Math.max(cut, 0)));
@@ -113,7 +137,9 @@ NginxResponses.add(route);
         if (folder.contains("{") || alias && !scope.location().all("alias").contains(root)) {
             return !folder.contains("{") && inheritedAlias(root);
         }
-        return alias && (!fixed || state.path.text().startsWith(scope.path())) ? route.replacePrefix("/", root) : route.usePath(state.path);
+        return alias && (!fixed || state.path.text().startsWith(scope.path()))
+                ? route.replacePrefix("/", root)
+                : route.usePath(state.path);
     }
 
     /** A nested location strips the prefix of the one that has the alias. */
@@ -134,11 +160,26 @@ NginxResponses.add(route);
         List<String> suffixes = new ArrayList<>();
         if (!tried.isPresent() || items.contains("$uri/")) {
             List<Statement> lines = scope.all("index");
-            index.addAll(lines.isEmpty() ? List.of("index.html") : lines.stream().flatMap(line -> line.taken().arguments.stream()).toList());
+            index.addAll(
+                    lines.isEmpty()
+                            ? List.of("index.html")
+                            : lines.stream()
+                                    .flatMap(line -> line.taken().arguments.stream())
+                                    .toList());
             // nginx redirects internally to an index, so index.php must not be sent as a file.
-            String folder = NginxScope.isRegex(scope.location()) ? "/" : scope.path().replaceFirst("/?$", "/");
-            String start = state.path.isUnchanged() ? folder : state.path.text().replaceFirst("\\{.*", "").replaceFirst("[^/]*$", "");
-List<String> elsewhere = index.stream().filter(name -> !isStatic(start + name)).toList();
+            String folder =
+                    NginxScope.isRegex(scope.location()) ? "/" : scope.path().replaceFirst("/?$", "/");
+            String start = state.path.isUnchanged()
+                    ? folder
+                    : state.path.text().replaceFirst("\\{.*", "").replaceFirst("[^/]*$", "");
+            List<String> elsewhere = index.stream()
+                    .filter(name -> !isStatic(start + name)
+                            || folders(scope.server().own())
+                                    .anyMatch(inner -> NginxLocations.of(inner, state)
+                                                    .own()
+                                                    .equals(scope.location())
+                                            && !isStatic(inner + name)))
+                    .toList();
             if (!elsewhere.isEmpty() && elsewhere.get(0).equals(index.get(0))) {
                 return Optional.of(lines.isEmpty() ? scope.own() : lines.get(0));
             }
@@ -172,10 +213,27 @@ List<String> elsewhere = index.stream().filter(name -> !isStatic(start + name)).
         return ("/" + item.substring(stripped ? scope.path().length() : 0)).replaceAll("/+", "/");
     }
 
+    /** The folders in which locations begin. */
+    private static Stream<String> folders(Statement block) {
+        return block.all("location").stream()
+                .flatMap(location -> Stream.concat(folders(location), Stream.of(NginxScope.path(location))))
+                .map(path -> path.replaceFirst("^\\^", "")
+                        .replaceFirst("[^\\w/~-].*", "")
+                        .replaceFirst("[^/]*$", ""))
+                .filter(path -> path.length() > 1)
+                .distinct();
+    }
+
     private boolean isStatic(String path) {
         NginxScope other = NginxLocations.of(path, state);
-        boolean selects = NginxScope.isRegex(other.own()) || !state.path.isUnchanged() || other.path().length() > scope.path().length() && !NginxScope.isRegex(scope.location());
-        return !path.contains("$") && (!selects || other.handler().isEmpty() && NginxAccess.rules(scope).containsAll(NginxAccess.rules(other)));
+        boolean selects = NginxScope.isRegex(other.own())
+                || !state.path.isUnchanged()
+                || other.path().length() > scope.path().length() && !NginxScope.isRegex(scope.location());
+        return !path.contains("$")
+                && (!selects
+                        || other.handler().isEmpty()
+                                && !other.own().child("return").value().matches("4..")
+                                && NginxAccess.rules(scope).containsAll(NginxAccess.rules(other)));
     }
 
     private boolean fallback(String last) {
@@ -185,7 +243,9 @@ List<String> elsewhere = index.stream().filter(name -> !isStatic(start + name)).
         }
         String root = files.get("root") + "/";
         Optional<String> file = file(last.replaceFirst("\\$is_args.*", ""), state)
-                .map(name -> name.endsWith("/") ? name + scope.first("index").map(Statement::value).orElse("index.html") : name)
+                .map(name -> name.endsWith("/")
+                        ? name + scope.first("index").map(Statement::value).orElse("index.html")
+                        : name)
                 .filter(name -> name.startsWith(root));
         file.ifPresent(name -> files.put("fallback", name.substring(root.length() - 1)));
         return file.isPresent();
@@ -198,20 +258,30 @@ List<String> elsewhere = index.stream().filter(name -> !isStatic(start + name)).
         if (Draft.isBlocked(both)) {
             return named;
         }
-        if (both.containsKey("path-rewrite") || route.fields.containsKey("path-rewrite") || !route.rewrite.isEmpty() || both.containsKey("to") && movesPath(named)) {
+        String path =
+                route.rewrite.get("request") instanceof Map<?, ?> request ? String.valueOf(request.get("path")) : "";
+        if (!Objects.equals(both.get("path-rewrite"), route.fields.get("path-rewrite"))
+                || !(both.containsKey("to") ? rewrittenPath(named) : "").equals(path)) {
             return Leaf.blocked(named.requests(), tried, MOVED);
         }
         if (both.containsKey("to")) {
             own.put("fallback", Objects.requireNonNull(both.remove("to")));
-        } else if (both.remove("respond") instanceof Map<?, ?> answer && answer.get("status") instanceof Number status && status.intValue() >= 400) {
+        } else if (both.remove("respond") instanceof Map<?, ?> answer
+                && answer.get("status") instanceof Number status
+                && status.intValue() >= 400) {
             own.put("fallback", status);
-        } else if (both.remove("files") instanceof Map<?, ?> other && Objects.equals(other.get("root"), files.get("root")) && movesPath(named)) {
+        } else if (both.remove("files") instanceof Map<?, ?> other
+                && Objects.equals(other.get("root"), files.get("root"))
+                && movesPath(named)) {
             return fileOf(named, own);
         } else {
             return Leaf.blocked(named.requests(), tried, "its named location must forward, or return an error");
         }
         both.put("files", own);
-        if (route.fields.containsKey("response-headers") && !Objects.equals(both.putIfAbsent("response-headers", route.fields.get("response-headers")), route.fields.get("response-headers"))) {
+        if (route.fields.containsKey("response-headers")
+                && !Objects.equals(
+                        both.putIfAbsent("response-headers", route.fields.get("response-headers")),
+                        route.fields.get("response-headers"))) {
             tried.differs("files and responses of the backend get the same added headers");
         }
         return guarded(named, both);
@@ -226,7 +296,11 @@ List<String> elsewhere = index.stream().filter(name -> !isStatic(start + name)).
         own.put("fallback", path);
         Map<String, Object> both = new LinkedHashMap<>(route.fields);
         both.put("files", own);
-        both.put("policies", policies(named).stream().filter(name -> !name.startsWith("rewrite")).toList());
+        both.put(
+                "policies",
+                policies(named).stream()
+                        .filter(name -> !name.startsWith("rewrite"))
+                        .toList());
         return guarded(named, both);
     }
 
@@ -236,13 +310,18 @@ List<String> elsewhere = index.stream().filter(name -> !isStatic(start + name)).
 
     private String rewrittenPath(Leaf named) {
         return policies(named).stream()
-                .map(name -> route.draft.find("policies", name).get("rewrite") instanceof Map<?, ?> rewrite && rewrite.get("request") instanceof Map<?, ?> request
-                        && request.get("path") instanceof String path ? path : "")
+                .map(name -> route.draft.find("policies", name).get("rewrite") instanceof Map<?, ?> rewrite
+                                && rewrite.get("request") instanceof Map<?, ?> request
+                                && request.get("path") instanceof String path
+                        ? path
+                        : "")
                 .collect(Collectors.joining());
     }
 
     private static List<String> policies(Leaf leaf) {
-        return leaf.route().get("policies") instanceof List<?> names ? names.stream().map(String::valueOf).toList() : List.of();
+        return leaf.route().get("policies") instanceof List<?> names
+                ? names.stream().map(String::valueOf).toList()
+                : List.of();
     }
 
     /** Adds the policies of this location. Of those that only shape responses, the named location's win. */
@@ -251,9 +330,14 @@ List<String> elsewhere = index.stream().filter(name -> !isStatic(start + name)).
             return named;
         }
         List<String> others = policies(new Leaf(named.requests(), fields, named.origin()));
-        Map<String, Object> all = map("policies", Stream.concat(
-                route.policies.stream().filter(name -> others.stream().noneMatch(other -> other.startsWith("errors") && name.startsWith("errors"))),
-                others.stream()).distinct().toList());
+        Map<String, Object> all = map(
+                "policies",
+                Stream.concat(
+                                route.policies.stream().filter(name -> others.stream()
+                                        .noneMatch(other -> other.startsWith("errors") && name.startsWith("errors"))),
+                                others.stream())
+                        .distinct()
+                        .toList());
         fields.forEach((field, value) -> all.putAll(field.equals("policies") ? Map.of() : Map.of(field, value)));
         return new Leaf(named.requests(), all, named.origin());
     }

@@ -61,7 +61,6 @@ final class NginxImport {
         }
     }
 
-
     /** @param order lower ones are tried first */
     private record Site(NginxScope server, List<Socket> sockets, Optional<RequestTest> hosts, int order) {}
 
@@ -71,19 +70,26 @@ final class NginxImport {
 
     void convert(Statement root) {
         Statement http = root.all("http").isEmpty() ? root : root.child("http").taken();
-        List<NginxScope> servers = http.all("server").stream().map(server -> new NginxScope(List.of(server.taken(), http))).toList();
+        List<NginxScope> servers = http.all("server").stream()
+                .map(server -> new NginxScope(List.of(server.taken(), http)))
+                .toList();
         servers.forEach(server -> listens(server.own()).forEach(listen -> listen(server, listen)));
         for (Socket socket : sockets.values()) {
             clientHeaders(socket, http);
             if (socket.tls) {
                 Draft.set(socket.fields, "tls.certificates", List.copyOf(socket.certificates));
-                clientCertificates(socket.servers.get(0)).ifPresent(client -> Draft.set(socket.fields, "tls.client", client));
+                clientCertificates(socket.servers.get(0))
+                        .ifPresent(client -> Draft.set(socket.fields, "tls.client", client));
             }
             socket.quic.forEach(listen -> Draft.addHttp3(socket.fields, listen));
-            socket.name = draft.add("listeners", (socket.tls ? "https-" : "http-") + socket.port(), socket.origin, socket.fields);
+            socket.name = draft.add(
+                    "listeners", (socket.tls ? "https-" : "http-") + socket.port(), socket.origin, socket.fields);
         }
         RouteList routes = new RouteList();
-        servers.stream().flatMap(this::sites).sorted(Comparator.comparingInt(Site::order)).forEach(site -> add(site, routes));
+        servers.stream()
+                .flatMap(this::sites)
+                .sorted(Comparator.comparingInt(Site::order))
+                .forEach(site -> add(site, routes));
         routes.write(draft, names(sockets.values().stream()));
         servers.stream().findFirst().ifPresent(first -> draft.comparePathsExactly(first.own()));
         Statement stream = root.child("stream").taken();
@@ -96,10 +102,14 @@ final class NginxImport {
     }
 
     private static Optional<Map<String, Object>> clientCertificates(NginxScope server) {
-        return server.enabled("ssl_verify_client").map(verify -> map(
-                "trust", "file:" + server.value("ssl_client_certificate"),
-                "mode", verify.value().equals("on") ? "required" : "optional",
-                "crl", server.value("ssl_crl").replaceFirst("^.", "file:$0")));
+        return server.enabled("ssl_verify_client")
+                .map(verify -> map(
+                        "trust",
+                        "file:" + server.value("ssl_client_certificate"),
+                        "mode",
+                        verify.value().equals("on") ? "required" : "optional",
+                        "crl",
+                        server.value("ssl_crl").replaceFirst("^.", "file:$0")));
     }
 
     private static List<Statement> listens(Statement server) {
@@ -179,7 +189,6 @@ final class NginxImport {
         return server.value("ignore_invalid_headers").equals("off") || underscores;
     }
 
-
     private static List<String> hosts(NginxScope server) {
         return server.own().all("server_name").stream()
                 .flatMap(line -> line.taken().arguments.stream())
@@ -192,41 +201,77 @@ final class NginxImport {
 
     /** Names come first, then longer wildcards, shorter ones, those at the end, regexes, and the default server. */
     private Stream<Site> sites(NginxScope server) {
-        List<Socket> own = sockets.values().stream().filter(socket -> socket.servers.contains(server)).toList();
-        List<Socket> defaults = own.stream().filter(socket -> socket.defaultServer.equals(server.own())).toList();
+        List<Socket> own = sockets.values().stream()
+                .filter(socket -> socket.servers.contains(server))
+                .toList();
+        List<Socket> defaults = own.stream()
+                .filter(socket -> socket.defaultServer.equals(server.own()))
+                .toList();
         List<String> hosts = hosts(server);
         // The default server needs no routes for its names, unless another server could take them.
         List<Socket> named = own.stream()
-                .filter(socket -> !defaults.contains(socket) || hosts.stream().anyMatch(host -> host.startsWith("~"))
-                        || socket.servers.stream().filter(other -> !other.equals(server)).flatMap(other -> hosts(other).stream())
-                                .anyMatch(host -> host.matches("~.*|.*\\*.*") || hosts.contains(host) || hosts.toString().contains("*")))
+                .filter(socket -> !defaults.contains(socket)
+                        || hosts.stream().anyMatch(host -> host.startsWith("~"))
+                        || socket.servers.stream()
+                                .filter(other -> !other.equals(server))
+                                .flatMap(other -> hosts(other).stream())
+                                .anyMatch(host -> host.matches("~.*|.*\\*.*")
+                                        || hosts.contains(host)
+                                        || hosts.toString().contains("*")))
                 .toList();
         List<Site> sites = new ArrayList<>();
         Map<Integer, List<String>> byOrder = new TreeMap<>();
         for (String host : hosts) {
             if (host.startsWith("~") || host.endsWith("*")) {
-                Optional<String> regex = host.startsWith("~") ? Regexes.of(host.substring(1), false) : Optional.of("^" + Draft.quoted(host.replace("*", "")));
-                sites.add(new Site(server, named, Optional.of(RequestTest.of(RequestTest.HOSTS, Kind.REGEX, Regexes.named(regex.orElse(host.substring(1)), "host"))).filter(any -> regex.isPresent()),
+                Optional<String> regex = host.startsWith("~")
+                        ? Regexes.of(host.substring(1), false)
+                        : Optional.of("^" + Draft.quoted(host.replace("*", "")));
+                sites.add(new Site(
+                        server,
+                        named,
+                        Optional.of(RequestTest.of(
+                                        RequestTest.HOSTS,
+                                        Kind.REGEX,
+                                        Regexes.named(regex.orElse(host.substring(1)), "host")))
+                                .filter(any -> regex.isPresent()),
                         host.startsWith("~") ? 2000 : 1999 - host.length()));
             } else {
-                byOrder.computeIfAbsent(host.startsWith("*") ? 1000 - host.split("\\.", -1).length : 0, any -> new ArrayList<>()).add(host);
+                byOrder.computeIfAbsent(
+                                host.startsWith("*") ? 1000 - host.split("\\.", -1).length : 0,
+                                any -> new ArrayList<>())
+                        .add(host);
             }
         }
-        byOrder.forEach((order, some) -> sites.add(new Site(server, named, Optional.of(new RequestTest(RequestTest.HOSTS, order == 0 ? Kind.ONE_OF : Kind.WILDCARDS, some)), order)));
+        byOrder.forEach((order, some) -> sites.add(new Site(
+                server,
+                named,
+                Optional.of(new RequestTest(RequestTest.HOSTS, order == 0 ? Kind.ONE_OF : Kind.WILDCARDS, some)),
+                order)));
         sites.add(new Site(server, defaults, Optional.empty(), Integer.MAX_VALUE));
         return sites.stream().filter(site -> !site.sockets.isEmpty());
     }
 
     private void add(Site site, RouteList routes) {
-        Requests requests = Requests.ALL.with(RequestTest.oneOf(RequestTest.LISTENERS, names(site.sockets.stream())))
-                .flatMap(some -> site.hosts.isEmpty() ? Optional.of(some) : some.with(site.hosts.get())).orElseThrow();
+        Requests requests = Requests.ALL
+                .with(RequestTest.oneOf(RequestTest.LISTENERS, names(site.sockets.stream())))
+                .flatMap(some -> site.hosts.isEmpty() ? Optional.of(some) : some.with(site.hosts.get()))
+                .orElseThrow();
         NginxState state = new NginxState(requests, site.server, site.sockets);
-        site.hosts.filter(test -> test.kind() == Kind.REGEX).ifPresent(regex -> NginxConditions.captureFrom(regex, state));
+        site.hosts
+                .filter(test -> test.kind() == Kind.REGEX)
+                .ifPresent(regex -> NginxConditions.captureFrom(regex, state));
         String label = hosts(site.server).stream().findFirst().orElse("default");
         if (site.hosts.isEmpty() && site.order != Integer.MAX_VALUE) {
             routes.add(label, List.of(Leaf.blocked(requests, site.server.own(), "RE2 cannot express its name")));
-        } else if (site.sockets.stream().anyMatch(socket -> socket.tls && !clientCertificates(socket.servers.get(0)).equals(clientCertificates(site.server)))) {
-            routes.add(label, List.of(Leaf.blocked(requests, site.server.own(), "the client certificates of the first server apply to the whole listener")));
+        } else if (site.sockets.stream()
+                .anyMatch(socket -> socket.tls
+                        && !clientCertificates(socket.servers.get(0)).equals(clientCertificates(site.server)))) {
+            routes.add(
+                    label,
+                    List.of(Leaf.blocked(
+                            requests,
+                            site.server.own(),
+                            "the client certificates of the first server apply to the whole listener")));
         } else {
             routes.add(label, new NginxPhases(draft).server(state));
         }
@@ -235,7 +280,11 @@ final class NginxImport {
     private void tcp(Statement stream, Statement server) {
         NginxScope scope = new NginxScope(List.of(server.taken(), stream));
         for (Statement listen : server.all("listen")) {
-            if (!listen.arguments.stream().skip(1).allMatch(word -> word.matches("reuseport|backlog=.*|so_keepalive=.*")) || !scope.all("allow", "deny").isEmpty() || server.child("proxy_pass").value().contains("$")) {
+            if (!listen.arguments.stream()
+                            .skip(1)
+                            .allMatch(word -> word.matches("reuseport|backlog=.*|so_keepalive=.*"))
+                    || !scope.all("allow", "deny").isEmpty()
+                    || server.child("proxy_pass").value().contains("$")) {
                 listen.impossible("only TCP without options and access rules is imported; " + Draft.NO_LISTENER);
                 continue;
             }

@@ -22,9 +22,13 @@ final class NginxParser {
             Pattern.DOTALL);
 
     /** The file proxy_params, which comes with nginx on Debian. */
-private static final List<String> DEBIAN_HEADERS = List.of("Host $http_host", "X-Real-IP $remote_addr", "X-Forwarded-For $proxy_add_x_forwarded_for", "X-Forwarded-Proto $scheme");
+    private static final List<String> DEBIAN_HEADERS = List.of(
+            "Host $http_host",
+            "X-Real-IP $remote_addr",
+            "X-Forwarded-For $proxy_add_x_forwarded_for",
+            "X-Forwarded-Proto $scheme");
 
-private final Path file;
+    private final Path file;
     private final Path main;
     private final Matcher token;
     private int line = 1;
@@ -111,11 +115,11 @@ private final Path file;
     /** A copy of /etc/nginx is read in place of the original. */
     private void include(Statement parent, Statement include, int depth) throws IOException {
         String relative = include.value().replaceFirst("^/etc/nginx/", "");
-Path pattern = main.resolveSibling(relative);
-Path own = main.toAbsolutePath().resolveSibling("");
-if (!Files.exists(pattern) && own.toString().matches(".*/(sites-\\w+|conf\\.d|http\\.d)")) {
-    pattern = own.resolveSibling(relative); // the file of one site, below nginx's folder
-}
+        Path pattern = main.resolveSibling(relative);
+        Path own = main.toAbsolutePath().resolveSibling("");
+        if (!Files.exists(pattern) && own.toString().matches(".*/(sites-\\w+|conf\\.d|http\\.d)")) {
+            pattern = own.resolveSibling(relative); // the file of one site, below nginx's folder
+        }
         String name = String.valueOf(pattern.getFileName());
         List<Path> found = new ArrayList<>();
         Path folder = Objects.requireNonNullElse(pattern.getParent(), Path.of(""));
@@ -132,11 +136,13 @@ if (!Files.exists(pattern) && own.toString().matches(".*/(sites-\\w+|conf\\.d|ht
             new NginxParser(one, main).block(parent, false, depth + 1);
         }
         if (found.isEmpty() && name.equals("proxy_params")) {
-    DEBIAN_HEADERS.forEach(header -> parent.children.add(new Statement(include.place, List.of(("proxy_set_header " + header).split(" ", -1)))));
-    return;
-}
-boolean harmless = name.matches("mime\\.types|options-ssl-nginx\\.conf|(fastcgi|uwsgi|scgi)_params|fastcgi\\.conf")
-                || name.contains("*") && Files.isDirectory(folder);
+            DEBIAN_HEADERS.forEach(header -> parent.children.add(
+                    new Statement(include.place, List.of(("proxy_set_header " + header).split(" ", -1)))));
+            return;
+        }
+        boolean harmless =
+                name.matches("mime\\.types|options-ssl-nginx\\.conf|(fastcgi|uwsgi|scgi)_params|fastcgi\\.conf")
+                        || name.contains("*") && Files.isDirectory(folder);
         if (found.isEmpty() && !harmless) {
             parent.children.add(include);
             include.impossible(pattern + " does not exist");

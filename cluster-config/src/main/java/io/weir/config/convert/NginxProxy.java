@@ -6,7 +6,6 @@ import io.weir.config.convert.RouteList.Leaf;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -43,17 +42,26 @@ final class NginxProxy {
 
     /** The headers that are not left to Weir. */
     static List<Statement> ownHeaders(NginxScope scope) {
-        return scope.all("proxy_set_header", "grpc_set_header").stream().filter(header -> !isAutomatic(header)).toList();
+        return scope.all("proxy_set_header", "grpc_set_header").stream()
+                .filter(header -> !isAutomatic(header))
+                .toList();
     }
 
     private static boolean isAutomatic(Statement header) {
-        return header.value().matches("(?i)Connection|Upgrade|X-Request-Id|Content-Length|Keep-Alive|TE|Transfer-Encoding|Proxy-Connection|Expect|Via")
-                || header.value().matches("(?i)X-Forwarded-(For|Proto|Host)") && header.argument(1).contains("$") && !header.argument(1).equals("$remote_addr");
+        return header.value()
+                        .matches(
+                                "(?i)Connection|Upgrade|X-Request-Id|Content-Length|Keep-Alive|TE|Transfer-Encoding|Proxy-Connection|Expect|Via")
+                || header.value().matches("(?i)X-Forwarded-(For|Proto|Host)")
+                        && header.argument(1).contains("$")
+                        && !header.argument(1).equals("$remote_addr");
     }
 
     private Leaf convert() {
         Matcher url = URL.matcher(state.expand(pass.value()));
-        if (!url.matches() || url.group(2).matches("https?:") || !NginxState.isKnown(url.group()) || !usePath(Objects.requireNonNullElse(url.group(3), ""))) {
+        if (!url.matches()
+                || url.group(2).matches("https?:")
+                || !NginxState.isKnown(url.group())
+                || !usePath(Objects.requireNonNullElse(url.group(3), ""))) {
             return route.blocked(pass, "its server or path depends on a value that routes do not have");
         }
         String server = url.group(2);
@@ -65,8 +73,13 @@ final class NginxProxy {
         if (tls) {
             upstream.put("tls", tls());
         }
-        scope.first("proxy_connect_timeout").ifPresent(time -> Draft.set(upstream, "timeouts.connect", Draft.duration(time.value(), "s")));
-        String read = Draft.duration(scope.first("proxy_read_timeout", "grpc_read_timeout").map(Statement::value).orElse("60"), "s");
+        scope.first("proxy_connect_timeout")
+                .ifPresent(time -> Draft.set(upstream, "timeouts.connect", Draft.duration(time.value(), "s")));
+        String read = Draft.duration(
+                scope.first("proxy_read_timeout", "grpc_read_timeout")
+                        .map(Statement::value)
+                        .orElse("60"),
+                "s");
         host(server, upstream);
         route.fields.put("to", route.draft.share("upstreams", server.replaceFirst("^unix:.*/", ""), pass, upstream));
         route.fields.putAll(map("timeouts", read.equals("60s") ? "" : map("response", read, "idle", read)));
@@ -79,7 +92,8 @@ final class NginxProxy {
     }
 
     private boolean usePath(String uri) {
-        String[] parts = uri.replace("{request.uri}", "{request.path}?{request.query}").split("\\?", 2);
+        String[] parts =
+                uri.replace("{request.uri}", "{request.path}?{request.query}").split("\\?", 2);
         boolean variable = pass.value().contains("$");
         String query = state.query + (parts.length > 1 ? "&" + parts[1] : "");
         for (String parameter : query.split("&", -1)) {
@@ -95,7 +109,8 @@ final class NginxProxy {
             if (!query.equals("&{request.query}")) {
                 pass.differs("the client's query is forwarded, and new parameters come after it");
             }
-            return (uri.startsWith("/") || uri.matches("\\{(request\\.(uri|path)|match\\.\\d)}.*")) && route.usePath(new PathTemplate(parts[0]));
+            return (uri.startsWith("/") || uri.matches("\\{(request\\.(uri|path)|match\\.\\d)}.*"))
+                    && route.usePath(new PathTemplate(parts[0]));
         }
         return uri.isEmpty() || state.rewritten ? route.usePath(state.path) : route.replacePrefix(parts[0], pass);
     }
@@ -106,13 +121,19 @@ final class NginxProxy {
         if (!verifies) {
             pass.differs("as in nginx, the backend's certificate is not verified; remove verify: false if it is valid");
         }
-        return map("verify", verifies ? "" : false,
-                "trust", verifies ? scope.value("proxy_ssl_trusted_certificate").replaceFirst("^.", "file:$0") : "",
-                "server-name", name.contains("{") ? "" : name);
+        return map(
+                "verify",
+                verifies ? "" : false,
+                "trust",
+                verifies ? scope.value("proxy_ssl_trusted_certificate").replaceFirst("^.", "file:$0") : "",
+                "server-name",
+                name.contains("{") ? "" : name);
     }
 
     private void host(String server, Map<String, Object> upstream) {
-        Optional<Statement> header = ownHeaders(scope).stream().filter(one -> one.value().equalsIgnoreCase("Host")).findFirst();
+        Optional<Statement> header = ownHeaders(scope).stream()
+                .filter(one -> one.value().equalsIgnoreCase("Host"))
+                .findFirst();
         String value = header.map(one -> state.expand(one.taken().argument(1))).orElse("{?proxy_host}");
         if (value.startsWith("{?proxy_host}")) {
             boolean named = NginxUpstreams.block(scope.http(), server).isPresent();
@@ -134,12 +155,15 @@ final class NginxProxy {
     private void redirects() {
         Optional<Statement> line = scope.first("proxy_redirect");
         boolean off = line.filter(one -> one.value().equals("off")).isPresent();
-        boolean moved = route.fields.containsKey("path-rewrite") || route.rewrite.get("request") instanceof Map<?, ?> request && request.containsKey("path");
+        boolean moved = route.fields.containsKey("path-rewrite")
+                || route.rewrite.get("request") instanceof Map<?, ?> request && request.containsKey("path");
         if (!off || moved || route.fields.containsKey("host")) {
             route.fields.put("redirects", off ? "keep" : "rewrite");
         }
         if (!off && (moved || line.isPresent())) {
-            line.orElse(pass).differs("all of the backend's own URLs in Location, and the paths of cookies, are mapped to the public address");
+            line.orElse(pass)
+                    .differs(
+                            "all of the backend's own URLs in Location, and the paths of cookies, are mapped to the public address");
         }
     }
 
@@ -150,17 +174,22 @@ final class NginxProxy {
         for (Statement header : scope.all("proxy_set_header", "grpc_set_header")) {
             String name = header.taken().value();
             String template = state.expand(header.argument(1));
-            if (isAutomatic(header) && template.matches(".*(header\\.x-forwarded|\\{\\?(?!proxy_add|connection_upgrade)).*") && name.matches("(?i)X-Forwarded.*")) {
+            if (name.equalsIgnoreCase("Host")
+                    || !isAutomatic(header) && template.equalsIgnoreCase("{request.header." + name + "}")) {
+                continue;
+            }
+            if (isAutomatic(header)
+                    && template.matches(".*(header\\.x-forwarded|\\{\\?(?!proxy_add|connection_upgrade)).*")
+                    && name.matches("(?i)X-Forwarded.*")) {
                 header.differs("Weir sets this header itself; it takes that of a proxy in trusted of the listener");
             } else if (isAutomatic(header)) {
                 header.notNeeded("Weir sets this header itself");
-            } else if (name.equalsIgnoreCase("Host") || template.equalsIgnoreCase("{request.header." + name + "}")) {
-                continue;
             } else if (template.isEmpty()) {
                 remove.add(name);
             } else if (!NginxState.isKnown(template)) {
                 remove.add(name);
-                header.impossible("it has a variable without an equivalent; the header is removed, so that clients cannot set it");
+                header.impossible(
+                        "it has a variable without an equivalent; the header is removed, so that clients cannot set it");
             } else if (template.contains("{")) {
                 filled.put(name, NginxResponses.withDefaults(template));
             } else {
@@ -179,15 +208,30 @@ final class NginxProxy {
         List<Statement> obstacles = new ArrayList<>();
         Set<String> headers = new LinkedHashSet<>();
         Map<String, Set<String>> bypass = new TreeMap<>();
-        for (Statement rule : Stream.concat(scope.all("proxy_no_cache").stream(), scope.all("proxy_cache_bypass").stream()).toList()) {
-            rule.differs("a request that has the header or parameter neither uses nor fills the cache; for a cookie, all cookies become part of the key");
-            for (String variable : rule.arguments.stream().flatMap(word -> NginxState.names(word).stream()).toList()) {
+        for (Statement rule : Stream.concat(
+                        scope.all("proxy_no_cache").stream(), scope.all("proxy_cache_bypass").stream())
+                .toList()) {
+            rule.differs(
+                    "a request that has the header or parameter neither uses nor fills the cache; for a cookie, all cookies become part of the key");
+            for (String variable : rule.arguments.stream()
+                    .flatMap(word -> NginxState.names(word).stream())
+                    .toList()) {
                 String[] key = NginxUpstreams.key("$" + variable).split(":", 2);
-                if (key.length < 2) {
+                String value = state.expand("$" + variable);
+                if (!value.contains("{")) {
+                    if (!value.matches("0?")) {
+                        return; // these requests are not cached
+                    }
+                } else if (key.length < 2) {
                     obstacles.add(rule);
                 } else {
-                    bypass.computeIfAbsent(key[0].equals("query") ? "query" : key[0] + "s", any -> new LinkedHashSet<>()).add(key[1]);
-                    headers.addAll(key[0].equals("cookie") ? List.of("cookie") : List.of()); // nginx ignores the case of the name
+                    bypass.computeIfAbsent(
+                                    key[0].equals("query") ? "query" : key[0] + "s", any -> new LinkedHashSet<>())
+                            .add(key[1]);
+                    headers.addAll(
+                            key[0].equals("cookie")
+                                    ? List.of("cookie")
+                                    : List.of()); // nginx ignores the case of the name
                 }
             }
         }
@@ -209,21 +253,40 @@ final class NginxProxy {
         }
         ownHeaders(scope).stream()
                 .filter(header -> state.expand(header.argument(1)).matches(".*\\{(client\\.address|request\\.id)}.*"))
-                .filter(header -> !header.value().matches("(?i)X-Real-IP|X-Forwarded-For") || !header.argument(1).equals("$remote_addr"))
+                .filter(header -> !header.value().matches("(?i)X-Real-IP|X-Forwarded-For")
+                        || !header.argument(1).equals("$remote_addr"))
                 .forEach(header -> obstacles.add(cache));
         if (!obstacles.isEmpty() || cache.value().contains("$")) {
             obstacles.add(cache);
-            obstacles.forEach(line -> line.impossible("Weir's cache cannot tell these requests apart as nginx does; the route is left without a cache"));
+            obstacles.forEach(line -> line.impossible(
+                    "Weir's cache cannot tell these requests apart as nginx does; the route is left without a cache"));
             return;
         }
-        scope.all("proxy_cache_valid").forEach(line -> line.differs("only responses with a lifetime of their own are stored"));
-        scope.all("proxy_cache_use_stale").forEach(line -> line.differs("stale-if-error and stale-while-revalidate of the response decide"));
+        scope.all("proxy_cache_valid")
+                .forEach(line -> line.differs("only responses with a lifetime of their own are stored"));
+        scope.all("proxy_cache_use_stale")
+                .forEach(line -> line.differs("stale-if-error and stale-while-revalidate of the response decide"));
         Map<String, Object> names = map();
         bypass.forEach((kind, some) -> names.put(kind, List.copyOf(some)));
-        route.policies.add(route.draft.share("policies", cache.value(),
+        route.policies.add(route.draft.share(
+                "policies",
+                cache.value(),
                 cache.differs("64 MiB of memory; Cache-Control and Expires decide what is stored, not X-Accel-Expires"),
                 // nginx stores nothing without a lifetime.
-                map("cache", map("heuristic", 0, "key", map("headers", List.copyOf(headers)), "bypass", names,
-                        "status-header", scope.all("add_header").stream().filter(NginxResponses::isCacheStatus).findFirst().map(Statement::value).orElse("")))));
+                map(
+                        "cache",
+                        map(
+                                "heuristic",
+                                0,
+                                "key",
+                                map("headers", List.copyOf(headers)),
+                                "bypass",
+                                names,
+                                "status-header",
+                                scope.all("add_header").stream()
+                                        .filter(NginxResponses::isCacheStatus)
+                                        .findFirst()
+                                        .map(Statement::value)
+                                        .orElse("")))));
     }
 }

@@ -9,7 +9,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -17,17 +16,22 @@ import java.util.stream.Stream;
 /** Converts what nginx does to responses: headers, compression and error pages. */
 final class NginxResponses {
     private static final Pattern TIME = Pattern.compile("(\\d{1,9})([smhdwMy]?)");
-    private static final Map<String, Long> SECONDS = Map.of("m", 60L, "h", 3600L, "d", 86_400L, "w", 604_800L, "M", 2_592_000L, "y", 31_536_000L);
+    private static final Map<String, Long> SECONDS =
+            Map.of("m", 60L, "h", 3600L, "d", 86_400L, "w", 604_800L, "M", 2_592_000L, "y", 31_536_000L);
 
     private NginxResponses() {}
 
     /** The texts in which variables can stand. */
     static List<String> texts(NginxScope scope) {
-        return Stream.concat(scope.all("add_header").stream(), scope.all("expires").stream()).flatMap(line -> line.arguments.stream()).toList();
+        return Stream.concat(scope.all("add_header").stream(), scope.all("expires").stream())
+                .flatMap(line -> line.arguments.stream())
+                .toList();
     }
 
     static Optional<Statement> errorPage(NginxScope scope, String status) {
-        return scope.all("error_page").stream().filter(page -> page.arguments.contains(status)).findFirst();
+        return scope.all("error_page").stream()
+                .filter(page -> page.arguments.contains(status))
+                .findFirst();
     }
 
     static String target(Statement page) {
@@ -40,24 +44,37 @@ final class NginxResponses {
 
     /** In nginx, a missing value beside other text is empty. */
     static String withDefaults(String template) {
-        return template.matches("\\{[^{}]+}") ? template : template.replaceAll("\\{((request\\.header|query|match)\\.[\\w-]+|request\\.query)}", "{$1|}");
+        return template.matches("\\{[^{}]+}")
+                ? template
+                : template.replaceAll("\\{((request\\.header|query|match)\\.[\\w-]+|request\\.query)}", "{$1|}");
     }
 
     /** For a route with a backend or with files. */
     static void add(NginxRoute route) {
         NginxScope scope = route.state.scope;
-        scope.enabled("gzip").ifPresent(gzip -> route.policy("compress", gzip.differs("all usual text types are compressed"), map("encodings", List.of("gzip"))));
+        scope.enabled("gzip")
+                .ifPresent(gzip -> route.policy(
+                        "compress",
+                        gzip.differs("all usual text types are compressed"),
+                        map("encodings", List.of("gzip"))));
         addHeaders(route);
         List<Object> pages = new ArrayList<>();
-        boolean intercepts = route.fields.containsKey("to") && scope.enabled("proxy_intercept_errors").isPresent();
+        boolean intercepts = route.fields.containsKey("to")
+                && scope.enabled("proxy_intercept_errors").isPresent();
         for (Statement page : scope.all("error_page")) {
-            List<Object> statuses = page.arguments.stream().filter(word -> word.matches("[45]\\d\\d")).map(Draft::number).toList();
+            List<Object> statuses = page.arguments.stream()
+                    .filter(word -> word.matches("[45]\\d\\d"))
+                    .map(Draft::number)
+                    .toList();
             Optional<String> file = NginxFiles.file(target(page), route.state);
-            if (file.isEmpty() || statuses.isEmpty() || page.arguments.stream().anyMatch(word -> word.startsWith("="))) {
+            if (file.isEmpty()
+                    || statuses.isEmpty()
+                    || page.arguments.stream().anyMatch(word -> word.startsWith("="))) {
                 continue;
             }
             if (Files.isRegularFile(Path.of(file.get()))) {
-                pages.add(map("status", statuses, "body", "file:" + file.get(), "backend", intercepts ? (Object) true : ""));
+                pages.add(map(
+                        "status", statuses, "body", "file:" + file.get(), "backend", intercepts ? (Object) true : ""));
                 page.differs("clients that ask for JSON get Weir's own error");
             } else {
                 page.differs(file.get() + " does not exist here, so clients get Weir's own error");
@@ -78,13 +95,17 @@ final class NginxResponses {
         boolean replaces = !caching.isEmpty();
         for (Statement header : state.scope.all("add_header")) {
             String name = header.taken().value();
-            String value = state.expand(header.argument(1)).replaceAll("\\{\\?upstream_http_(\\w+)}", "{response.header.$1}");
+            String value =
+                    state.expand(header.argument(1)).replaceAll("\\{\\?upstream_http_(\\w+)}", "{response.header.$1}");
             boolean variable = value.replace("{{", "").contains("{");
             if (isCacheStatus(header) || value.isEmpty()) {
                 continue;
             }
             if (variable && (!forwards || !NginxState.isKnown(value))) {
-                header.impossible(forwards ? "it has a variable without an equivalent" : "only responses of backends can get headers with variables");
+                header.impossible(
+                        forwards
+                                ? "it has a variable without an equivalent"
+                                : "only responses of backends can get headers with variables");
             } else if (variable) {
                 filled.put(name, withDefaults(value).replaceAll("(?<=\\{response\\.header\\.[\\w-]{1,80})_", "-"));
             } else if (name.equalsIgnoreCase("Cache-Control") && !header.arguments.contains("always")) {
@@ -96,24 +117,36 @@ final class NginxResponses {
             } else if (name.equalsIgnoreCase("Set-Cookie") && fixed.containsKey(name)) {
                 header.impossible("a route can add one cookie");
             } else {
-                fixed.merge(name, value.replace("{{", "{").replace("}}", "}"), (first, second) -> first + ", " + second);
+                fixed.merge(
+                        name, value.replace("{{", "{").replace("}}", "}"), (first, second) -> first + ", " + second);
                 if (!header.arguments.contains("always")) {
                     header.differs("it is added whatever the status");
                 }
             }
         }
         // A long lifetime must not stick to errors.
-        List<Object> rules = new ArrayList<>(filled.isEmpty() ? List.of() : List.of(map("headers", map("add", filled))));
+        List<Object> rules =
+                new ArrayList<>(filled.isEmpty() ? List.of() : List.of(map("headers", map("add", filled))));
         if (!caching.isEmpty() && route.fields.containsKey("files")) {
             Draft.set(route.fields, "files.cache-control", String.join(", ", caching));
         } else if (!caching.isEmpty() && forwards) {
-            rules.add(map("when", map("status", List.of("2xx", "3xx")), "headers", map(replaces ? "set" : "add", map("Cache-Control", String.join(", ", caching)))));
+            rules.add(map(
+                    "when",
+                    map("status", List.of("2xx", "3xx")),
+                    "headers",
+                    map(replaces ? "set" : "add", map("Cache-Control", String.join(", ", caching)))));
         } else if (!caching.isEmpty()) {
             fixed.put("Cache-Control", String.join(", ", caching));
         }
         route.rewrite.putAll(map("response", rules));
-        List<String> hidden = forwards ? state.scope.all("proxy_hide_header").stream().map(header -> header.taken().value()).distinct().toList() : List.of();
-        map("add", new LinkedHashMap<>(fixed), "remove", hidden).forEach((edit, value) -> Draft.set(route.fields, "response-headers." + edit, value));
+        List<String> hidden = forwards
+                ? state.scope.all("proxy_hide_header").stream()
+                        .map(header -> header.taken().value())
+                        .distinct()
+                        .toList()
+                : List.of();
+        map("add", new LinkedHashMap<>(fixed), "remove", hidden)
+                .forEach((edit, value) -> Draft.set(route.fields, "response-headers." + edit, value));
     }
 
     /** The Cache-Control of {@code expires}. */
@@ -128,6 +161,10 @@ final class NginxResponses {
             }
             return Optional.empty();
         }
-        return Optional.of("max-age=" + TIME.matcher(time).results().mapToLong(part -> Long.parseLong(part.group(1)) * SECONDS.getOrDefault(part.group(2), 1L)).sum());
+        return Optional.of("max-age="
+                + TIME.matcher(time)
+                        .results()
+                        .mapToLong(part -> Long.parseLong(part.group(1)) * SECONDS.getOrDefault(part.group(2), 1L))
+                        .sum());
     }
 }

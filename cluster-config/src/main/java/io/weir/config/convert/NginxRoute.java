@@ -56,8 +56,10 @@ final class NginxRoute {
         if (!state.path.isUnchanged()) {
             return false;
         }
-        boolean segments = prefix.endsWith("/") ? replacement.endsWith("/")
-                : state.requests.required().stream().anyMatch(test -> test.implies(RequestTest.of(RequestTest.PATH, Kind.SEGMENTS, prefix)));
+        boolean segments = prefix.endsWith("/")
+                ? replacement.endsWith("/")
+                : state.requests.required().stream()
+                        .anyMatch(test -> test.implies(RequestTest.of(RequestTest.PATH, Kind.SEGMENTS, prefix)));
         if (segments && state.requests.pathPattern().startsWith(prefix)) {
             if (!prefix.endsWith("/") && replacement.endsWith("/") && origin.name.endsWith("_pass")) {
                 origin.differs("the two paths are joined with one slash instead of two");

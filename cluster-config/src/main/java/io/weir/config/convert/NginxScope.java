@@ -1,6 +1,5 @@
 package io.weir.config.convert;
 
-
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -30,7 +29,11 @@ record NginxScope(List<Statement> levels) {
 
     /** A level inherits directives only if it has none of that kind. */
     List<Statement> all(String... names) {
-        return levels.stream().map(level -> level.all(names)).filter(found -> !found.isEmpty()).findFirst().orElse(List.of());
+        return levels.stream()
+                .map(level -> level.all(names))
+                .filter(found -> !found.isEmpty())
+                .findFirst()
+                .orElse(List.of());
     }
 
     Optional<Statement> first(String... names) {
@@ -47,7 +50,8 @@ record NginxScope(List<Statement> levels) {
 
     /** The directive that passes requests on. Nested locations do not inherit it. */
     Optional<Statement> handler() {
-        return Stream.of(own(), location()).flatMap(level -> level.children.stream())
+        return Stream.of(own(), location())
+                .flatMap(level -> level.children.stream())
                 .filter(one -> one.name.matches("\\w+_pass|content_by_lua\\w*|js_content|perl|stub_status|empty_gif"))
                 .findFirst();
     }
@@ -58,7 +62,9 @@ record NginxScope(List<Statement> levels) {
     }
 
     static String path(Statement location) {
-        String path = location.arguments.size() > 1 ? location.argument(1) : location.value().replaceFirst("^(=|\\^~|~\\*?)", "");
+        String path = location.arguments.size() > 1
+                ? location.argument(1)
+                : location.value().replaceFirst("^(=|\\^~|~\\*?)", "");
         return isRegex(location) ? path : Regexes.encoded(path.replace("%", "%25"));
     }
 
@@ -68,6 +74,10 @@ record NginxScope(List<Statement> levels) {
 
     /** The value of an argument {@code name=value}. */
     static String option(Statement statement, String name) {
-        return statement.arguments.stream().filter(word -> word.startsWith(name + "=")).map(word -> word.substring(name.length() + 1)).findFirst().orElse("");
+        return statement.arguments.stream()
+                .filter(word -> word.startsWith(name + "="))
+                .map(word -> word.substring(name.length() + 1))
+                .findFirst()
+                .orElse("");
     }
 }

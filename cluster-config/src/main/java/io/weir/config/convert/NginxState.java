@@ -1,10 +1,10 @@
 package io.weir.config.convert;
 
-
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
@@ -40,6 +40,9 @@ final class NginxState {
     /** A rewrite has changed the path in this location. */
     boolean rewritten;
 
+    /** The location before a named one. nginx has compared the length of the body with its limit. */
+    Optional<NginxScope> entered = Optional.empty();
+
     /** The internal redirects so far. */
     int redirects;
 
@@ -57,6 +60,7 @@ final class NginxState {
         copy.variables.putAll(variables);
         copy.path = path;
         copy.query = query;
+        copy.entered = entered;
         copy.rewritten = rewritten;
         copy.redirects = redirects;
         copy.branches = branches;
@@ -95,9 +99,14 @@ final class NginxState {
     }
 
     String expand(String text) {
-        String plain = VARIABLE.matcher(text.replace("$is_args$args", "?$args").replace("$is_args$query_string", "?$args"))
-                .replaceAll(found -> "\0" + name(found) + "\0").replace("{", "{{").replace("}", "}}");
-        return Pattern.compile("\0(\\w+)\0").matcher(plain).replaceAll(found -> Matcher.quoteReplacement(value(found.group(1))));
+        String plain = VARIABLE.matcher(
+                        text.replace("$is_args$args", "?$args").replace("$is_args$query_string", "?$args"))
+                .replaceAll(found -> "\0" + name(found) + "\0")
+                .replace("{", "{{")
+                .replace("}", "}}");
+        return Pattern.compile("\0(\\w+)\0")
+                .matcher(plain)
+                .replaceAll(found -> Matcher.quoteReplacement(value(found.group(1))));
     }
 
     private String value(String name) {
@@ -109,16 +118,39 @@ final class NginxState {
             case "scheme" -> ofListeners(socket -> socket.tls ? "https" : "http", "{request.scheme}");
             case "https" -> ofListeners(socket -> socket.tls ? "on" : "", "{?https}");
             case "server_port" -> ofListeners(NginxImport.Socket::port, "{request.port}");
-            case "server_name" -> scope.server().own().all("server_name").stream().findFirst().map(Statement::value)
-                    .filter(host -> host.matches("[\\w.-]{2,}")).orElse("{request.host}");
-            default -> name.startsWith("http_") && !name.matches("http_(host|cookie)")
-                    ? "{request.header." + name.substring(5).replace('_', '-').toLowerCase(Locale.ROOT) + "}"
-                    : name.startsWith("arg_") ? "{query." + name.substring(4) + "}" : BUILT_IN.getOrDefault(name, "{?" + name + "}");
+            case "server_name" ->
+                scope.server().own().all("server_name").stream()
+                        .findFirst()
+                        .map(Statement::value)
+                        .filter(host -> host.matches("[\\w.-]{2,}"))
+                        .orElse("{request.host}");
+            default ->
+                name.startsWith("http_") && !name.matches("http_(host|cookie)")
+                        ? "{request.header."
+                                + name.substring(5).replace('_', '-').toLowerCase(Locale.ROOT) + "}"
+                        : name.startsWith("arg_")
+                                ? "{query." + name.substring(4) + "}"
+                                : BUILT_IN.getOrDefault(
+                                        name,
+                                        !name.startsWith("cookie_")
+                                                        && sets(scope.server().own(), name)
+                                                ? ""
+                                                : "{?" + name + "}");
         };
     }
 
+    /** A variable is empty until its {@code set} has run. */
+    private static boolean sets(Statement block, String name) {
+        return block.children.stream()
+                .anyMatch(line -> line.name.equals("set") && line.value().equals("$" + name) || sets(line, name));
+    }
+
     private String ofListeners(Function<NginxImport.Socket, String> value, String otherwise) {
-        List<String> values = sockets.stream().filter(socket -> requests.values(RequestTest.LISTENERS).contains(socket.name)).map(value).distinct().toList();
+        List<String> values = sockets.stream()
+                .filter(socket -> requests.values(RequestTest.LISTENERS).contains(socket.name))
+                .map(value)
+                .distinct()
+                .toList();
         return values.size() == 1 ? values.get(0) : otherwise;
     }
 }

@@ -13,14 +13,19 @@ import java.util.regex.Pattern;
 final class NginxUpstreams {
     private NginxUpstreams() {}
 
-    
-
     static Optional<Statement> block(Statement parent, String name) {
-        return parent.all("upstream").stream().filter(one -> one.value().equals(name)).findFirst().map(Statement::taken);
+        return parent.all("upstream").stream()
+                .filter(one -> one.value().equals(name))
+                .findFirst()
+                .map(Statement::taken);
     }
 
     static List<String> addresses(Statement parent, String name) {
-        return block(parent, name).map(block -> block.all("server").stream().map(server -> server.taken().value()).toList()).orElse(List.of(name));
+        return block(parent, name)
+                .map(block -> block.all("server").stream()
+                        .map(server -> server.taken().value())
+                        .toList())
+                .orElse(List.of(name));
     }
 
     /** Weir's key for a variable; empty if there is none. */
@@ -29,11 +34,13 @@ final class NginxUpstreams {
             return "address";
         }
         Matcher named = Pattern.compile("\\$(http|arg|cookie)_(\\w+)").matcher(variable);
-        return !named.matches() ? "" : switch (named.group(1)) {
-            case "http" -> "header:" + named.group(2).replace('_', '-');
-            case "arg" -> "query:" + named.group(2);
-            default -> "cookie:" + named.group(2);
-        };
+        return !named.matches()
+                ? ""
+                : switch (named.group(1)) {
+                    case "http" -> "header:" + named.group(2).replace('_', '-');
+                    case "arg" -> "query:" + named.group(2);
+                    default -> "cookie:" + named.group(2);
+                };
     }
 
     /** The endpoints and balancing of an upstream block, or of a single address. */
@@ -47,17 +54,25 @@ final class NginxUpstreams {
         for (Statement server : block.all("server")) {
             String address = reachable(Draft.withPort(server.taken().value(), 80));
             Map<String, Object> endpoint = map(
-                    "address", address,
-                    "weight", Draft.number(server.arguments.contains("down") ? "0" : NginxScope.option(server, "weight")),
-                    "backup", server.arguments.contains("backup") ? (Object) true : "");
+                    "address",
+                    address,
+                    "weight",
+                    Draft.number(server.arguments.contains("down") ? "0" : NginxScope.option(server, "weight")),
+                    "backup",
+                    server.arguments.contains("backup") ? (Object) true : "");
             Map<String, Object> earlier = endpoints.putIfAbsent(address, endpoint);
             if (earlier != null) {
                 earlier.put("weight", weight(earlier) + weight(endpoint));
             }
-            server.arguments.stream().skip(1).filter(word -> !word.matches("weight=.*|down|backup|resolve")).forEach(word -> server.differs(word + " is left out"));
+            server.arguments.stream()
+                    .skip(1)
+                    .filter(word -> !word.matches("weight=.*|down|backup|resolve"))
+                    .forEach(word -> server.differs(word + " is left out"));
         }
         Map<String, Object> upstream = map("endpoints", List.copyOf(endpoints.values()));
-        block.all("least_conn", "random").forEach(method -> upstream.put("balance", method.taken().name.equals("random") ? "weighted-random" : "least-request"));
+        block.all("least_conn", "random")
+                .forEach(method -> upstream.put(
+                        "balance", method.taken().name.equals("random") ? "weighted-random" : "least-request"));
         for (Statement hash : block.all("hash", "ip_hash")) {
             String key = hash.name.equals("ip_hash") ? "address" : key(hash.value());
             if (!key.isEmpty()) {

@@ -23,7 +23,8 @@ record PathTemplate(String text) {
     /** The path, if all these requests have the same. */
     Optional<String> constant(Requests requests) {
         List<String> paths = requests.values(RequestTest.PATH);
-        return Optional.of(paths.size() == 1 ? text.replace(OWN, paths.get(0)) : text).filter(path -> !path.contains("{"));
+        return Optional.of(paths.size() == 1 ? text.replace(OWN, paths.get(0)) : text)
+                .filter(path -> !path.contains("{"));
     }
 
     /** The condition that this path passes the test. */
@@ -51,10 +52,12 @@ record PathTemplate(String text) {
         com.google.re2j.Pattern pattern = Regexes.compile(regex.value());
         Map<String, Integer> numbers = new HashMap<>(pattern.namedGroups());
         IntStream.rangeClosed(1, pattern.groupCount()).forEach(number -> numbers.put(String.valueOf(number), number));
-        Optional<com.google.re2j.Matcher> fixed = constant(requests).map(pattern::matcher).filter(com.google.re2j.Matcher::find);
+        Optional<com.google.re2j.Matcher> fixed =
+                constant(requests).map(pattern::matcher).filter(com.google.re2j.Matcher::find);
         Map<String, String> values = new HashMap<>();
         if (fixed.isPresent()) {
-            numbers.forEach((name, number) -> values.put(name, Objects.requireNonNullElse(fixed.get().group(number), "")));
+            numbers.forEach((name, number) ->
+                    values.put(name, Objects.requireNonNullElse(fixed.get().group(number), "")));
         } else if (isUnchanged() && !numbers.isEmpty()) {
             numbers.forEach((name, number) -> values.put(name, "{match." + number + "}"));
             return new Groups(requests.capturing(regex), values);
@@ -72,7 +75,9 @@ record PathTemplate(String text) {
         if (path.matches("/[^{]*" + Pattern.quote(OWN))) {
             route.put("path-rewrite", map("prefix", "/", "replacement", path.replace(OWN, "/")));
         } else if (!isUnchanged()) {
-            if (path.contains("{?") || path.contains("{request.uri}") || path.contains(OWN) && requests.captured().isPresent()) {
+            if (path.contains("{?")
+                    || path.contains("{request.uri}")
+                    || path.contains(OWN) && requests.captured().isPresent()) {
                 return Optional.empty();
             }
             Draft.set(rewrite, "request.path", (path.startsWith("/") ? "" : "/") + path.replace(OWN, "{match.1}"));

@@ -1,10 +1,8 @@
 package io.weir.config.convert;
 
-
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -27,7 +25,8 @@ final class Regexes {
     static Optional<String> of(String pcre, boolean anyCase) {
         Matcher ahead = NOT_AHEAD.matcher(pcre);
         String regex = ahead.matches()
-                ? ahead.group(1) + notFollowedBy(List.of(ahead.group(2).replace("\\", "").split("\\|", -1)))
+                ? ahead.group(1)
+                        + notFollowedBy(List.of(ahead.group(2).replace("\\", "").split("\\|", -1)))
                 : pcre;
         try {
             return Optional.of(compile((anyCase ? "(?i)" : "") + regex).pattern());
@@ -43,8 +42,11 @@ final class Regexes {
     /** The text ends, or leaves every word before the word's end. */
     private static String notFollowedBy(List<String> words) {
         Map<String, List<String>> byFirst = new TreeMap<>();
-        words.stream().filter(word -> !word.isEmpty()).forEach(word -> byFirst.computeIfAbsent(word.substring(0, 1), any -> new ArrayList<>()).add(word.substring(1)));
-        StringBuilder regex = new StringBuilder("(?:$|[^" + String.join("", byFirst.keySet()).replace("-", "\\-") + "]");
+        words.stream().filter(word -> !word.isEmpty()).forEach(word -> byFirst.computeIfAbsent(
+                        word.substring(0, 1), any -> new ArrayList<>())
+                .add(word.substring(1)));
+        StringBuilder regex =
+                new StringBuilder("(?:$|[^" + String.join("", byFirst.keySet()).replace("-", "\\-") + "]");
         byFirst.forEach((first, rests) -> {
             if (!rests.contains("")) {
                 regex.append('|').append(Draft.quoted(first)).append(notFollowedBy(rests));
@@ -69,27 +71,21 @@ final class Regexes {
 
     /** For an expression that is written for decoded paths. */
     static String forEncodedPaths(String regex) {
-        return replace(regex, token -> token.startsWith("[") ? token.replaceAll("\\\\? ", "\\\\x20")
-                : token.matches("\\\\?[^!-~]") ? "(?:" + encoded(token.replace("\\", "")) + ")" : token);
+        return replace(
+                regex,
+                token -> token.startsWith("[")
+                        ? token.replaceAll("\\\\? ", "\\\\x20")
+                        : token.matches("\\\\?[^!-~]") ? "(?:" + encoded(token.replace("\\", "")) + ")" : token);
     }
 
     /** Whether each match has a space, which no path has. */
     static boolean needsSpace(String regex) {
-        return !regex.contains("|") && replace(regex, token -> token.startsWith("[") ? "x" : token).matches("[^(]*(\\([^()]*\\)[^(]*)* [^?*].*");
+        return !regex.contains("|")
+                && replace(regex, token -> token.startsWith("[") ? "x" : token)
+                        .matches("[^(]*(\\([^()]*\\)[^(]*)* [^?*].*");
     }
 
-    /** Matches a path with a query if the expression matches the path. */
-    static String beforeQuery(String regex) {
-        String own = replace(regex, token -> switch (token) {
-            case "." -> "[^?]";
-            case "$" -> "(?:\\?|$)";
-            case "\\S", "\\D", "\\W" -> "[^?" + token.toLowerCase(Locale.ROOT) + "]";
-            default -> token.startsWith("[^") ? token.replaceFirst("(\\\\?-)?]$", token.endsWith("-]") ? "?-]" : "?]") : token;
-        });
-        return own.startsWith("^") && !own.contains("|") ? own : "^[^?]*?(?:" + own + ")";
-    }
-
-    /** Names the groups {@code prefix1} and so on, so that their numbers do not depend on other conditions. */
+    /** Names the groups by a prefix and their number, so that their numbers do not depend on other conditions. */
     static String named(String regex, String prefix) {
         int[] groups = {0};
         return replace(regex, token -> token.equals("(") ? "(?P<" + prefix + ++groups[0] + ">" : token);

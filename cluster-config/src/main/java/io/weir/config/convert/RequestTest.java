@@ -1,6 +1,5 @@
 package io.weir.config.convert;
 
-
 import io.weir.config.parse.RegexReader;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -21,7 +20,8 @@ record RequestTest(String subject, Kind kind, List<String> values) {
     static final String AUTHORITY = "headers:host";
 
     /** A literal beginning, after which anything matches. */
-    private static final Pattern OPEN_END = Pattern.compile("\\^?((?:[\\w/~-]|\\\\[./-])*?)(?:/\\?)?(?:\\(\\.\\*\\)\\$?|\\.\\*\\$?|)");
+    private static final Pattern OPEN_END =
+            Pattern.compile("\\^?((?:[\\w/~-]|\\\\[./-])*?)(?:/\\?)?(?:\\(\\.\\*\\)\\$?|\\.\\*\\$?|)");
 
     enum Kind {
         ONE_OF,
@@ -54,7 +54,9 @@ record RequestTest(String subject, Kind kind, List<String> values) {
     String regex() {
         String any = values.stream().map(Draft::quoted).collect(Collectors.joining("|"));
         return switch (kind) {
-            case ONE_OF -> (subject.equals(AUTHORITY) ? "(?i)" : "") + (values.size() == 1 ? "^" + any + "$" : "^(?:" + any + ")$");
+            case ONE_OF ->
+                (subject.equals(AUTHORITY) ? "(?i)" : "")
+                        + (values.size() == 1 ? "^" + any + "$" : "^(?:" + any + ")$");
             case PREFIX -> "^" + any;
             case SEGMENTS -> "^" + any + "(?:/|$)";
             case LONGER -> "^" + any + "[^/]";
@@ -64,7 +66,9 @@ record RequestTest(String subject, Kind kind, List<String> values) {
     }
 
     boolean matches(String text) {
-        return kind == Kind.ONE_OF ? values.contains(text) : Regexes.compile(regex()).matcher(text).find();
+        return kind == Kind.ONE_OF
+                ? values.contains(text)
+                : Regexes.compile(regex()).matcher(text).find();
     }
 
     /** What every matching path begins with. */
@@ -113,9 +117,12 @@ record RequestTest(String subject, Kind kind, List<String> values) {
         String own = start();
         String others = other.start();
         if (own.equals(others)) {
-            return kind == Kind.SEGMENTS && other.kind == Kind.LONGER || kind == Kind.LONGER && other.kind == Kind.SEGMENTS;
+            return kind == Kind.SEGMENTS && other.kind == Kind.LONGER
+                    || kind == Kind.LONGER && other.kind == Kind.SEGMENTS;
         }
-        return others.startsWith(own) ? !goesOnWith(others.charAt(own.length())) : !own.startsWith(others) || !other.goesOnWith(own.charAt(others.length()));
+        return others.startsWith(own)
+                ? !goesOnWith(others.charAt(own.length()))
+                : !own.startsWith(others) || !other.goesOnWith(own.charAt(others.length()));
     }
 
     private boolean goesOnWith(char next) {
@@ -124,7 +131,9 @@ record RequestTest(String subject, Kind kind, List<String> values) {
 
     /** The values for which the other test has that result. */
     RequestTest filtered(RequestTest other, boolean result) {
-        return oneOf(subject, values.stream().filter(value -> other.matches(value) == result).toList());
+        return oneOf(
+                subject,
+                values.stream().filter(value -> other.matches(value) == result).toList());
     }
 
     /** The pattern under which a route with this test of the path is looked up. */

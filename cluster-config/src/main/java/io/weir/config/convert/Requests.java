@@ -1,7 +1,5 @@
 package io.weir.config.convert;
 
-import static io.weir.config.convert.Draft.map;
-
 import io.weir.config.convert.RequestTest.Kind;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -20,7 +18,12 @@ import java.util.stream.Stream;
  * @param captured the regex of the path whose groups templates use
  * @param exact false if a test has no equivalent, so that this covers more requests than the source
  */
-record Requests(List<RequestTest> required, List<RequestTest> excluded, List<RequestTest> taken, Optional<RequestTest> captured, boolean exact) {
+record Requests(
+        List<RequestTest> required,
+        List<RequestTest> excluded,
+        List<RequestTest> taken,
+        Optional<RequestTest> captured,
+        boolean exact) {
     static final Requests ALL = new Requests(List.of(), List.of(), List.of(), Optional.empty(), true);
 
     /** Keeps the tests for each rule cheap in long tables. Forgetting one only costs a needless route. */
@@ -29,7 +32,7 @@ record Requests(List<RequestTest> required, List<RequestTest> excluded, List<Req
     /** @param rest empty if the condition holds for all; it is tried after {@code matched} */
     record Split(List<Requests> matched, Optional<Requests> rest) {
         boolean isExact() {
-            return matched.stream().allMatch(one -> one.exact && one.fits());
+            return matched.stream().allMatch(Requests::exact);
         }
 
         <T> List<T> map(Function<Requests, List<T>> yes, Function<Requests, List<T>> no) {
@@ -56,15 +59,19 @@ record Requests(List<RequestTest> required, List<RequestTest> excluded, List<Req
                 continue;
             }
             Requests found = one.get();
-            matched.add(new Requests(found.required, found.excluded, found.taken, captured, exact && alternative.exact()));
+            matched.add(
+                    new Requests(found.required, found.excluded, found.taken, captured, exact && alternative.exact()));
             List<Condition.Term> open = alternative.terms().stream()
-                    .filter(term -> (term.holds() ? before.without(term.test(), false) : before.with(term.test())).isPresent())
+                    .filter(term ->
+                            (term.holds() ? before.without(term.test(), false) : before.with(term.test())).isPresent())
                     .toList();
             if (open.isEmpty()) {
                 rest = Optional.empty();
             } else if (open.size() == 1 && alternative.exact()) {
                 RequestTest test = open.get(0).test();
-                rest = open.get(0).holds() ? before.without(test, true) : before.values(test.subject()).isEmpty() ? rest : before.with(test);
+                rest = open.get(0).holds()
+                        ? before.without(test, true)
+                        : before.values(test.subject()).isEmpty() ? rest : before.with(test);
             }
         }
         return new Split(matched, rest);
@@ -72,7 +79,11 @@ record Requests(List<RequestTest> required, List<RequestTest> excluded, List<Req
 
     /** The values that a part of the request can have; empty if they are not known. */
     List<String> values(String subject) {
-        return required.stream().filter(test -> test.subject().equals(subject) && test.kind() == Kind.ONE_OF).findFirst().map(RequestTest::values).orElse(List.of());
+        return required.stream()
+                .filter(test -> test.subject().equals(subject) && test.kind() == Kind.ONE_OF)
+                .findFirst()
+                .map(RequestTest::values)
+                .orElse(List.of());
     }
 
     /** Empty if no request is left. */
@@ -86,7 +97,9 @@ record Requests(List<RequestTest> required, List<RequestTest> excluded, List<Req
         }
         RequestTest added = test;
         for (RequestTest own : required.stream().filter(test::isComparable).toList()) {
-            added = added.kind() == Kind.ONE_OF ? added.filtered(own, true) : own.kind() == Kind.ONE_OF ? own.filtered(added, true) : added;
+            added = added.kind() == Kind.ONE_OF
+                    ? added.filtered(own, true)
+                    : own.kind() == Kind.ONE_OF ? own.filtered(added, true) : added;
         }
         for (RequestTest gone : absent) {
             added = added.kind() == Kind.ONE_OF && added.isComparable(gone) ? added.filtered(gone, false) : added;
@@ -95,15 +108,23 @@ record Requests(List<RequestTest> required, List<RequestTest> excluded, List<Req
         return narrow.values().isEmpty()
                 ? Optional.empty()
                 : Optional.of(new Requests(
-                        plus(required.stream().filter(own -> !narrow.implies(own)).toList(), List.of(narrow)),
-                        excluded.stream().filter(gone -> !narrow.excludes(gone)).toList(), taken, captured, exact));
+                        plus(
+                                required.stream()
+                                        .filter(own -> !narrow.implies(own))
+                                        .toList(),
+                                List.of(narrow)),
+                        excluded.stream().filter(gone -> !narrow.excludes(gone)).toList(),
+                        taken,
+                        captured,
+                        exact));
     }
 
     private Optional<Requests> without(RequestTest test, boolean byEarlierRoute) {
         if (required.stream().anyMatch(own -> own.implies(test))) {
             return Optional.empty();
         }
-        if (required.stream().anyMatch(test::excludes) || plus(excluded, taken).stream().anyMatch(test::implies)) {
+        if (required.stream().anyMatch(test::excludes)
+                || plus(excluded, taken).stream().anyMatch(test::implies)) {
             return Optional.of(this);
         }
         for (RequestTest own : required) {
@@ -111,9 +132,15 @@ record Requests(List<RequestTest> required, List<RequestTest> excluded, List<Req
                 return with(own.filtered(test, false));
             }
         }
-        return Optional.of(byEarlierRoute
-                ? new Requests(required, excluded, plus(taken.subList(taken.size() / MAX_TAKEN, taken.size()), List.of(test)), captured, exact)
-                : new Requests(required, plus(excluded, List.of(test)), taken, captured, exact));
+        return Optional.of(
+                byEarlierRoute
+                        ? new Requests(
+                                required,
+                                excluded,
+                                plus(taken.subList(taken.size() / MAX_TAKEN, taken.size()), List.of(test)),
+                                captured,
+                                exact)
+                        : new Requests(required, plus(excluded, List.of(test)), taken, captured, exact));
     }
 
     private static List<RequestTest> plus(List<RequestTest> first, List<RequestTest> second) {
@@ -126,26 +153,47 @@ record Requests(List<RequestTest> required, List<RequestTest> excluded, List<Req
     }
 
     /** With the whole path as the first group, around a regex that the path has to match anyway. */
-Requests capturingPath() {
-    Optional<RequestTest> own = required.stream().filter(test -> test.subject().equals(RequestTest.PATH) && test.kind() == Kind.REGEX).findFirst();
-    RequestTest whole = RequestTest.of(RequestTest.PATH, Kind.REGEX, own.map(test -> "^(.*?(?:" + test.value() + ").*)").orElse("^(.*)"));
-    return new Requests(required.stream().map(test -> own.equals(Optional.of(test)) ? whole : test).toList(), excluded, taken, Optional.of(whole), exact);
-}
+    Requests capturingPath() {
+        Optional<RequestTest> own = required.stream()
+                .filter(test -> test.subject().equals(RequestTest.PATH) && test.kind() == Kind.REGEX)
+                .findFirst();
+        RequestTest whole = RequestTest.of(
+                RequestTest.PATH,
+                Kind.REGEX,
+                own.map(test -> "^(.*?(?:" + test.value() + ").*)").orElse("^(.*)"));
+        return new Requests(
+                required.stream()
+                        .map(test -> own.equals(Optional.of(test)) ? whole : test)
+                        .toList(),
+                excluded,
+                taken,
+                Optional.of(whole),
+                exact);
+    }
 
-boolean overlaps(Requests other) {
-        return required.stream().noneMatch(own -> other.required.stream().map(Requests::asPattern).anyMatch(asPattern(own)::excludes));
-}
+    boolean overlaps(Requests other) {
+        return required.stream()
+                .noneMatch(
+                        own -> other.required.stream().map(Requests::asPattern).anyMatch(asPattern(own)::excludes));
+    }
 
-/** The pattern for the prefix /a/ also covers /a. */
-private static RequestTest asPattern(RequestTest test) {
-return test.kind() == Kind.PREFIX && test.value().matches(".+/") ? RequestTest.of(test.subject(), Kind.SEGMENTS, test.value().replaceFirst("/$", "")) : test;
+    /** The pattern for the prefix /a/ also covers /a. */
+    private static RequestTest asPattern(RequestTest test) {
+        return test.kind() == Kind.PREFIX && test.value().matches(".+/")
+                ? RequestTest.of(test.subject(), Kind.SEGMENTS, test.value().replaceFirst("/$", ""))
+                : test;
     }
 
     /** The first is the one for {@code match.path}. */
     private List<RequestTest> paths() {
-        return Stream.concat(captured.stream(), required.stream()
-                        .filter(test -> test.subject().equals(RequestTest.PATH) && captured.filter(regex -> regex.implies(test)).isEmpty())
-                        .sorted(Comparator.comparingInt(test -> -test.pattern().length())))
+        return Stream.concat(
+                        captured.stream(),
+                        required.stream()
+                                .filter(test -> test.subject().equals(RequestTest.PATH)
+                                        && captured.filter(regex -> regex.implies(test))
+                                                .isEmpty())
+                                .sorted(Comparator.comparingInt(
+                                        test -> -test.pattern().length())))
                 .toList();
     }
 
@@ -157,28 +205,28 @@ return test.kind() == Kind.PREFIX && test.value().matches(".+/") ? RequestTest.o
     Optional<RequestTest> hosts() {
         List<String> authorities = values(RequestTest.AUTHORITY);
         return authorities.isEmpty()
-                ? required.stream().filter(test -> test.subject().equals(RequestTest.HOSTS)).findFirst()
-                : Optional.of(RequestTest.oneOf(RequestTest.HOSTS, authorities.stream().map(host -> host.replaceFirst(":\\d+$", "")).toList()));
+                ? required.stream()
+                        .filter(test -> test.subject().equals(RequestTest.HOSTS))
+                        .reduce((first, later) -> later.value().contains("(?P<") ? later : first) // for its groups
+                : Optional.of(RequestTest.oneOf(
+                        RequestTest.HOSTS,
+                        authorities.stream()
+                                .map(host -> host.replaceFirst(":\\d+$", ""))
+                                .toList()));
     }
 
-    /** Whether one match can have all tests. */
-    boolean fits() {
-        return write(new LinkedHashMap<>());
-    }
-
-    /** Returns false if a test is left out, because its field is in use. */
-    boolean write(Map<String, Object> match) {
-        boolean complete = true;
+    /** A second test for one field is written as a double negation. */
+    void write(Map<String, Object> match) {
+        List<Object> not = new ArrayList<>();
         hosts().ifPresent(test -> write(test, match));
         for (RequestTest test : required) {
-            if (!test.subject().equals(RequestTest.PATH) && !hosts().equals(Optional.of(test))) {
-                complete &= write(test, match);
+            if (!test.subject().equals(RequestTest.PATH) && !hosts().equals(Optional.of(test)) && !write(test, match)) {
+                not.add(Draft.map("not", alone(test)));
             }
         }
-        List<Object> not = new ArrayList<>();
         for (RequestTest test : paths()) {
             if (match.containsKey("path")) {
-                complete &= match.putIfAbsent("uri", Draft.map("regex", Regexes.beforeQuery(test.regex()))) == null;
+                not.add(Draft.map("not", alone(test)));
             } else if (test.kind() == Kind.PREFIX && test.value().endsWith("/")) {
                 match.put("path", path(test.pattern()));
                 String bare = test.value().substring(0, test.value().length() - 1);
@@ -189,32 +237,42 @@ return test.kind() == Kind.PREFIX && test.value().matches(".+/") ? RequestTest.o
                 write(test, match);
             }
         }
-        for (RequestTest test : excluded) {
-            Map<String, Object> one = new LinkedHashMap<>();
-            write(test, one);
-            not.add(one);
-        }
+        excluded.forEach(test -> not.add(alone(test)));
         match.putAll(Draft.map("not", not));
-        return complete;
     }
 
+    private static Map<String, Object> alone(RequestTest test) {
+        Map<String, Object> match = new LinkedHashMap<>();
+        write(test, match);
+        return match;
+    }
+
+    /** Returns false if the field is in use. */
     private static boolean write(RequestTest test, Map<String, Object> match) {
         String[] subject = test.subject().split(":", 2);
-        boolean listed = test.kind() == Kind.ONE_OF && !test.subject().matches("path|uri") || test.kind() == Kind.WILDCARDS || test.kind() == Kind.NETWORKS;
+        boolean listed = test.kind() == Kind.ONE_OF && !test.subject().matches("path|uri")
+                || test.kind() == Kind.WILDCARDS
+                || test.kind() == Kind.NETWORKS;
         if (subject.length == 2) {
             List<Object> fields = new ArrayList<>(match.get(subject[0]) instanceof List<?> others ? others : List.of());
             if (fields.stream().anyMatch(other -> subject[1].equals(((Map<?, ?>) other).get("name")))) {
                 return false;
             }
-            fields.add(Draft.map("name", subject[1], "regex", test.regex(), "any", test.kind() == Kind.ANY ? (Object) true : ""));
+            fields.add(Draft.map(
+                    "name", subject[1], "regex", test.regex(), "any", test.kind() == Kind.ANY ? (Object) true : ""));
             match.put(subject[0], fields);
             return true;
         }
-        boolean plain = test.subject().equals(RequestTest.PATH) && (test.kind() == Kind.SEGMENTS || test.kind() == Kind.ONE_OF && test.values().size() == 1);
+        boolean plain = test.subject().equals(RequestTest.PATH)
+                && (test.kind() == Kind.SEGMENTS
+                        || test.kind() == Kind.ONE_OF && test.values().size() == 1);
         if (test.subject().equals(RequestTest.METHODS)) {
             match.put("strict-methods", true);
         }
-        return match.putIfAbsent(subject[0], plain ? path(test.pattern()) : listed ? test.values() : Draft.map("regex", test.regex())) == null;
+        return match.putIfAbsent(
+                        subject[0],
+                        plain ? path(test.pattern()) : listed ? test.values() : Draft.map("regex", test.regex()))
+                == null;
     }
 
     private static Object path(String pattern) {

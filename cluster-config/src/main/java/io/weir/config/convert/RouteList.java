@@ -34,10 +34,11 @@ final class RouteList {
     private record Place(Optional<RequestTest> hosts, String path) {
         int hostOrder() {
             return hosts.map(test -> switch (test.kind()) {
-                case ONE_OF -> Integer.MAX_VALUE;
-                case WILDCARDS -> 1 + test.value().split("\\.", -1).length;
-                default -> 1;
-            }).orElse(0);
+                        case ONE_OF -> Integer.MAX_VALUE;
+                        case WILDCARDS -> 1 + test.value().split("\\.", -1).length;
+                        default -> 1;
+                    })
+                    .orElse(0);
         }
 
         int pathOrder() {
@@ -49,7 +50,9 @@ final class RouteList {
             if (hostOrder() == 1 && other.hostOrder() == 1 && !hosts.equals(other.hosts)) {
                 return -1;
             }
-            return Comparator.comparingInt(Place::hostOrder).thenComparingInt(Place::pathOrder).compare(this, other);
+            return Comparator.comparingInt(Place::hostOrder)
+                    .thenComparingInt(Place::pathOrder)
+                    .compare(this, other);
         }
     }
 
@@ -60,7 +63,9 @@ final class RouteList {
 
     /** @param listeners all for HTTP; a route for all of them names none */
     void write(Draft draft, List<String> listeners) {
-        List<Place> places = leaves.stream().map(leaf -> new Place(leaf.requests.hosts(), leaf.requests.pathPattern())).toList();
+        List<Place> places = leaves.stream()
+                .map(leaf -> new Place(leaf.requests.hosts(), leaf.requests.pathPattern()))
+                .toList();
         int[] priorities = new int[leaves.size()];
         int[] ranks = new int[leaves.size()];
         for (int i = leaves.size() - 1; i >= 0; i--) {
@@ -83,17 +88,23 @@ final class RouteList {
         for (int i = 0; i < leaves.size(); i++) {
             Leaf leaf = leaves.get(i);
             Map<String, Object> match = map();
-            boolean complete = leaf.requests.write(match);
+            leaf.requests.write(match);
             if (leaf.requests.values(RequestTest.LISTENERS).containsAll(listeners)) {
                 match.remove("listeners");
             }
             match.remove("path", "/**");
-            Map<String, Object> route = map("match", match, "priority", priorities[i] == 0 ? "" : priorities[i], "rank", ranks[i] == 0 ? "" : ranks[i]);
+            Map<String, Object> route = map(
+                    "match",
+                    match,
+                    "priority",
+                    priorities[i] == 0 ? "" : priorities[i],
+                    "rank",
+                    ranks[i] == 0 ? "" : ranks[i]);
             route.putAll(leaf.route);
-            if (!complete || !leaf.requests.exact()) {
+            if (!leaf.requests.exact()) {
                 Draft.block(route);
                 if (!Draft.isBlocked(leaf.route)) {
-                    leaf.origin.impossible("its conditions do not fit into one route; " + Draft.BLOCKED);
+                    leaf.origin.impossible("routes cannot test its condition; " + Draft.BLOCKED);
                 }
             }
             draft.add("routes", labels.get(i) + places.get(i).path, leaf.origin, route);

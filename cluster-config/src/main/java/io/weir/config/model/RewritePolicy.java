@@ -94,17 +94,20 @@ public record RewritePolicy(
     @Override
     public List<Variable> variables() {
         return templates().flatMap(Template::variables).distinct().toList();
-}
+    }
 
-/** Whether the client's address only goes into X-Real-IP or X-Forwarded-For, which tells a backend no more than it gets anyway. */
-public boolean onlyForwardsAddress() {
-    Stream<Template> forwarded = request.headers().set().entrySet().stream()
-            .filter(header -> header.getKey().matches("(?i)X-Real-IP|X-Forwarded-For"))
-            .map(Map.Entry::getValue);
-    return addresses(templates()) == addresses(forwarded);
-}
+    /** Whether the client's address only goes into X-Real-IP or X-Forwarded-For, which tells a backend no more than it gets anyway. */
+    public boolean onlyForwardsAddress() {
+        Stream<Template> forwarded = request.headers().set().entrySet().stream()
+                .filter(header -> header.getKey().matches("(?i)X-Real-IP|X-Forwarded-For"))
+                .map(Map.Entry::getValue);
+        return addresses(templates()) == addresses(forwarded);
+    }
 
-private static long addresses(Stream<Template> templates) {
-    return templates.flatMap(Template::variables).filter(variable -> variable.kind() == Variable.Kind.CLIENT_ADDRESS).count();
-}
+    private static long addresses(Stream<Template> templates) {
+        return templates
+                .flatMap(Template::variables)
+                .filter(variable -> variable.kind() == Variable.Kind.CLIENT_ADDRESS)
+                .count();
+    }
 }

@@ -40,8 +40,9 @@ final class CrossChecks {
             List<String> policies,
             List<String> behind,
             Action action,
-boolean files,
-String path, List<String> groups,
+            boolean files,
+            String path,
+            List<String> groups,
             List<FieldEdits> edits,
             ConfigLocation policiesAt,
             ConfigLocation at) {
@@ -155,7 +156,9 @@ String path, List<String> groups,
                 routables.add(new Routable(
                         route.policies(),
                         List.of(),
-                        branch.action(), route.files().isPresent(), route.match().path(),
+                        branch.action(),
+                        route.files().isPresent(),
+                        route.match().path(),
                         route.match().groups(),
                         List.of(branch.request(), branch.response()),
                         policiesAt,
@@ -172,7 +175,9 @@ String path, List<String> groups,
             routables.add(new Routable(
                     List.copyOf(policies),
                     behind(api, version),
-                    version.to(), false, "",
+                    version.to(),
+                    false,
+                    "",
                     List.of(),
                     List.of(version.request(), version.response()),
                     fields.place("policies"),
@@ -303,8 +308,11 @@ String path, List<String> groups,
             String message = owner + " cannot " + kind.word() + " gRPC calls";
             mistakes.add(taker.policiesAt, message, "a route without grpc-web and transcode");
         }
-        boolean choosesFile = taker.files && policy instanceof RewritePolicy rewrite && rewrite.request().path().isPresent() && rewrite.response().isEmpty();
-if (kind.has(PolicyKind.Rule.NEEDS_UPSTREAM) && !(taker.action instanceof Action.Forward) && !choosesFile) {
+        boolean choosesFile = taker.files
+                && policy instanceof RewritePolicy rewrite
+                && rewrite.request().path().isPresent()
+                && rewrite.response().isEmpty();
+        if (kind.has(PolicyKind.Rule.NEEDS_UPSTREAM) && !(taker.action instanceof Action.Forward) && !choosesFile) {
             mistakes.add(taker.policiesAt, owner + " has nothing to " + kind.word(), "a route that forwards");
         }
     }

@@ -21,6 +21,9 @@ import java.util.function.Supplier;
 final class RouteReader {
     private static final int MAX_PRIORITY = 1_000_000;
     private static final int MAX_RANK = 1_000_000_000;
+    /** A {@code not} within a {@code not} is a second condition for one field. */
+    private static final int MAX_NEGATIONS = 2;
+
     private static final String EVERYTHING = "/**";
     private static final String FIELD_MATCH = "{ name: X, value: y }, or a name that only has to be present";
 
@@ -31,7 +34,7 @@ final class RouteReader {
         Optional<MappingReader> matching = fields.child("match", "a mapping such as { path: /search }");
         int priority = fields.integer("priority", 0, -MAX_PRIORITY, MAX_PRIORITY);
         int rank = fields.integer("rank", 0, 0, MAX_RANK);
-        Match match = matching.map(conditions -> match(conditions, priority, rank, false))
+        Match match = matching.map(conditions -> match(conditions, priority, rank, 0))
                 .orElseGet(() -> new Match(
                         List.of(),
                         EVERYTHING,
@@ -99,7 +102,7 @@ final class RouteReader {
         match.extras().not().forEach(negated -> registerReused(names, negated));
     }
 
-    private static Match match(MappingReader fields, int priority, int rank, boolean negated) {
+    private static Match match(MappingReader fields, int priority, int rank, int negations) {
         List<String> hosts = hostsOrRegex(fields);
         Optional<MappingReader> form = fields.json("path") instanceof SyntaxNode.Mapping
                 ? fields.child("path", PathPattern.EXPECTED)
@@ -119,7 +122,7 @@ final class RouteReader {
                 fieldMatches(fields, "cookies", "a cookie's name", ValueParsers::headerName),
                 regex,
                 priority,
-                fields.reading().names().once(extras(fields, rank, negated)));
+                fields.reading().names().once(extras(fields, rank, negations)));
         List<String> groups = match.groups();
         if (Set.copyOf(groups).size() < groups.size()) {
             fields.mistakes().add(fields.place(), "has two groups of the same name", "each name once");
@@ -128,7 +131,7 @@ final class RouteReader {
         return match;
     }
 
-    private static Match.Extras extras(MappingReader fields, int rank, boolean negated) {
+    private static Match.Extras extras(MappingReader fields, int rank, int negations) {
         Match.Extras extras = new Match.Extras(
                 rank,
                 fields.flag("strict-methods", false),
@@ -136,7 +139,7 @@ final class RouteReader {
                 fields.oneOrMore("address", ValueParsers.NETWORK, ValueParsers::network),
                 fields.value("scheme", RedirectReader::scheme, "http or https"),
                 fields.child("uri", "a mapping such as { regex: '^/a[?]b' }").flatMap(RegexReader::only),
-                negated ? List.of() : negations(fields));
+                negations == MAX_NEGATIONS ? List.of() : negations(fields, negations + 1));
         extras.sites()
                 .forEach(name -> fields.reading().names().use(NameRegistry.Kind.SITE, name, fields.place("sites")));
         if (extras.strictMethods() && !fields.has("methods")) {
@@ -149,14 +152,14 @@ final class RouteReader {
     }
 
     /** One match, or a list of them. */
-    private static List<Match> negations(MappingReader fields) {
+    private static List<Match> negations(MappingReader fields, int depth) {
         String expected = "a mapping of conditions, such as { methods: [GET] }";
         List<MappingReader> all = fields.json("not") instanceof SyntaxNode.Sequence
                 ? fields.items("not", expected, (item, at) -> fields.item(item, at, expected))
                 : fields.child("not", expected).stream().toList();
         all.stream().filter(MappingReader::isEmpty).forEach(one -> one.mistakes()
                 .add(one.place(), "excludes every request", expected));
-        return all.stream().map(one -> match(one, 0, 0, true)).toList();
+        return all.stream().map(one -> match(one, 0, 0, depth)).toList();
     }
 
     /** {@code { exact }} or {@code { prefix }} as a pattern; empty if it has neither. */

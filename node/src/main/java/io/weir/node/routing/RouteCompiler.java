@@ -1,6 +1,5 @@
 package io.weir.node.routing;
 
-import java.util.stream.Collectors;
 import io.weir.config.model.Api;
 import io.weir.config.model.FieldEdits;
 import io.weir.config.model.GatewayConfig;
@@ -52,6 +51,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -199,7 +199,9 @@ final class RouteCompiler {
                     chain.guards(route.policies()),
                     chain.opens(route.policies()),
                     EnumSet.allOf(PathHandling.Aspect.class).stream()
-.filter(aspect -> PathHandling.NONE.mayIgnore(aspect, document.defaults().paths())).collect(Collectors.toSet())));
+                            .filter(aspect -> PathHandling.NONE.mayIgnore(
+                                    aspect, document.defaults().paths()))
+                            .collect(Collectors.toSet())));
             addPlan(route);
         } else {
             guard(route.policies(), route.action());

@@ -5,13 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.weir.config.convert.Conversion;
 import io.weir.config.convert.Conversion.Format;
 import io.weir.config.parse.ConfigReader;
-import io.weir.policy.api.testkit.Await;
 import io.weir.node.testkit.Ports;
-import io.weir.policy.api.testkit.Scale;
 import io.weir.node.testkit.TestBackend;
 import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.WireClient;
 import io.weir.node.testkit.WireMessage;
+import io.weir.policy.api.testkit.Await;
+import io.weir.policy.api.testkit.Scale;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -32,7 +32,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Sends the same requests to the real nginx or HAProxy and to Weir with the imported configuration. */
 class ImportComparisonTest {
-    private static final List<String> HEADERS = List.of("Host", "X-Real-IP", "X-Forwarded-For", "X-Forwarded-Proto", "X-Test");
+    private static final List<String> HEADERS =
+            List.of("Host", "X-Real-IP", "X-Forwarded-For", "X-Forwarded-Proto", "X-Test");
     private static final int REQUESTS = 40;
 
     /** A difference is announced if the report has the text, and the part is equal after the change. */
@@ -41,7 +42,9 @@ class ImportComparisonTest {
     private static final List<Announced> ANNOUNCED = List.of(
             new Announced("Host as the client sent it, with its port", "Host", host -> host.replace(":81", "")),
             new Announced("one slash instead of two", "path", path -> path.replace("//", "/")),
-            new Announced("new parameters come after it", "query", query -> Stream.of(query.split("&", -1)).sorted().collect(Collectors.joining("&"))));
+            new Announced("new parameters come after it", "query", query -> Stream.of(query.split("&", -1))
+                    .sorted()
+                    .collect(Collectors.joining("&"))));
 
     @TempDir
     private Path folder;
@@ -49,9 +52,12 @@ class ImportComparisonTest {
     private int blocked;
 
     private static TestBackend backend(String name) {
-        return TestBackend.answering(request -> TestBackend.ok("backend=" + name + "\npath=" + request.target().replace("?", "\nquery=") + "\n"
-                + HEADERS.stream().filter(header -> !request.values(header).isEmpty())
-                        .map(header -> header + "=" + String.join(", ", request.values(header)) + "\n").collect(Collectors.joining())));
+        return TestBackend.answering(request ->
+                TestBackend.ok("backend=" + name + "\npath=" + request.target().replace("?", "\nquery=") + "\n"
+                        + HEADERS.stream()
+                                .filter(header -> !request.values(header).isEmpty())
+                                .map(header -> header + "=" + String.join(", ", request.values(header)) + "\n")
+                                .collect(Collectors.joining())));
     }
 
     @ParameterizedTest
@@ -66,13 +72,23 @@ class ImportComparisonTest {
         int seeds = Integer.getInteger("weir.seeds", Scale.of(25, 1000));
         int port = Ports.lasting(1).get(0);
         List<String> differences = new ArrayList<>();
-        try (TestBackend one = backend("one"); TestBackend two = backend("two")) {
+        try (TestBackend one = backend("one");
+                TestBackend two = backend("two")) {
             for (long seed = first; seed < first + seeds; seed++) {
                 RandomProxyConfigs random = new RandomProxyConfigs(seed);
-                String source = (format == Format.NGINX ? random.nginx() : random.haproxy()).replace("ONE", one.address()).replace("TWO", two.address())
-                        .replace("PORT", String.valueOf(port)).replace("ROOT", folder.resolve("root").toString());
+                String source = (format == Format.NGINX ? random.nginx() : random.haproxy())
+                        .replace("ONE", one.address())
+                        .replace("TWO", two.address())
+                        .replace("PORT", String.valueOf(port))
+                        .replace("ROOT", folder.resolve("root").toString());
                 String label = "seed " + seed + ": ";
-                compare(format, source, port, Stream.generate(random::request).limit(REQUESTS).toList()).stream().limit(1)
+                compare(
+                                format,
+                                source,
+                                port,
+                                Stream.generate(random::request).limit(REQUESTS).toList())
+                        .stream()
+                        .limit(1)
                         .forEach(difference -> differences.add(label + difference + "\n" + source));
             }
         }
@@ -80,23 +96,32 @@ class ImportComparisonTest {
         assertThat(blocked).as("requests with 501").isLessThan(seeds * REQUESTS / 10);
     }
 
-    private List<String> compare(Format format, String source, int port, List<String> requests) throws IOException, InterruptedException {
+    private List<String> compare(Format format, String source, int port, List<String> requests)
+            throws IOException, InterruptedException {
         Path file = Files.writeString(folder.resolve("source"), source);
         Conversion result = Conversion.of(format, file);
-        String listener = ConfigReader.read(result.yaml(), "weir.yaml").orThrow().listeners().get(0).name();
+        String listener = ConfigReader.read(result.yaml(), "weir.yaml")
+                .orThrow()
+                .listeners()
+                .get(0)
+                .name();
         InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
         List<String> differences = new ArrayList<>();
         Process original = start(format, file);
         try (TestGateway gateway = TestGateway.single(result.yaml().replace("127.0.0.1:" + port, "127.0.0.1:0"))) {
             Await.until(() -> format + " listens", () -> !original.isAlive() || accepts(address));
-            assertThat(original.isAlive()).as("%s%s", source, Files.readString(folder.resolve("log"))).isTrue();
+            assertThat(original.isAlive())
+                    .as("%s%s", source, Files.readString(folder.resolve("log")))
+                    .isTrue();
             for (String request : requests) {
                 Map<String, String> expected = outcome(address, request);
                 Map<String, String> actual = outcome(gateway.address(listener), request);
-                if ("501".equals(actual.get("status")) && result.outcome(List.of()).contains("respond with 501")) {
+                if ("501".equals(actual.get("status"))
+                        && result.outcome(List.of()).contains("respond with 501")) {
                     blocked++;
                 } else if (!agree(request, expected, actual, result.report().toString())) {
-                    differences.add(request.replace("\r\n", " ") + "\n" + format + ": " + expected + "\nWeir: " + actual);
+                    differences.add(
+                            request.replace("\r\n", " ") + "\n" + format + ": " + expected + "\nWeir: " + actual);
                 }
             }
         } finally {
@@ -105,42 +130,53 @@ class ImportComparisonTest {
         return differences;
     }
 
-    private static boolean agree(String request, Map<String, String> original, Map<String, String> weir, String report) {
-        if (request.startsWith("POST") && Stream.of(original, weir).anyMatch(side -> "405".equals(side.get("status"))) && !original.containsKey("backend")) {
-return report.contains("other methods than GET and HEAD get 405");
-}
-if ("500".equals(original.get("status"))) {
-return true; // nginx rejects some of the generated combinations only when a request meets them
-}
-Map<String, String> expected = new HashMap<>(original);
+    private static boolean agree(
+            String request, Map<String, String> original, Map<String, String> weir, String report) {
+        if (request.startsWith("POST")
+                && Stream.of(original, weir).anyMatch(side -> "405".equals(side.get("status")))
+                && !original.containsKey("backend")) {
+            return report.contains("other methods than GET and HEAD get 405");
+        }
+        if ("500".equals(original.get("status"))) {
+            return true; // nginx rejects some of the generated combinations only when a request meets them
+        }
+        Map<String, String> expected = new HashMap<>(original);
         Map<String, String> actual = new HashMap<>(weir);
         for (Announced one : ANNOUNCED) {
             if (report.contains(one.text)) {
-                Stream.of(expected, actual).forEach(side -> side.computeIfPresent(one.part, (part, value) -> one.change.apply(value)));
+                Stream.of(expected, actual)
+                        .forEach(side -> side.computeIfPresent(one.part, (part, value) -> one.change.apply(value)));
             }
         }
         if (report.contains("a header is always removed")) {
-expected.keySet().removeIf(part -> part.startsWith("X-") && !actual.containsKey(part));
-}
-if (report.contains("Weir always sets X-Forwarded-For")) {
+            expected.keySet().removeIf(part -> part.startsWith("X-") && !actual.containsKey(part));
+        }
+        if (report.contains("Weir always sets X-Forwarded-For")) {
             actual.keySet().removeIf(part -> part.startsWith("X-Forwarded") && !expected.containsKey(part));
         }
         return expected.equals(actual);
     }
 
-    
-
-private Process start(Format format, Path file) throws IOException {
+    private Process start(Format format, Path file) throws IOException {
         String name = format == Format.NGINX ? "nginx" : "haproxy";
-        List<String> command = new ArrayList<>(List.of(Files.isExecutable(Path.of("/usr/sbin", name)) ? "/usr/sbin/" + name : name));
+        List<String> command =
+                new ArrayList<>(List.of(Files.isExecutable(Path.of("/usr/sbin", name)) ? "/usr/sbin/" + name : name));
         if (format == Format.NGINX) {
-            String temporary = Stream.of("client_body", "proxy", "fastcgi", "uwsgi", "scgi").map(kind -> kind + "_temp_path " + kind + ";").collect(Collectors.joining());
-            Path main = Files.writeString(folder.resolve("nginx.conf"), "daemon off; master_process off; pid pid; events {} http { access_log off; " + temporary + " include " + file + "; }");
+            String temporary = Stream.of("client_body", "proxy", "fastcgi", "uwsgi", "scgi")
+                    .map(kind -> kind + "_temp_path " + kind + ";")
+                    .collect(Collectors.joining());
+            Path main = Files.writeString(
+                    folder.resolve("nginx.conf"),
+                    "daemon off; master_process off; pid pid; events {} http { access_log off; " + temporary
+                            + " include " + file + "; }");
             command.addAll(List.of("-p", folder.toString(), "-e", "stderr", "-c", main.toString()));
         } else {
             command.addAll(List.of("-db", "-n", "100", "-f", file.toString()));
         }
-        return new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(folder.resolve("log").toFile()).start();
+        return new ProcessBuilder(command)
+                .redirectErrorStream(true)
+                .redirectOutput(folder.resolve("log").toFile())
+                .start();
     }
 
     private static boolean accepts(InetSocketAddress address) {
@@ -153,15 +189,18 @@ private Process start(Format format, Path file) throws IOException {
     }
 
     private static Map<String, String> outcome(InetSocketAddress address, String request) {
-        
+
         try (WireClient client = new WireClient(address)) {
             WireMessage response = client.send(request).answer();
-            
+
             Map<String, String> parts = new TreeMap<>(Map.of("status", String.valueOf(response.status())));
             // nginx makes a path absolute, with the port that it listens on.
             response.field("Location").ifPresent(url -> parts.put("location", url.replaceFirst("^http://[^/]+", "")));
             if (response.status() == 200) {
-                response.body().lines().map(line -> line.split("=", 2)).forEach(pair -> parts.put(pair[0], pair[pair.length - 1]));
+                response.body()
+                        .lines()
+                        .map(line -> line.split("=", 2))
+                        .forEach(pair -> parts.put(pair[0], pair[pair.length - 1]));
             }
             return parts;
         }

@@ -7,6 +7,9 @@ import io.weir.config.convert.Conversion;
 import io.weir.config.convert.Conversion.Format;
 import io.weir.config.model.EnumNames;
 import io.weir.config.parse.ConfigReader;
+import io.weir.node.outbound.OutboundCalls;
+import io.weir.node.testkit.FakePorts;
+import io.weir.node.testkit.SwitchedRevocations;
 import io.weir.node.testkit.TestBackend;
 import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.WireClient;
@@ -39,18 +42,30 @@ class ImportTest {
     }
 
     private static String source(Format format, String suffix) throws IOException {
-        return Files.readString(Path.of("src/test/resources/import", EnumNames.of(format) + suffix + ".txt"));
+        return Files.readString(Path.of("src/test/resources/import", EnumNames.of(format) + suffix + ".txt"))
+                .replace(
+                        "@ROOT@",
+                        Path.of("src/test/resources/import/site")
+                                .toAbsolutePath()
+                                .toString());
     }
 
     static Stream<Arguments> sources() {
         return Stream.concat(
                 Stream.of(Format.values()).map(format -> Arguments.of(format, "")),
-                Stream.of(Format.NGINX, Format.HAPROXY, Format.KONG).map(format -> Arguments.of(format, "-rules")));
+                Stream.concat(
+                        Stream.of(Format.NGINX, Format.HAPROXY, Format.KONG)
+                                .map(format -> Arguments.of(format, "-rules")),
+                        Stream.of(Format.NGINX, Format.HAPROXY).map(format -> Arguments.of(format, "-site"))));
     }
 
     /** Responds with its name, the target and the user that the request names. */
     private static TestBackend backend(String name) {
         return TestBackend.answering(request -> {
+            if (request.target().equals("/check")) {
+                return "HTTP/1.1 " + (request.field("Authorization").isPresent() ? "200 OK" : "401 Unauthorized")
+                        + "\r\nX-Name: ann\r\nContent-Length: 0\r\n\r\n";
+            }
             String user = Stream.of("Cookie", "X-User", "X_User")
                     .filter(header ->
                             !header.equals("Cookie") || !request.target().equals("/"))
@@ -84,14 +99,20 @@ class ImportTest {
                     .listeners()
                     .get(0)
                     .name();
-            try (TestGateway gateway = TestGateway.start(yaml.replaceFirst("[0-9.]+:80[08]0", "127.0.0.1:0"))) {
+            try (TestGateway gateway = TestGateway.start(
+                    FakePorts.asking(
+                            new OutboundCalls(), FakePorts.NO_SECRETS, new SwitchedRevocations(), Runnable::run),
+                    yaml.replaceFirst("[0-9.]+:80[08]0", "127.0.0.1:0"))) {
                 List<String> expected = source(format, suffix)
                         .lines()
                         .filter(line -> line.startsWith("#> "))
                         .toList();
                 assertThat(expected.stream()
-                                .map(line ->
-                                        result(line.substring(0, line.lastIndexOf(" = ")), gateway.address(listener))))
+                                .map(line -> result(
+                                        line.substring(
+                                                0,
+                                                line.replaceFirst(" =$", " = ").lastIndexOf(" = ")),
+                                        gateway.address(listener))))
                         .isNotEmpty()
                         .containsExactlyElementsOf(expected);
             }
@@ -188,7 +209,7 @@ class ImportTest {
             textBlock =
                     """
         server { sendfile on; return 204; } | The site will work.
-        server { unknown on; return 204; } | The site will work only if it can do without the line that was not possible.
+        server { location /files/ { internal; root /srv; } } | The site will work only if it can do without the line that was not possible.
         server { location / { auth_ldap a; } location = /a { return 204; } } | The site will not work yet: 1 of 2 routes respond with 501.
         stream { server { listen 53 udp; proxy_pass 10.0.0.1:53; } } | The site will not work yet: a listener is left out.
         events {} | The site will not work yet: the result has no route and no listener.
@@ -261,6 +282,15 @@ class ImportTest {
     }
 
     @Test
+    void tcpIsRoutedByServerName() throws IOException {
+        Conversion result = haproxy(
+                "tcp-request inspect-delay 5s; tcp-request content accept if { req_ssl_hello_type 1 }; acl sub req.ssl_sni -m end .b.test;"
+                        + " use_backend b if { req.ssl_sni -i A.test } || sub; server a 10.0.0.1:1; backend b; server b 10.0.0.2:1");
+        assertThat(words(result.yaml())).contains("to: db sni: a.test: b '*.b.test': b");
+        assertThat(result.outcome(List.of())).isEqualTo("The site will work.");
+    }
+
+    @Test
     void aDisabledFrontendGetsNoListener() throws IOException {
         assertThat(haproxy("disabled; server a 10.0.0.1:1").yaml()).isEqualTo("weir: 1\n");
     }
@@ -317,6 +347,13 @@ class ImportTest {
                 "NGINX # location / { auth_ldap closed; PASS } # /",
                 "HAPROXY # http-request set-src hdr(X-A); http-request deny if { src 10.0.0.1 }; default_backend app # /",
                 "HAPROXY # http-request return status 200; tcp-request connection reject if { src 127.0.0.1 } # /",
+                "HAPROXY # .if defined(A); http-request deny; .endif; default_backend app # /",
+                "NGINX # location / { if (-f /a) { return 403; } PASS } # /",
+                "NGINX # location / { allow 10.0.0.1; deny 127.0.0.0/8; allow all; PASS } # /",
+                "HAPROXY # http-request deny if { src office.test }; default_backend app # /",
+                "HAPROXY # http-request deny if { hdr(X-A) $BLOCKED }; default_backend app # /",
+                "HAPROXY # bind :$PORT; http-request deny if { path /a }; default_backend app # /a",
+                "NGINX # root /; location ~ ^/a/.*html$ { deny all; } # /a/",
                 "HAPROXY # http-response deny if { status 200 }; default_backend app # /",
                 "HAPROXY # http-request deny if { hdr(host) -i b.test:81 }; default_backend app # http://b.test:81/",
                 "HAPROXY # http-request del-header X-A; use_backend app if { hdr(X-A) yes } # /",

@@ -10,7 +10,8 @@ import java.util.stream.Stream;
 
 /** Generates configurations of nginx and HAProxy, and requests for them. ONE, TWO, PORT and ROOT are placeholders. */
 final class RandomProxyConfigs {
-    static final List<String> FILES = List.of("index.html", "a/index.html", "a/x.css", "b/index.html", "b/x.css", "x.css", "x.html");
+    static final List<String> FILES =
+            List.of("index.html", "a/index.html", "a/x.css", "b/index.html", "b/x.css", "x.css", "x.html");
 
     private final Random random;
 
@@ -31,15 +32,18 @@ final class RandomProxyConfigs {
     }
 
     String request() {
-        String path = any("", "", "/a", "/a", "/b", "/a/b", "/ab", "/A") + any("/", "/x", "/x.css", "/x.php", "/.git", "/.well-known/x", "/b", "/a", "/a/", "/7");
+        String path = any("", "", "/a", "/a", "/b", "/a/b", "/ab", "/A")
+                + any("/", "/x", "/x.css", "/x.php", "/.git", "/.well-known/x", "/b", "/a", "/a/", "/7");
         return any("GET", "GET", "GET", "POST") + " " + path + any("", "", "?q=1", "?q=2&r=1") + " HTTP/1.1\r\nHost: "
                 + any("a.test", "a.test", "b.test", "www.a.test", "x.www.a.test", "c.test", "a.test:81") + "\r\n"
-                + rarely("X-Role: guest\r\n", "X-Role: staff\r\n", "X-Role: staff, guest\r\n") + rarely("Cookie: s=1\r\n", "Cookie: t=1; s=2\r\n")
+                + rarely("X-Role: guest\r\n", "X-Role: staff\r\n", "X-Role: staff, guest\r\n")
+                + rarely("Cookie: s=1\r\n", "Cookie: t=1; s=2\r\n")
                 + rarely("X-Test: forged\r\n") + "Content-Length: 0\r\n\r\n";
     }
 
     String nginx() {
-        StringBuilder text = new StringBuilder("""
+        StringBuilder text = new StringBuilder(
+                """
                 upstream app { server ONE; }
                 map $http_x_role $backend { default ONE; guest TWO; ~^staff app; }
                 map $uri $moved { /a/x /new; ~^/b/(?<rest>.+)$ /new/$rest; }
@@ -48,9 +52,17 @@ final class RandomProxyConfigs {
         for (int servers = 1 + random.nextInt(3); servers > 0; servers--) {
             String name = any("a.test", "b.test", "*.a.test", "*.www.a.test", "www.*", "~^(b|c)\\.test$");
             if (names.add(name)) {
-                text.append("server { listen 127.0.0.1:PORT").append(random.nextInt(4) == 0 && names.add("") ? " default_server" : "")
-                        .append("; server_name ").append(name).append("; root ROOT;\n").append(rarely(step())).append(headers())
-                        .append(locations("", 5)).append("location @app { ").append(headers()).append(" proxy_pass http://TWO; }\n}\n");
+                text.append("server { listen 127.0.0.1:PORT")
+                        .append(random.nextInt(4) == 0 && names.add("") ? " default_server" : "")
+                        .append("; server_name ")
+                        .append(name)
+                        .append("; root ROOT;\n")
+                        .append(rarely(step()))
+                        .append(headers())
+                        .append(locations("", 5))
+                        .append("location @app { ")
+                        .append(headers())
+                        .append(" proxy_pass http://TWO; }\n}\n");
             }
         }
         return text.toString();
@@ -59,45 +71,79 @@ final class RandomProxyConfigs {
     private String locations(String parent, int count) {
         Set<String> used = new HashSet<>();
         return upTo(count, () -> {
-            String path = parent.isEmpty() ? any("/", "/", "/a", "/a/", "/a/b/", "/b/", "/a/b") : parent + any("b/", "x");
-            String head = any(path, path, path, "^~ " + path, "= " + path,
+            String path =
+                    parent.isEmpty() ? any("/", "/", "/a", "/a/", "/a/b/", "/b/", "/a/b") : parent + any("b/", "x");
+            String head = any(
+                    path,
+                    path,
+                    path,
+                    "^~ " + path,
+                    "= " + path,
                     any("~ \\.css$", "~* ^/a/", "~ ^/(a|b)/(\\d+)$", "~ /\\.(?!well-known)", "~ \\.php$"));
             if (!used.add(head.replace("^~ ", ""))) {
                 return "";
             }
             boolean prefix = !head.matches("[~=].*");
-            return "location " + head + " { " + rarely(step()) + rarely(step()) + content(head.startsWith("~") ? "" : path, prefix)
-                    + (prefix && path.endsWith("/") && parent.isEmpty() && random.nextInt(4) == 0 ? locations(path, 2) : "") + " }";
+            return "location " + head + " { " + rarely(step()) + rarely(step())
+                    + content(head.startsWith("~") ? "" : path, prefix)
+                    + (prefix && path.endsWith("/") && parent.isEmpty() && random.nextInt(4) == 0
+                            ? locations(path, 2)
+                            : "")
+                    + " }";
         });
     }
 
     private String step() {
-        String test = any("$host = a.test", "$host != b.test", "$http_x_role = guest", "$http_x_role", "$http_x_role !~ ^staff", "$arg_q = 1",
-                "$cookie_s", "$request_method = POST", "$request_method !~ ^(GET|HEAD)$", "$request_uri ~ ^/a/.*q=", "$args ~ r=1", "$scheme = http");
+        String test = any(
+                "$host = a.test",
+                "$host != b.test",
+                "$http_x_role = guest",
+                "$http_x_role",
+                "$http_x_role !~ ^staff",
+                "$arg_q = 1",
+                "$cookie_s",
+                "$request_method = POST",
+                "$request_method !~ ^(GET|HEAD)$",
+                "$request_uri ~ ^/a/.*q=",
+                "$args ~ r=1",
+                "$scheme = http");
         return any(
-                "if (" + test + ") { return " + any("403", "301 https://$host$request_uri", "302 /login") + "; }",
-                "if (" + test + ") { set $flag 1; } if ($flag) { return 410; }",
-                "if ($moved) { return 301 $moved; }",
-                "if ($host ~ ^www\\.(.+)$) { return 301 https://$1$request_uri; }",
-                "rewrite ^/a/(.*)$ /b/$1 " + any("last", "break", "permanent", "") + ";",
-                "rewrite ^/b/(\\d+)$ /item?id=$1 " + any("break", "redirect") + ";",
-                "rewrite ^/x$ /x.html last;",
-                "rewrite ^(.+)/$ $1 permanent;") + "\n";
+                        "if (" + test + ") { return " + any("403", "301 https://$host$request_uri", "302 /login")
+                                + "; }",
+                        "if (" + test + ") { set $flag 1; } if ($flag) { return 410; }",
+                        "if ($moved) { return 301 $moved; }",
+                        "if ($host ~ ^www\\.(.+)$) { return 301 https://$1$request_uri; }",
+                        "rewrite ^/a/(.*)$ /b/$1 " + any("last", "break", "permanent", "") + ";",
+                        "rewrite ^/b/(\\d+)$ /item?id=$1 " + any("break", "redirect") + ";",
+                        "rewrite ^/x$ /x.html last;",
+                        "rewrite ^(.+)/$ $1 permanent;")
+                + "\n";
     }
 
     private String headers() {
         return any("", "proxy_set_header Host " + any("$host", "$http_host", "inner.test") + ";")
-                + any("", "proxy_set_header X-Real-IP $remote_addr; proxy_set_header X-Forwarded-For $proxy_add_x_forwarded_for; proxy_set_header X-Forwarded-Proto $scheme;")
-                + rarely("proxy_set_header X-Test " + any("\"\"", "fixed", "$scheme://$host", "$http_x_role", "$request_method") + ";");
+                + any(
+                        "",
+                        "proxy_set_header X-Real-IP $remote_addr; proxy_set_header X-Forwarded-For $proxy_add_x_forwarded_for; proxy_set_header X-Forwarded-Proto $scheme;")
+                + rarely("proxy_set_header X-Test "
+                        + any("\"\"", "fixed", "$scheme://$host", "$http_x_role", "$request_method") + ";");
     }
 
     private String content(String path, boolean prefix) {
         String proxy = headers() + " proxy_pass http://" + any("ONE", "TWO", "app");
-        return any(proxy + ";", proxy + ";", proxy + (path.isEmpty() ? "" : any("/", "/v2/", "/v2", path)) + ";",
+        return any(
+                proxy + ";",
+                proxy + ";",
+                proxy + (path.isEmpty() ? "" : any("/", "/v2/", "/v2", path)) + ";",
                 any(headers() + " proxy_pass http://$backend;", "limit_except GET { deny all; } " + proxy + ";"),
-                any("deny all;", "allow 10.0.0.0/8; deny all;", "allow 127.0.0.1; deny 127.0.0.0/8;", "internal;") + proxy + ";",
+                any("deny all;", "allow 10.0.0.0/8; deny all;", "allow 127.0.0.1; deny 127.0.0.0/8;", "internal;")
+                        + proxy + ";",
                 any("return 204;", "return 200 pong;", "return 404;", "return 308 /new$request_uri;"),
-                any("", "try_files $uri $uri/ =404;", "try_files $uri $uri.html @app;", "try_files $uri =410;",
+                any(
+                        "",
+                        "try_files $uri $uri/ =404;",
+                        "try_files $uri $uri.html @app;",
+                        "try_files $uri =410;",
                         prefix && path.endsWith("/") ? "alias ROOT/a/;" : ""));
     }
 
@@ -110,29 +156,74 @@ final class RandomProxyConfigs {
                 timeout server 30s
                 frontend web
                 bind 127.0.0.1:PORT
-                """ + any("", "option forwardfor\n") + "acl first " + acl() + "\nacl first " + acl() + "\nacl second " + acl() + "\n"
-                + upTo(4, () -> rule() + condition(true)) + upTo(3, () -> "use_backend " + any("one", "two") + condition(true))
+                """
+                + any("", "option forwardfor\n") + "acl first " + acl() + "\nacl first " + acl() + "\nacl second "
+                + acl() + "\n"
+                + upTo(4, () -> rule() + condition(true))
+                + upTo(3, () -> "use_backend " + any("one", "two") + condition(true))
                 + any("", "default_backend one\n", "default_backend two\n")
                 + "backend one\n" + upTo(2, () -> rule() + any("", condition(false))) + "server a ONE\n"
                 + "backend two\n" + upTo(1, () -> rule() + condition(false)) + "server a TWO\n";
     }
 
     private String acl() {
-        return any("path_beg /a", "path_beg /a/ /b/", "path /a /x", "path_end .css .php", "path_dir b", "path_beg -i /a/", "path_reg ^/(a|b)/\\d+$",
-                "hdr(host) -i a.test", "hdr(host) -i a.test:81 b.test", "hdr_beg(host) -i www.", "hdr(host),field(1,:) -i a.test", "hdr(X-Role) guest",
-                "req.fhdr(X-Role) guest", "hdr(X-Role) -m found", "method POST", "url_param(q) 1", "req.cook(s) 2", "src 127.0.0.0/8", "src 10.0.0.0/8", "ssl_fc", "url_sub r=1");
+        return any(
+                "path_beg /a",
+                "path_beg /a/ /b/",
+                "path /a /x",
+                "path_end .css .php",
+                "path_dir b",
+                "path_beg -i /a/",
+                "path_reg ^/(a|b)/\\d+$",
+                "hdr(host) -i a.test",
+                "hdr(host) -i a.test:81 b.test",
+                "hdr_beg(host) -i www.",
+                "hdr(host),field(1,:) -i a.test",
+                "hdr(X-Role) guest",
+                "req.fhdr(X-Role) guest",
+                "hdr(X-Role) -m found",
+                "method POST",
+                "url_param(q) 1",
+                "req.cook(s) 2",
+                "src 127.0.0.0/8",
+                "src 10.0.0.0/8",
+                "ssl_fc",
+                "url_sub r=1");
     }
 
     private String condition(boolean named) {
-        Supplier<String> term = () -> rarely("!") + (named && random.nextBoolean() ? any("first", "second") : "{ " + acl() + " }");
-        return any(" if ", " if ", " if ", " unless ") + term.get() + rarely(" " + term.get()) + rarely(" || " + term.get());
+        Supplier<String> term =
+                () -> rarely("!") + (named && random.nextBoolean() ? any("first", "second") : "{ " + acl() + " }");
+        return any(" if ", " if ", " if ", " unless ")
+                + term.get()
+                + rarely(" " + term.get())
+                + rarely(" || " + term.get());
     }
 
     private String rule() {
-        return any("http-request deny", "http-request deny deny_status 429", "http-request allow", "http-request return status 200 content-type text/plain string pong",
-                any("http-request ", "") + "redirect " + any("scheme https code 301", "location /login", "prefix https://new.test", "prefix /p drop-query"),
-                "http-request set-header X-Test " + any("fixed", "%[src]", "%[method]"), "http-request del-header X-Test",
-                "http-request " + any("set-header X-Forwarded-Proto https", "add-header X-Test more", "set-header X-Real-IP %[src]"),
-                "http-request " + any("replace-path ^/a/(.*) /v2/\\1", "set-path /v2%[path]", "set-path %[path,regsub(^/b/?,/)]", "set-path /fixed"));
+        return any(
+                "http-request deny",
+                "http-request deny deny_status 429",
+                "http-request allow",
+                "http-request return status 200 content-type text/plain string pong",
+                any("http-request ", "") + "redirect "
+                        + any(
+                                "scheme https code 301",
+                                "location /login",
+                                "prefix https://new.test",
+                                "prefix /p drop-query"),
+                "http-request set-header X-Test " + any("fixed", "%[src]", "%[method]"),
+                "http-request del-header X-Test",
+                "http-request "
+                        + any(
+                                "set-header X-Forwarded-Proto https",
+                                "add-header X-Test more",
+                                "set-header X-Real-IP %[src]"),
+                "http-request "
+                        + any(
+                                "replace-path ^/a/(.*) /v2/\\1",
+                                "set-path /v2%[path]",
+                                "set-path %[path,regsub(^/b/?,/)]",
+                                "set-path /fixed"));
     }
 }

@@ -23,6 +23,7 @@ class SinglePageAppExampleTest {
                 new ExampleBackend(FOLDER.resolve("Backend.java").toString(), "0")) {
             String document = Files.readString(FOLDER.resolve("weir.yaml"))
                     .replace(":8080", ":0")
+                    .replace("root: public", "root: " + FOLDER.resolve("public").toAbsolutePath())
                     .replace(":9401", ":" + backend.port());
             assertThat(Warnings.of(ConfigReader.read(document, "weir.yaml").orThrow()))
                     .isEmpty();

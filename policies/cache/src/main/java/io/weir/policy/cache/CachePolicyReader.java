@@ -131,7 +131,10 @@ final class CachePolicyReader {
         Stream.concat(route.policies().stream(), route.backendPolicies().stream())
                 .forEach(policy -> {
                     for (Variable variable : policy.variables()) {
-                        if (!isInKey(cache, variable) && !(variable.kind() == Variable.Kind.CLIENT_ADDRESS && policy instanceof RewritePolicy rewrite && rewrite.onlyForwardsAddress())) {
+                        if (!isInKey(cache, variable)
+                                && !(variable.kind() == Variable.Kind.CLIENT_ADDRESS
+                                        && policy instanceof RewritePolicy rewrite
+                                        && rewrite.onlyForwardsAddress())) {
                             String message = "\"" + policy.name() + "\" uses {" + variable + "}, which \""
                                     + cache.name() + "\" does not include in its cache key";
                             route.mistake(message, "the value in the cache key, or a separate route");
