@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BinaryOperator;
 
 /**
  * The result of an import.
@@ -49,11 +50,16 @@ public record Conversion(String yaml, List<Line> report, int routes, int blocked
 
     /** @throws IOException with place and cause, if the file cannot be read or parsed */
     public static Conversion of(Format format, Path file) throws IOException {
+        return of(format, file, (text, name) -> text);
+    }
+
+    /** @param fill gets the text and the name of the file and of each that it includes, and returns the text to convert */
+    public static Conversion of(Format format, Path file, BinaryOperator<String> fill) throws IOException {
         Statement source =
                 switch (format) {
-                    case NGINX -> NginxParser.parse(file);
-                    case HAPROXY -> HaproxyParser.parse(read(file), file.toString());
-                    case KONG, OPENAPI -> Statement.ofYaml(read(file), file.toString());
+                    case NGINX -> NginxParser.parse(file, fill);
+                    case HAPROXY -> HaproxyParser.parse(fill.apply(read(file), file.toString()), file.toString());
+                    case KONG, OPENAPI -> Statement.ofYaml(fill.apply(read(file), file.toString()), file.toString());
                 };
         if (source.children.isEmpty() && (format == Format.NGINX || format == Format.HAPROXY)) {
             throw new IOException(file + ":1: is empty (expected a configuration)");

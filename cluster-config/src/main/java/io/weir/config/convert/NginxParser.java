@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.BinaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -30,18 +31,20 @@ final class NginxParser {
 
     private final Path file;
     private final Path main;
+    private final BinaryOperator<String> fill;
     private final Matcher token;
     private int line = 1;
 
-    private NginxParser(Path file, Path main) throws IOException {
+    private NginxParser(Path file, Path main, BinaryOperator<String> fill) throws IOException {
+        this.fill = fill;
         this.file = file;
         this.main = main;
-        token = TOKEN.matcher(Conversion.read(file));
+        token = TOKEN.matcher(fill.apply(Conversion.read(file), file.toString()));
     }
 
-    static Statement parse(Path file) throws IOException {
+    static Statement parse(Path file, BinaryOperator<String> fill) throws IOException {
         Statement root = new Statement(file + ":1", List.of(""));
-        new NginxParser(file, file).block(root, false, 0);
+        new NginxParser(file, file, fill).block(root, false, 0);
         return root;
     }
 
@@ -133,7 +136,7 @@ final class NginxParser {
         }
         Collections.sort(found);
         for (Path one : found) {
-            new NginxParser(one, main).block(parent, false, depth + 1);
+            new NginxParser(one, main, fill).block(parent, false, depth + 1);
         }
         if (found.isEmpty() && name.equals("proxy_params")) {
             DEBIAN_HEADERS.forEach(header -> parent.children.add(

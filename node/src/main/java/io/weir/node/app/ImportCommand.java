@@ -1,5 +1,6 @@
 package io.weir.node.app;
 
+import io.weir.cli.EnvironmentText;
 import io.weir.config.convert.Conversion;
 import io.weir.config.parse.ConfigReader;
 import java.io.IOException;
@@ -34,6 +35,9 @@ final class ImportCommand implements Callable<Integer> {
             description = "Leave the lines that were taken unchanged or are not needed out of the report.")
     private boolean onlyBad;
 
+    @Option(names = "--env", description = "Replace $${NAME} and $${NAME:-default} from the environment.")
+    private boolean env;
+
     @Override
     public Integer call() {
         try {
@@ -42,7 +46,9 @@ final class ImportCommand implements Callable<Integer> {
                     .findFirst()
                     .orElseThrow(() -> new IOException(
                             "there is no format '" + format + "' (expected openapi, nginx, kong or haproxy)"));
-            Conversion result = Conversion.of(known, file);
+            Conversion result = env
+                    ? Conversion.of(known, file, new EnvironmentText(System.getenv())::fillKnown)
+                    : Conversion.of(known, file);
             System.out.writeBytes(result.yaml().getBytes(StandardCharsets.UTF_8));
             result.report().stream()
                     .filter(line -> !onlyBad
@@ -59,7 +65,7 @@ final class ImportCommand implements Callable<Integer> {
                     .collect(Collectors.joining(", ")));
             System.err.println(result.outcome(mistakes));
             return result.count(Conversion.Verdict.NOT_POSSIBLE) == 0 && mistakes.isEmpty() ? 0 : 1;
-        } catch (IOException e) {
+        } catch (IOException | IllegalArgumentException e) {
             System.err.println("weir: " + e.getMessage());
             return 2;
         }

@@ -34,7 +34,7 @@ final class ReferencePages {
             "upstreams.md");
     /** Parts of the configuration that are described once, though they are in several places. */
     private static final Map<Pattern, String> SHARED = Map.of(
-            Pattern.compile("routes\\.match\\.not\\."), "routes.match.",
+            Pattern.compile("routes\\.match\\.(?:not\\.)+"), "routes.match.",
             Pattern.compile("routes\\.to\\.(respond|redirect|path-rewrite|request-headers|response-headers)\\."),
                     "routes.$1.",
             Pattern.compile("apis\\.versions\\.(to|path-rewrite|request-headers|response-headers)\\."), "routes.$1.",

@@ -3,6 +3,7 @@ package io.weir.node.app;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.weir.cli.EnvironmentText;
 import io.weir.config.convert.Conversion;
 import io.weir.config.convert.Conversion.Format;
 import io.weir.config.model.EnumNames;
@@ -21,6 +22,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -279,6 +281,15 @@ class ImportTest {
         Conversion result = haproxy(lines);
         assertThat(result.yaml()).isEqualTo("weir: 1\n");
         assertThat(result.report()).anyMatch(line -> line.reason().contains("the backend is left out"));
+    }
+
+    @Test
+    void fillsVariablesInIncludedFilesToo() throws IOException {
+        Files.writeString(folder.resolve("site"), "server { listen ${PORT}; return 301 https://${host}/; }");
+        Path main = Files.writeString(folder.resolve("main"), "include site;");
+        assertThat(Conversion.of(Format.NGINX, main, new EnvironmentText(Map.of("PORT", "81"))::fillKnown)
+                        .yaml())
+                .contains("0.0.0.0:81", "https://{request.host}/");
     }
 
     @Test
