@@ -158,7 +158,13 @@ final class NginxFiles {
     private Optional<Statement> candidates(List<String> items) {
         List<String> index = new ArrayList<>();
         List<String> suffixes = new ArrayList<>();
-        if (!tried.isPresent() || items.contains("$uri/")) {
+        boolean oneFile = state.path
+                .constant(state.requests)
+                .filter(path -> !path.endsWith("/"))
+                .isPresent();
+        if (oneFile && (!tried.isPresent() || items.contains("$uri/"))) {
+            index.add("index.html"); // the default, which only redirects a folder
+        } else if (!tried.isPresent() || items.contains("$uri/")) {
             List<Statement> lines = scope.all("index");
             index.addAll(
                     lines.isEmpty()
@@ -224,15 +230,22 @@ final class NginxFiles {
                 .distinct();
     }
 
+    private static boolean redirects(Statement block) {
+        return block.name.matches("location|if")
+                && (!block.all("return", "rewrite").isEmpty()
+                        || block.all("if").stream().anyMatch(NginxFiles::redirects));
+    }
+
     private boolean isStatic(String path) {
         NginxScope other = NginxLocations.of(path, state);
         boolean selects = NginxScope.isRegex(other.own())
                 || !state.path.isUnchanged()
+                || scope.location().value().startsWith("=")
                 || other.path().length() > scope.path().length() && !NginxScope.isRegex(scope.location());
         return !path.contains("$")
                 && (!selects
                         || other.handler().isEmpty()
-                                && !other.own().child("return").value().matches("4..")
+                                && (other.own().equals(scope.location()) || !redirects(other.own()))
                                 && NginxAccess.rules(scope).containsAll(NginxAccess.rules(other)));
     }
 

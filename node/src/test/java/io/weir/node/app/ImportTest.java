@@ -365,6 +365,7 @@ class ImportTest {
                 "HAPROXY # http-request deny if { hdr(X-A) $BLOCKED }; default_backend app # /",
                 "HAPROXY # bind :$PORT; http-request deny if { path /a }; default_backend app # /a",
                 "NGINX # root /; location ~ ^/a/.*html$ { deny all; } # /a/",
+                "NGINX # root /; location = /a/ { index b; } location / { return 403; } # /a/",
                 "HAPROXY # http-response deny if { status 200 }; default_backend app # /",
                 "HAPROXY # http-request deny if { hdr(host) -i b.test:81 }; default_backend app # http://b.test:81/",
                 "HAPROXY # http-request del-header X-A; use_backend app if { hdr(X-A) yes } # /",
