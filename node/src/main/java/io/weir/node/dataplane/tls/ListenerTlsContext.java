@@ -17,6 +17,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,9 +46,15 @@ public final class ListenerTlsContext {
 
     /**
      * @param keys ticket keys, the issuing one first; if empty, the library generates its own
+     * @param live the listener's in the live revision. Its contexts are reused, because each takes a millisecond to make
      * @throws StagingException if a certificate or file is unusable
      */
-    ListenerTlsContext(Listener listener, ListenerTls terms, TlsResources ports, OpenSslSessionTicketKey[] keys) {
+    ListenerTlsContext(
+            Listener listener,
+            ListenerTls terms,
+            TlsResources ports,
+            OpenSslSessionTicketKey[] keys,
+            @Nullable ListenerTlsContext live) {
         this.listener = listener.name();
         this.settings = terms;
         this.ports = ports;
@@ -56,6 +63,9 @@ public final class ListenerTlsContext {
         siteTable = SiteTable.of(listener);
         try {
             trust = readTrust();
+            if (live != null && live.makesSameContexts(terms)) {
+                shown.putAll(live.contexts(terms.certificates()));
+            }
             for (String name : terms.certificates()) {
                 update(name);
             }
@@ -65,6 +75,19 @@ public final class ListenerTlsContext {
         table = newTable();
         bySite = newSiteTables();
         quic = newQuicContext();
+    }
+
+    private boolean makesSameContexts(ListenerTls other) {
+        return settings.client().isEmpty()
+                && other.client().isEmpty()
+                && settings.profile().equals(other.profile())
+                && settings.tcpProtocols().equals(other.tcpProtocols());
+    }
+
+    private synchronized Map<String, ServerCertificate> contexts(List<String> names) {
+        Map<String, ServerCertificate> kept = new HashMap<>(shown);
+        kept.keySet().retainAll(Set.copyOf(names));
+        return kept;
     }
 
     private @Nullable QuicTlsContext newQuicContext() {

@@ -35,7 +35,14 @@ public final class ListenerTlsManager {
      */
     public @Nullable ListenerTlsContext stage(Listener listener) {
         return listener.tls()
-                .map(terms -> new ListenerTlsContext(listener, terms, ports, keys()))
+                .map(terms -> new ListenerTlsContext(listener, terms, ports, keys(), live(listener.name())))
+                .orElse(null);
+    }
+
+    private synchronized @Nullable ListenerTlsContext live(String listener) {
+        return live.stream()
+                .filter(front -> front.listener().equals(listener))
+                .findFirst()
                 .orElse(null);
     }
 
