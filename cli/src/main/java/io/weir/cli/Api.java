@@ -223,8 +223,9 @@ record Api(Connection connection) {
         JsonNode problem = Json.parse(body);
         List<String> details = new ArrayList<>();
         for (String field : List.of("node", "field", "expected")) {
-            if (!Json.text(problem, field).isEmpty()) {
-                details.add(field + ": " + Json.text(problem, field));
+            String text = Json.text(problem, field);
+            if (!text.isEmpty() && !text.equals("Authorization")) {
+                details.add(field + ": " + asCommands(text));
             }
         }
         for (JsonNode mistake : problem.path("errors")) {
@@ -232,7 +233,17 @@ record Api(Connection connection) {
                     + Json.text(mistake, "column") + optional(": ", mistake, "path")
                     + optional(": ", mistake, "message") + optional("; expected ", mistake, "expected"));
         }
-        return new CliException(status, Json.text(problem, "title") + optional(": ", problem, "detail"), details);
+        return new CliException(
+                status, Json.text(problem, "title") + asCommands(optional(": ", problem, "detail")), details);
+    }
+
+    /** The API's messages name its own lists. */
+    private static String asCommands(String text) {
+        return text.replace("GET /v1/config/revisions", "weir history")
+                .replace("endpoint of GET /v1/upstreams", "endpoint of weir get endpoints")
+                .replaceAll(
+                        "GET /v1/(?:config/)?(upstreams|routes|consumers|policies|parts|errors|certificates|tokens|revocations|rollouts|caches)(?![\\w/?])",
+                        "weir get $1");
     }
 
     private static String optional(String prefix, JsonNode object, String field) {

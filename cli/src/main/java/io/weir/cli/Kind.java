@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** What {@code get}, {@code describe} and {@code delete} work on. */
 enum Kind {
@@ -45,7 +46,7 @@ enum Kind {
             "limit",
             "config/policies",
             "objects",
-            "name KEY=value/rate-limit/key RATE=value/rate-limit/rate BURST=value/rate-limit/burst QUOTA=value/rate-limit/quota | part",
+            "name KEY=value/rate-limit/key RATE=value/rate-limit/rate BURST=value/rate-limit/burst QUOTA=value/rate-limit/quota plans | part",
             "name"),
     QUEUES(
             "queue",
@@ -280,6 +281,16 @@ enum Kind {
                                         .filter(endpoint -> !ENDPOINTS.isBad(endpoint))
                                         .count());
             case CONSUMERS -> item.put("apiKeys", item.at("/value/api-keys").size());
+            case LIMITS ->
+                item.put(
+                        "plans",
+                        Json.list(item.at("/value/rate-limit/plans")).stream()
+                                .map(plan -> Stream.of("name", "rate", "quota/requests", "quota/per")
+                                        .map(field -> Json.text(plan, field))
+                                        .filter(text -> !text.isEmpty())
+                                        .collect(Collectors.joining(" "))
+                                        .replaceFirst("(\\d) ([a-z]+)$", "$1/$2"))
+                                .collect(Collectors.joining(", ")));
             case POLICIES ->
                 item.put(
                         "kind",

@@ -1,5 +1,6 @@
 package io.weir.node.admin;
 
+import io.netty.util.NetUtil;
 import io.weir.config.formation.NodeSettings.AdminClients;
 import io.weir.node.admin.AdminRequest.AdminCaller;
 import io.weir.protocol.admin.ProblemReport;
@@ -149,7 +150,7 @@ final class AdminAuthenticator {
 
     /** The client address, or empty if unknown. */
     static String textOf(HttpRequest request) {
-        return addressOf(request).map(InetAddress::getHostAddress).orElse("");
+        return addressOf(request).map(NetUtil::toAddressString).orElse("");
     }
 
     /** Authentication and authorization errors. */

@@ -176,8 +176,11 @@ final class AdminRequestHandler {
                                 ? " is limited to the part " + caller.part()
                                 : " has the role " + caller.role().word())
                         + ".");
-        return new AdminException(
-                ProblemReport.of(problem).at("Authorization", "a token with the role " + needed.word()));
+        return new AdminException(ProblemReport.of(problem)
+                .at(
+                        "Authorization",
+                        "a token with the role " + needed.word()
+                                + (caller.isLimited() ? " that is not limited to a part" : "")));
     }
 
     private HttpResponse errorResponse(HttpRequest request, Throwable failure, AuditEventBuilder attempt) {

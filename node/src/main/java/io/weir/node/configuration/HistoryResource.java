@@ -205,8 +205,18 @@ final class HistoryResource {
         return parts(id)
                 .thenCompose(
                         earlier -> changes.submit(call, new ConfigChange(options, Optional.empty(), live -> part.map(
-                                        name -> live.with(name, ConfigResource.existing(earlier, name)))
+                                        name -> live.with(name, partOf(earlier, id, name)))
                                 .orElseGet(() -> earlier.confirmed().withRollouts(live.rollouts())))));
+    }
+
+    private static String partOf(Parts revision, String id, String part) {
+        if (!revision.texts().containsKey(part)) {
+            throw AdminException.notFound(
+                    "part",
+                    "Revision " + id + " has no part \"" + part + "\".",
+                    "one of " + String.join(", ", revision.texts().keySet()));
+        }
+        return revision.text(part);
     }
 
     private CompletionStage<HttpResponse> pending(AdminRequest call) {

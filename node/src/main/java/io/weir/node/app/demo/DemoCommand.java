@@ -35,7 +35,8 @@ public final class DemoCommand implements Callable<Integer> {
     @Option(
             names = "--base-port",
             paramLabel = "P",
-            description = "Node 1's data port; all others follow from it. Default: ${DEFAULT-VALUE}")
+            description =
+                    "Node 1's data port. The others are among the 1,023 ports above it. Default: ${DEFAULT-VALUE}")
     private int basePort = DemoPlan.DEFAULT_BASE_PORT;
 
     @Option(names = "--keep", description = "Keep the demo's folder (data, logs, configuration) on exit.")

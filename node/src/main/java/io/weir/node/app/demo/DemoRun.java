@@ -33,6 +33,9 @@ final class DemoRun implements AutoCloseable {
     private final List<DemoProcess> nodes = new ArrayList<>();
     private volatile boolean ending;
 
+    /** The logs are then kept. */
+    private volatile boolean failed;
+
     DemoRun(DemoPlan plan, DemoProcess.Launcher nursery) {
         this.plan = plan;
         this.launcher = nursery;
@@ -48,6 +51,7 @@ final class DemoRun implements AutoCloseable {
         long begun = System.nanoTime();
         startAll();
         if (!awaitReady(begun, token)) {
+            failed = !ending;
             return false;
         }
         System.out.printf("weir: ready after %.1f s%n", (System.nanoTime() - begun) / 1e9);
@@ -189,7 +193,7 @@ final class DemoRun implements AutoCloseable {
             children().forEach(child -> child.process().destroyForcibly());
             Thread.currentThread().interrupt();
         }
-        if (launcher.keep()) {
+        if (launcher.keep() || failed) {
             System.out.println("weir: kept " + launcher.folder());
         } else {
             Folders.remove(launcher.folder());
