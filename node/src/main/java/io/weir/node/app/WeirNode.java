@@ -43,6 +43,7 @@ import io.weir.node.sessions.CookieKeys;
 import io.weir.node.state.EndpointStatus.EndpointStatuses;
 import io.weir.node.state.HttpCalls;
 import io.weir.node.state.Secrets;
+import io.weir.node.state.Snapshot;
 import io.weir.node.state.Snapshots;
 import io.weir.node.support.OnDemandTask;
 import io.weir.node.support.ReplicationResult;
@@ -386,8 +387,15 @@ final class WeirNode implements RejoinLoop.Node {
             if (snapshot.revision() > 0) {
                 logListeners();
                 snapshot.document().upstreams().forEach(WeirNode::warnIfUnverified);
-                // Checking a large configuration is slow, and the cluster is waiting for this node.
-                blocking.execute(() -> Warnings.of(snapshot.document()).forEach(LOG::warn));
+                // Checking a large configuration is slow. The change may still be under way, and others may follow at
+                // once.
+                long revision = snapshot.revision();
+                CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS, blocking).execute(() -> {
+                    Snapshot live = snapshots.current();
+                    if (live.revision() == revision) {
+                        Warnings.of(live.document()).forEach(LOG::warn);
+                    }
+                });
             }
         });
         AdminIssuer issuer = settings.admin()
