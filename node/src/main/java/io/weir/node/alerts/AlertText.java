@@ -77,7 +77,7 @@ final class AlertText {
         String page =
                 switch (when.scope()) {
                     case ROUTE -> "routes/" + encoded;
-                    case API -> "routes?view=versions&api=" + encoded;
+                    case API -> "routes?q=" + encoded + "%2F";
                     case UPSTREAM -> "upstreams/" + encoded;
                     case CONSUMER -> "consumers/" + encoded;
                     case POLICY -> "consumers?view=limits&policy=" + encoded;

@@ -19,6 +19,8 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -49,7 +51,7 @@ final class ProcessDashboardTest {
       - { name: billing, endpoints: ["@BILLING@"], health: { passive: { consecutive-failures: 0 } } }
     policies:
       - { name: key, authenticate: { any-of: [{ api-key: { header: X-Api-Key } }] } }
-      - { name: daily, rate-limit: { key: consumer, rate: 100/d, cost: 30 } }
+      - { name: daily, rate-limit: { key: consumer, rate: 200/d, cost: 30, quota: { requests: 900, per: year }, plans: [{ name: tiny, quota: { requests: 30, per: year } }] } }
     apis:
       - name: shop
         path: /shop
@@ -57,6 +59,7 @@ final class ProcessDashboardTest {
         versioning: { by: path }
         versions: [{ name: v1, to: orders, deprecated: 2026-06-01, policies: [daily] }, { name: v2, to: orders }]
     routes: [{ name: invoices, match: { path: /invoices/** }, policies: [key], to: billing }]
+    alerts: [{ name: invoices-failing, when: "errors(invoices) > 0", to: [] }]
     consumers:
     """;
     private static final List<String> CONSUMERS = Stream.concat(
@@ -102,14 +105,18 @@ final class ProcessDashboardTest {
         sendTraffic();
         assertAll(
                 this::seesAnEndpointDie,
+                this::followsAnAlertToItsRouteAndZooms,
                 this::findsTheBackendThatFailsForOneCustomerInThreeClicks,
                 this::commentsResolvesAndMutes,
                 this::seesRejectionsApart,
+                this::showsTheFiguresOfTheApi,
                 this::breaksUsageDown,
                 this::explainsARequest,
                 this::drainsAndWeighs,
                 this::createsAConsumer,
                 this::editsAppliesAndRestores,
+                this::rotatesAKeyAndChangesThePlan,
+                this::revertsOneChange,
                 this::uploadsACertificateAndFindsItAudited,
                 this::watchesAndAbortsARollout,
                 this::listsManyRoutesAndEndpoints,
@@ -126,7 +133,7 @@ final class ProcessDashboardTest {
         inspect("sign-in");
         browser.run("document.forms[0].reset()");
         signIn(cluster.token());
-        browser.awaitText("Nothing is wrong", "No requests in the last hour");
+        browser.awaitText("Nothing is wrong", "No requests in this period");
         assertThat(browser.run("return location.href + document.cookie + JSON.stringify(localStorage)")
                         .asText())
                 .doesNotContain(cluster.token());
@@ -137,13 +144,26 @@ final class ProcessDashboardTest {
         browser.awaitText("only for " + HOSTILE, "customer-");
         long start = System.nanoTime();
         doomed.close();
-        browser.awaitText("orders: 1 of 2 endpoints down since ", "(" + doomed.address() + ")");
+        browser.awaitText("orders: 1 of 2 endpoints down: ", "(" + doomed.address() + ")", "Upstream, since ");
         System.out.println("dead endpoint shown after " + (System.nanoTime() - start) / 1_000_000 + " ms");
         inspect("overview");
     }
 
+    private void followsAnAlertToItsRouteAndZooms() throws IOException {
+        browser.awaitText("invoices is failing: 1 error, limit 0");
+        press("Alerts");
+        browser.awaitText("Firing", "so far");
+        inspect("alerts");
+        press("invoices");
+        browser.awaitText("public", "key authenticate", "1 of 1 healthy", "to: billing", "r1");
+        inspect("route");
+        browser.drag("//div[@class='u-over']", 150);
+        browser.click("//a[@title='End the zoom']");
+        press("Overview");
+    }
+
     private void findsTheBackendThatFailsForOneCustomerInThreeClicks() throws IOException {
-        browser.click("//tr[td='" + HOSTILE + "']//a[@class='bad']");
+        browser.click("//tr[td='" + HOSTILE + "']//a[contains(@class, 'bad')]");
         browser.awaitText("1 group", "invoices → " + billing.address(), "only " + HOSTILE);
         inspect("errors");
         browser.click("//tbody//a");
@@ -178,6 +198,115 @@ final class ProcessDashboardTest {
         assertThat(browser.run("return document.scripts.length").asInt()).isOne();
     }
 
+    /** No requests are sent meanwhile, so every page has the same figures as the API. */
+    private void showsTheFiguresOfTheApi() throws IOException {
+        JsonNode route = api("/v1/usage?route=invoices").path("total");
+        press("Routes");
+        awaitCell("Routes", "invoices", "Requests", route.path("requests"));
+        press("invoices");
+        awaitTile("Requests", route.path("requests"));
+        awaitTile("Errors (5xx)", route.path("errors"));
+        press("billing");
+        awaitTile("Requests", route.path("requests"));
+        awaitCell("Endpoints", billing.address(), "Requests", route.path("requests"));
+        awaitCell("Endpoints", billing.address(), "Errors", route.path("errors"));
+        inspect("upstream");
+
+        JsonNode consumer = api("/v1/usage?consumer=customer-10").path("total");
+        assertThat(consumer.path("forwarded").asInt())
+                .as("two requests in each of two rounds")
+                .isEqualTo(4);
+        press("Consumers");
+        awaitCell("Consumers", "customer-10", "Requests", consumer.path("requests"));
+        press("Billing");
+        awaitCell("Billing", "customer-10", "Forwarded", consumer.path("forwarded"));
+        press("customer-10");
+        awaitTile("Requests", consumer.path("requests"));
+        awaitCell("Billing", "This month", "Forwarded", consumer.path("forwarded"));
+        awaitCell("Billing", "This month", "Cost", consumer.path("cost"));
+        JsonNode key = api("/v1/consumers/customer-10/keys").at("/keys/0");
+        awaitCell("API keys", key.path("name").asText(), "Requests, 24 h", key.path("requests"));
+        press("Recent requests");
+        Await.until(
+                browser::text,
+                () -> browser.run("return document.querySelectorAll('tbody tr').length")
+                                .asInt()
+                        == consumer.path("requests").asInt());
+        inspect("requests");
+    }
+
+    private JsonNode api(String path) throws IOException {
+        return new ObjectMapper().readTree(cluster.get(0, path));
+    }
+
+    private void awaitTile(String label, JsonNode expected) {
+        awaitFigure("//div[span='" + label + "']/b", expected);
+    }
+
+    private void awaitCell(String table, String row, String column, JsonNode expected) {
+        String within = "//div[@aria-label='" + table + "']";
+        awaitFigure(
+                within + "//tr[td[1]/descendant-or-self::*='" + row + "']/td[count(" + within + "//th[.='" + column
+                        + "']/preceding-sibling::th) + 1]",
+                expected);
+    }
+
+    /** The first word of the element is the figure. */
+    private void awaitFigure(String xpath, JsonNode expected) {
+        String read = "return document.evaluate(`" + xpath
+                + "`, document, null, XPathResult.STRING_TYPE).stringValue.split(' ')[0]";
+        assertThat(expected.asLong()).as(xpath).isPositive();
+        Await.until(
+                () -> expected + " at " + xpath + " in\n" + browser.text(),
+                () -> browser.run(read).asText().equals(expected.asText()));
+    }
+
+    private void rotatesAKeyAndChangesThePlan() throws IOException {
+        press("Consumers");
+        press("customer-1");
+        press("New key…");
+        fill("name", "second" + Chromium.ENTER);
+        String second = shownKey();
+        assertThat(get("/shop/v2/", second).status()).isEqualTo(200);
+        String old = "//div[@aria-label='API keys']//tbody/tr[1]";
+        browser.click(old + "//button[.='Revoke…']");
+        browser.awaitText("It was last used at");
+        press("Revoke on all nodes");
+        browser.awaitText("Revoked");
+        assertThat(get("/shop/v2/", "key-of-customer-1").status()).isEqualTo(401);
+        browser.click(old + "//button[.='Delete…']");
+        press("Delete key");
+        browser.awaitText("Removed");
+        assertThat(api("/v1/config/consumers/customer-1").path("api-keys").findValuesAsText("sha256"))
+                .containsExactly(Sha256.hex(second));
+        press("Change plan…");
+        fill("plan", "tinny" + Chromium.ENTER);
+        browser.awaitText("Nothing was changed yet");
+        fill("plan", SELECT_ALL + "tiny" + Chromium.ENTER);
+        browser.awaitText("Plan tiny");
+        assertThat(get("/shop/v1/", second).status()).isEqualTo(200);
+        browser.reload();
+        browser.awaitText("30 of 30", "Exhausted");
+        inspect("consumer");
+    }
+
+    private String shownKey() {
+        browser.awaitText("not shown again");
+        String key = browser.run("return document.querySelector('dialog pre').innerText")
+                .asText();
+        press("Close");
+        return key;
+    }
+
+    private void revertsOneChange() throws IOException {
+        press("History");
+        browser.click("//tr[td/a='Revision 2']//button[.='Revert…']");
+        press("Apply on all nodes");
+        browser.awaitText("Revision 12 is live");
+        assertThat(cluster.get(0, "/v1/upstreams")).doesNotContain("\"weight\":77");
+        assertThat(api("/v1/config/consumers/customer-1").path("plan").asText()).isEqualTo("tiny");
+    }
+
     private void breaksUsageDown() throws IOException {
         press("Usage");
         browser.click("//input[@name='compare']");
@@ -192,14 +321,15 @@ final class ProcessDashboardTest {
         browser.awaitText("version: v1", "customer-10", HOSTILE);
         assertThat(browser.text()).doesNotContain("customer-11");
         press("Download CSV");
-        Path csv = folder.resolve("usage-by-consumer.csv");
+        Path csv = folder.resolve(
+                "usage-shop-v1-by-consumer-" + LocalDate.now(ZoneOffset.UTC).minusDays(6) + ".csv");
         Await.until(() -> "the download", () -> csv.toFile().length() > 0);
         assertThat(Files.readAllLines(csv)).hasSize(6).anyMatch(line -> line.startsWith("customer-10,2,0,"));
     }
 
     private void explainsARequest() throws IOException {
         press("Routes");
-        browser.awaitText("/invoices/**", "shop/v2", "100");
+        browser.awaitText("/invoices/**", "/shop/v2/**", "Deprecated", "100");
         inspect("routes");
         press("Explain a request");
         fill("consumer", HOSTILE);
@@ -213,7 +343,7 @@ final class ProcessDashboardTest {
         String row = "//tr[contains(., '" + doomed.address() + "')]";
         browser.click(row + "//button[.='Weight…']");
         fill("weight", SELECT_ALL + "77" + Chromium.ENTER);
-        browser.click(row + "[td='77']//button[.='Drain']");
+        browser.click(row + "[contains(., 'weight 77')]//button[.='Drain']");
         browser.awaitText("Undrain", "Down");
         inspect("upstreams");
         browser.click("//input[@name='down']");
@@ -239,20 +369,14 @@ final class ProcessDashboardTest {
 
     private void createsAConsumer() throws IOException {
         press("Consumers");
-        browser.awaitText("burst 100", "customer-49", HOSTILE);
+        browser.awaitText("customer-49", HOSTILE);
         inspect("consumers");
         press("New consumer…");
         fill("name", "zoë & co" + Chromium.ENTER);
-        browser.awaitText("not shown again");
-        assertThat(get(
-                                "/shop/v1/",
-                                browser.run("return document.querySelector('pre').innerText")
-                                        .asText())
-                        .status())
-                .isEqualTo(200);
-        press("Close");
+        assertThat(get("/shop/v1/", shownKey()).status()).isEqualTo(200);
+        press("Routes");
         press("API versions");
-        browser.awaitText("Deprecated", "6 consumers", "zoë & co");
+        browser.awaitText("Deprecated", "6 callers", "zoë & co");
         inspect("versions");
     }
 
@@ -309,7 +433,7 @@ final class ProcessDashboardTest {
         browser.awaitText("days left", "localhost");
         inspect("certificates");
         press("Nodes");
-        browser.awaitText("this node, leader", "disk");
+        browser.awaitText("this node, leader", "Core nodes 1 of 1 up", "in flight", "✓");
         inspect("nodes");
         press("Audit log");
         browser.click("//tbody/tr[1]//code[.='PUT /v1/certificates/partner']");

@@ -119,6 +119,17 @@ public final class Chromium implements AutoCloseable {
         act(xpath, "/value", Map.of("text", keys));
     }
 
+    /** Drags with the mouse from the middle of an element to the right. */
+    public void drag(String xpath, int pixels) {
+        JsonNode element = command("/element", Map.of("using", "xpath", "value", xpath));
+        List<Map<String, ?>> steps = List.of(
+                Map.of("type", "pointerMove", "origin", element, "x", 0, "y", 0),
+                Map.of("type", "pointerDown", "button", 0),
+                Map.of("type", "pointerMove", "origin", "pointer", "x", pixels, "y", 0),
+                Map.of("type", "pointerUp", "button", 0));
+        command("/actions", Map.of("actions", List.of(Map.of("type", "pointer", "id", "mouse", "actions", steps))));
+    }
+
     /** Tries again while the element is missing, or is replaced by an update of the page. */
     private void act(String xpath, String action, Map<String, ?> body) {
         Await.until(() -> xpath + " in\n" + text() + "\n" + consoleErrors(), () -> {

@@ -3,19 +3,29 @@ import { html, render, useEffect, useErrorBoundary, useLayoutEffect, useRef, use
 import { link, useAddress } from './lib/address.js';
 import { signIn, signOut, useAction, useSession, useStatus } from './lib/api.js';
 import { Badge, Empty, Failure, Heading, Select } from './lib/components.js';
+import alerts from './pages/alerts.js';
 import audit from './pages/audit.js';
 import certificates from './pages/certificates.js';
 import configuration from './pages/configuration.js';
 import consumers from './pages/consumers.js';
 import errors from './pages/errors.js';
+import history from './pages/history.js';
 import nodes from './pages/nodes.js';
 import overview from './pages/overview.js';
+import requests from './pages/requests.js';
 import routes from './pages/routes.js';
 import upstreams from './pages/upstreams.js';
 import usage from './pages/usage.js';
 
-// A page is { path, title, icon, View }. View gets { id, query, status, user }.
-const PAGES = [overview, errors, usage, routes, upstreams, consumers, configuration, certificates, nodes, audit];
+// A page is { path, title, icon, View, Detail }. Both get { id, query, status, user }; Detail is for addresses with an id.
+const SECTIONS = {
+  Monitor: [overview, alerts, errors, requests, usage],
+  Traffic: [routes, upstreams, consumers],
+  Operate: [configuration, history, certificates, nodes, audit],
+};
+const PAGES = Object.values(SECTIONS).flat();
+// The kinds of problems that the menu counts beside a page.
+const KINDS = { alerts: ['alert'], upstreams: ['upstream', 'endpoint'], history: ['revision', 'confirmation'], certificates: ['certificate'], nodes: ['node'] };
 const NOT_FOUND = {
   title: 'Not found',
   View: () => html`<${Heading} title="Not found" /><${Empty}>There is no page at this address.<//>`,
@@ -36,9 +46,9 @@ function SignIn({ reason }) {
       <${Brand} />
       <h1>Sign in</h1>
       <${Failure} error=${action.error ?? reason} />
-      <label>Admin token<input ref=${input} name="token" type="password" autocomplete="off" required /></label>
+      <label>Token<input ref=${input} name="token" type="password" autocomplete="off" required /></label>
       <button class="primary" disabled=${action.busy}>Sign in</button>
-      <p class="muted">A node's token is in the file <code>admin-token</code> of its data directory.
+      <p class="muted">Any token of the admin API works, also a viewer's. A node's own is in the file <code>admin-token</code> of its data directory.
         It is kept in this tab until you close it or sign out.</p>
     </form>
   </main>`;
@@ -46,7 +56,15 @@ function SignIn({ reason }) {
 
 function Page({ page, ...props }) {
   const [error] = useErrorBoundary((cause) => console.error(cause));
-  return error ? html`<${Failure} error=${error} />` : html`<${page.View} ...${props} />`;
+  return error ? html`<${Failure} error=${error} />` : html`<${(props.id && page.Detail) || page.View} ...${props} />`;
+}
+
+function MenuItem({ page, current, status }) {
+  const problems = status?.problems.filter(({ kind }) => page === overview || KINDS[page.path]?.includes(kind)) ?? [];
+  return html`<div class="item">
+    <a href=${link(page.path)} aria-current=${current ? 'page' : 'false'}><svg viewBox="0 0 24 24" aria-hidden="true"><path d=${page.icon} /></svg>${page.title}</a>
+    ${problems.length > 0 && html`<${Badge} tone=${problems[0].severity}>${problems.length}<//>`}
+  </div>`;
 }
 
 function Shell({ user, theme, setTheme }) {
@@ -55,9 +73,10 @@ function Shell({ user, theme, setTheme }) {
   const page = path ? (PAGES.find((one) => one.path === path) ?? NOT_FOUND) : PAGES[0];
   const problems = status?.problems.length ?? 0;
   const main = useRef();
+  const [menu, setMenu] = useState(false);
   useEffect(() => {
-    document.title = `${problems ? `(${problems}) ` : ''}${page.title} · Weir`;
-  }, [page, problems]);
+    document.title = `${problems ? `(${problems}) ` : ''}${id ? `${id} · ` : ''}${page.title} · Weir`;
+  }, [page, id, problems]);
   useLayoutEffect(() => {
     main.current.focus({ preventScroll: true });
     scrollTo(0, 0);
@@ -67,13 +86,13 @@ function Shell({ user, theme, setTheme }) {
       <div class="row spread">
         <${Brand} />
         <${Badge} tone=${lost ? 'critical' : status && 'good'}>${lost ? 'Offline' : status ? 'Live' : 'Connecting'}<//>
+        <button class="menu" aria-expanded=${String(menu)} onClick=${() => setMenu(!menu)}>Menu</button>
       </div>
-      <nav aria-label="Pages">
-        ${PAGES.map((one) => html`<a href=${link(one.path)} aria-current=${one === page ? 'page' : 'false'}>
-          <svg viewBox="0 0 24 24" aria-hidden="true"><path d=${one.icon} /></svg>
-          ${one.title}
-          ${one === overview && problems > 0 && html`<${Badge} tone=${status.problems[0].severity}>${problems}<//>`}
-        </a>`)}
+      <nav aria-label="Pages" class=${menu ? 'open' : ''} onClick=${() => setMenu(false)}>
+        ${Object.entries(SECTIONS).map(([title, pages]) => html`<div>
+          <small>${title}</small>
+          ${pages.map((one) => html`<${MenuItem} page=${one} current=${one === page} status=${status} />`)}
+        </div>`)}
       </nav>
     </header>
     <main class="stack" tabindex="-1" ref=${main}>

@@ -24,6 +24,12 @@ export function linkWith(changes) {
   return link(path, { ...query, ...changes }, id);
 }
 
+/** The page of a route, upstream or consumer, for the period of the current page. `shown` is that page's default. */
+export function linkTo(kind, name, shown) {
+  const { from, to, period = shown } = read().query;
+  return link(`${kind}s`, { period, ...(from && to && { from, to }) }, name);
+}
+
 export function setQuery(changes) {
   location.hash = linkWith(changes);
 }

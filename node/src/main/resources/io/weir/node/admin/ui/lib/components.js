@@ -1,11 +1,16 @@
 // What all pages are built of. Values are rendered as text; the CSP forbids innerHTML.
 import { html, useLayoutEffect, useRef } from '../vendor/preact.js';
-import { linkWith } from './address.js';
+import { link, linkTo, linkWith } from './address.js';
 import { useAction } from './api.js';
 import * as format from './format.js';
 
-export const Heading = ({ title, note, children }) => html`<div class="row spread">
-  <div class="wrap"><h1>${title}</h1>${note && html`<p class="muted">${note}</p>`}</div>
+/** `parent` is the path of the list that the page belongs to. */
+export const Heading = ({ parent, title, note, children }) => html`<div class="row spread heading">
+  <div class="wrap">
+    ${parent && html`<a class="parent" href=${link(parent)}>← ${format.capital(parent)}</a>`}
+    <h1 class=${title.length > 40 ? 'long' : ''}>${title}</h1>
+    ${note && html`<p class="muted">${note}</p>`}
+  </div>
   <div class="row">${children}</div>
 </div>`;
 
@@ -14,12 +19,27 @@ export const Card = ({ title, aside, children }) => html`<section class="card">
   ${children}
 </section>`;
 
-export const Stat = ({ label, value, note, bad }) => html`<div class="card stat">
-  <span class="muted">${label}</span><b class=${bad ? 'bad' : ''}>${value ?? format.NONE}</b><small>${note}</small>
+export const Stat = ({ label, value, note, tone }) => html`<div class="card stat">
+  <span class="muted">${label}</span><b class=${tone || ''}>${value ?? format.NONE}</b><small>${note}</small>
 </div>`;
 
 /** tone: good, warning, critical, or none. */
 export const Badge = ({ tone, children }) => html`<span class="badge ${tone || ''}">${children}</span>`;
+
+/** A link to the page of a route, upstream or consumer. Usage has the empty name for none, and (other) for rare ones. */
+export const Name = ({ kind, name, period }) => (name && name !== '(other)'
+  ? html`<a href=${linkTo(kind, name, period)} title=${format.shorten(name) === name ? null : name}>${format.shorten(name)}</a>`
+  : html`<span class="muted">${name || `(no ${kind})`}</span>`);
+
+/** Short texts stay on one line. */
+export const Code = ({ text }) => html`<code class=${text.length <= 28 ? 'unbroken' : ''}>${text}</code>`;
+
+export const Zero = html`<span class="muted">0</span>`;
+
+/** A share of a capacity: amber from 80 %, red at 100 %. */
+export const Meter = ({ label, value }) => html`<span class="meter ${value >= 1 ? 'full' : value >= 0.8 ? 'near' : ''}">
+  <progress aria-label=${label} value=${String(value)} /><span>${Math.floor(100 * value)}%</span>
+</span>`;
 
 export const Empty = ({ children }) => html`<p class="empty">${children}</p>`;
 
@@ -41,13 +61,13 @@ export const Select = ({ label, value, options, onChange }) => html`<label>${lab
 </label>`;
 
 /** Reports finished edits. Live updates of the page leave what is being typed alone. */
-export function Field({ label, value = '', onChange, ...attributes }) {
+export function Field({ label, value = '', onChange, bare, ...attributes }) {
   const input = useRef();
   useLayoutEffect(() => {
     if (input.current.value !== value) input.current.value = value;
   }, [value]);
-  return html`<label>${label}
-    <input ref=${input} name=${label} ...${attributes} onChange=${(event) => onChange(event.target.value || null)} />
+  return html`<label>${!bare && label}
+    <input ref=${input} name=${label} aria-label=${label} ...${attributes} onChange=${(event) => onChange(event.target.value || null)} />
   </label>`;
 }
 
@@ -58,7 +78,7 @@ export const Tabs = ({ label, name, value, options }) => html`<div class="tabs" 
 
 /** The parameters that narrow a page, each with a link that removes it. */
 export const Filters = ({ values }) => Object.entries(values).map(([name, value]) => html`
-  <a class="chip" href=${linkWith({ [name]: null })} title="Remove this filter">${name}: <b>${value || '(none)'}</b> ×</a>`);
+  <a class="chip" href=${linkWith({ [name]: null })} title="Remove this filter">${name}: <b>${format.shorten(value) || '(none)'}</b> ×</a>`);
 
 /** values: by label. Empty ones are left out. */
 export const Facts = ({ values }) => html`<dl>
@@ -66,13 +86,14 @@ export const Facts = ({ values }) => html`<dl>
 </dl>`;
 
 /**
- * A column is { title, cell(row), number, wide, sort }. `wide` hides it on phones. With `sort`, its title sets that
- * parameter of the address; the page supplies the rows in that order.
+ * A column is { title, cell(row), number, wide, unbroken, sort }. `wide` hides it on phones. With `sort`, its title sets that
+ * parameter of the address; the page supplies the rows in that order. With `group`, a row with `head(row)` precedes
+ * each run of rows with the same `of(row)`.
  */
-export function Table({ label, columns, rows, rowKey, sort, empty }) {
+export function Table({ label, columns, rows, rowKey, sort, group, empty }) {
   if (!rows.length) return html`<${Empty}>${empty}<//>`;
   const shown = columns.filter(Boolean);
-  const classes = (column) => ['number', 'wide'].filter((name) => column[name]).join(' ');
+  const classes = (column) => ['number', 'wide', 'unbroken'].filter((name) => column[name]).join(' ');
   const order = (column) => (column.number ? 'descending' : 'ascending');
   return html`<div class="scroll" role="group" tabindex="0" aria-label=${label}><table>
     <thead><tr>
@@ -81,7 +102,10 @@ export function Table({ label, columns, rows, rowKey, sort, empty }) {
       </th>`)}
     </tr></thead>
     <tbody>
-      ${rows.map((row) => html`<tr key=${rowKey?.(row)}>${shown.map((column) => html`<td class=${classes(column)}>${column.cell(row)}</td>`)}</tr>`)}
+      ${rows.flatMap((row, index) => [
+        group && (!index || group.of(row) !== group.of(rows[index - 1])) && html`<tr key="group ${group.of(row)}" class="group"><td colspan=${shown.length}>${group.head(row)}</td></tr>`,
+        html`<tr key=${rowKey?.(row)}>${shown.map((column) => html`<td class=${classes(column)}>${column.cell(row)}</td>`)}</tr>`,
+      ].filter(Boolean))}
     </tbody>
   </table></div>`;
 }

@@ -1,15 +1,27 @@
 // Numbers and times for people. Times are in the browser's zone.
 const numbers = (options) => new Intl.NumberFormat('en', options).format;
 const short = numbers({ maximumSignificantDigits: 3 });
+const tenths = numbers({ style: 'percent', maximumFractionDigits: 1 });
+const MAX_NAME = 48;
 
 export const NONE = '–';
 export const count = numbers({ maximumFractionDigits: 0 });
 export const compact = numbers({ notation: 'compact', maximumSignificantDigits: 3 });
-export const percent = numbers({ style: 'percent', maximumSignificantDigits: 3 });
+export const percent = (value) => (value > 0 && value < 0.0005 ? '<0.1%' : tenths(value));
+export const rate = (value) => (value >= 0.1 && value < 100 ? value.toFixed(1) : compact(value));
 export const signedPercent = numbers({ style: 'percent', signDisplay: 'exceptZero' });
 export const share = (part, whole) => (whole ? percent(part / whole) : NONE);
 export const plural = (number, noun) => `${count(number)} ${noun}${number === 1 ? '' : 's'}`;
 export const capital = (text) => text.charAt(0).toUpperCase() + text.slice(1);
+
+/** Generated names can have 1,000 characters, and differ at both ends. */
+export const shorten = (name) => (name.length > MAX_NAME ? `${name.slice(0, MAX_NAME - 23)}…${name.slice(-22)}` : name);
+
+export function duration(value) {
+  const minutes = Math.floor(value / 60e3);
+  if (minutes < 60) return minutes ? `${minutes} min` : `${Math.floor(value / 1000)} s`;
+  return minutes < 1440 ? `${Math.floor(minutes / 60)} h ${minutes % 60} min` : `${Math.floor(minutes / 1440)} d ${Math.floor(minutes / 60) % 24} h`;
+}
 
 export function millis(value) {
   if (value < 0) return NONE;

@@ -8,7 +8,7 @@ const PAGE = 100;
 const collator = new Intl.Collator('en', { numeric: true });
 
 export const Search = ({ query, placeholder }) => html`
-  <${Field} label="Filter" type="search" placeholder=${placeholder} value=${query.q} onChange=${(q) => setQuery({ q, top: null })} />`;
+  <${Field} bare label="Filter" type="search" placeholder=${placeholder} value=${query.q} onChange=${(q) => setQuery({ q, top: null })} />`;
 
 export const Toggle = ({ query, name, children }) => html`<label class="check">
   <input type="checkbox" name=${name} checked=${name in query} onChange=${(event) => setQuery({ [name]: event.target.checked || null })} />${children}

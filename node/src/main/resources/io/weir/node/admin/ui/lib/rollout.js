@@ -1,7 +1,6 @@
 import { html } from '../vendor/preact.js';
-import { link } from './address.js';
 import { may, path, send, useAction } from './api.js';
-import { Badge, Card, Failure, Table } from './components.js';
+import { Badge, Card, Failure, Name, Table } from './components.js';
 import * as format from './format.js';
 
 const millis = (title, field, wide) => ({ title, number: true, wide, cell: (side) => (side[field] ? format.millis(side[field]) : format.NONE) });
@@ -11,7 +10,7 @@ export function Rollout({ rollout: { route, from, to, share, steps, each, by, de
   const action = useAction();
   const abort = () => action.run(() => send('DELETE', path`rollouts/${route}`));
   const columns = [
-    { title: 'Upstream', cell: (side) => html`<a href=${link('usage', { route, upstream: side.name })}>${side.name}</a> <span class="muted">${side.label}</span>` },
+    { title: 'Upstream', cell: (side) => html`<${Name} kind="upstream" name=${side.name} /> <span class="muted">${side.label}</span>` },
     { title: 'Requests', number: true, cell: (side) => format.count(side.requests) },
     { title: 'Errors', number: true, cell: (side) => format.share(side.errors, side.requests) },
     { title: '4xx', number: true, wide: true, cell: (side) => format.share(side.clientErrors, side.requests) },
@@ -20,7 +19,7 @@ export function Rollout({ rollout: { route, from, to, share, steps, each, by, de
   ];
   const sides = [{ name: from, label: 'old', ...baseline }, { name: to, label: 'new', ...canary }];
   const button = may(user, 'operator') && html`<button disabled=${action.busy} onClick=${abort}>Abort</button>`;
-  return html`<${Card} title="Rollout of ${route} to ${to}" aside=${button}>
+  return html`<${Card} title="Rollout of ${format.shorten(route)} to ${format.shorten(to)}" aside=${button}>
     <div class="stack">
       <${Failure} error=${action.error} />
       <div class="row">

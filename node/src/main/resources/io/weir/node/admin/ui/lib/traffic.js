@@ -1,53 +1,125 @@
-// Charts and table columns for reports of /v1/usage.
+// Tiles, charts and tables for reports of /v1/usage.
 import { html } from '../vendor/preact.js';
 import { link, pick } from './address.js';
-import { Chart, STEP_MILLIS } from './chart.js';
-import { Card } from './components.js';
+import { get, useData } from './api.js';
+import { Chart } from './chart.js';
+import { Card, Empty, Loaded, Name, Stat, Table, Zero } from './components.js';
 import * as format from './format.js';
+import { useMarks } from './marks.js';
+import { STEP_MILLIS, zoom } from './period.js';
+
+const TOP = 6;
 
 export const latency = (figures, name = 'p99Millis') => (figures.requests ? format.millis(figures[name]) : format.NONE);
 
-export const REQUESTS = { title: 'Requests', number: true, sort: 'requests', cell: (row) => format.count(row.figures.requests) };
+/** The class for a share of failures. Small ones are normal. */
+export const alarm = (part, whole) => (!part ? '' : part >= 0.05 * whole ? 'bad' : part >= 0.01 * whole ? 'doubtful' : '');
+
+export const countColumn = (title, name, wide = true) => ({ title, number: true, wide, cell: (row) => (row.figures[name] ? format.count(row.figures[name]) : Zero) });
+
+export const REQUESTS = { ...countColumn('Requests', 'requests', false), sort: 'requests' };
 export const P99 = { title: 'p99', number: true, wide: true, sort: 'p99', cell: (row) => latency(row.figures) };
+export const DENIED = {
+  ...countColumn('Denied', 'denied'),
+  cell: ({ figures: { denied, requests } }) => (denied ? html`<span class=${denied >= 0.2 * requests ? 'doubtful' : ''}>${format.count(denied)}</span>` : Zero),
+};
+export const ABANDONED = {
+  ...countColumn('Abandoned', 'abandoned'),
+  cell: ({ figures: { abandoned, requests } }) => (abandoned ? html`<span class=${alarm(abandoned, requests)}>${format.count(abandoned)}</span>` : Zero),
+};
+
+const hasAny = (report, name) => report?.rows.some((row) => row.figures[name] > 0);
 
 /** Leads to the error groups of the row in the report's period. */
 export const errorsColumn = ({ from, to }, filters) => ({
   title: 'Errors',
   number: true,
   sort: 'errors',
-  cell({ key, figures }) {
-    if (!figures.errors) return html`<span class="muted">0</span>`;
+  cell({ key, figures: { errors, requests } }) {
+    if (!errors) return Zero;
     const all = { ...filters, ...key };
     const route = all.api && all.version ? `${all.api}/${all.version}` : null;
     const query = { state: 'all', route, ...pick(all, ['route', 'upstream', 'consumer']), from, to: Date.parse(to) < Date.now() ? to : null };
-    return html`<a class="bad" href=${link('errors', query)}>${format.count(figures.errors)} (${format.share(figures.errors, figures.requests)})</a>`;
+    return html`<a class="count ${alarm(errors, requests)}" href=${link('errors', query)}>${format.count(errors)} (${format.share(errors, requests)})</a>`;
   },
 });
 
-/** `report` has a row for each `step` with requests. */
-export function TrafficCharts({ report, step }) {
+/** The starts of a report's steps. */
+export function timesOf(report, step) {
+  const from = Date.parse(report.from);
+  return Array.from({ length: Math.ceil((Date.parse(report.to) - from) / STEP_MILLIS[step]) }, (_, index) => from + index * STEP_MILLIS[step]);
+}
+
+/** A result of useData: the report with a row for each step that has requests. */
+export const useSeries = (filters, { range, step }) => useData(() => get('usage', { ...filters, ...range, step }), [filters, range, step], step === 'minute' ? 5 : 60);
+
+/** `report` is from useSeries. `latencies(times)` gives a series for each endpoint, in place of the percentiles. */
+export function TrafficCharts({ report, step, filters = {}, status, latencies }) {
+  const marks = useMarks(filters, status);
   if (!report.rows.length) return null;
   const rows = new Map(report.rows.map((row) => [Date.parse(row.time), row]));
-  const from = Date.parse(report.from);
-  const times = Array.from({ length: (Date.parse(report.to) - from) / STEP_MILLIS[step] }, (_, index) => from + index * STEP_MILLIS[step]);
-  const values = (name, period = 'figures') => times.map((time) => {
-    const figures = rows.get(time)?.[period];
-    if (figures?.requests) return figures[name];
-    return name.endsWith('Millis') ? null : 0;
-  });
-  const chart = (title, lines, unit) => {
-    const series = lines.map((line) => ({ ...line, values: values(line.name) }));
-    if (report.previous) series.push({ label: 'Before', color: 'muted', dash: [4, 4], values: values(lines[0].name, 'previous') });
-    return html`<${Card} title=${title}><${Chart} label=${title} ...${{ times, step, series, unit }} /><//>`;
-  };
-  return html`<div class="grid charts">
-    ${chart(`Requests per ${step}`, [{ label: 'Requests', name: 'requests', color: 'blue', bars: true }])}
-    ${chart(`Errors per ${step}`, [{ label: '5xx', name: 'errors', color: 'red', bars: true }])}
-    ${chart('Latency', [{ label: 'p99', name: 'p99Millis', color: 'violet' }, { label: 'p50', name: 'p50Millis', color: 'teal' }], format.millis)}
+  const times = timesOf(report, step);
+  const values = (read, none, period = 'figures') => times.map((time) => (rows.get(time)?.[period]?.requests ? read(rows.get(time)[period]) : none));
+  const bars = (label, color, read) => ({ label, color, bars: true, values: values(read, 0) });
+  const line = (label, color, read) => ({ label, color, values: values(read, null) });
+  const before = (read) => report.previous && { label: 'Before', color: 'muted', dash: [4, 4], values: values(read, null, 'previous') };
+  const chart = (title, series, unit) => html`<${Card} title=${title}>
+    <${Chart} label=${title} ...${{ times, step, unit, marks }} series=${series.filter(Boolean)} onZoom=${zoom} />
+  <//>`;
+  const { errors, clientErrors, abandoned } = report.total;
+  const failures = (figures) => figures.errors / figures.requests;
+  return html`<div class="charts">
+    ${chart(`Requests per ${step}`, [
+      bars('2xx, 3xx', 'blue', (one) => Math.max(0, one.requests - one.errors - one.clientErrors - one.abandoned)),
+      clientErrors && bars('4xx', 'amber', (one) => one.clientErrors),
+      errors && bars('5xx', 'red', (one) => one.errors),
+      abandoned && bars('Abandoned', 'violet', (one) => one.abandoned),
+      before((one) => one.requests),
+    ])}
+    ${errors
+      ? chart('Error rate (5xx)', [line('5xx', 'red', failures), before(failures)], format.percent)
+      : html`<${Card} title="Error rate (5xx)"><${Empty}>No errors in this period.<//><//>`}
+    ${latencies
+      ? chart('Median latency by endpoint', latencies(times), format.millis)
+      : chart('Latency', [line('p99', 'teal', (one) => one.p99Millis), line('p50', 'slate', (one) => one.p50Millis), before((one) => one.p99Millis)], format.millis)}
   </div>`;
 }
 
-const IDLE = { requests: 0, errors: 0, p99Millis: 0 };
+/** The totals of one route, upstream or consumer. */
+export function Totals({ report: { total }, filters }) {
+  const share = (part) => total.requests > 0 && `${format.share(part, total.requests)} of requests`;
+  return html`<div class="grid stats">
+    <${Stat} label="Requests" value=${format.count(total.requests)} note="${format.count(total.forwarded)} forwarded" />
+    <${Stat} label="Errors (5xx)" value=${format.count(total.errors)} tone=${alarm(total.errors, total.requests)} note=${share(total.errors)} />
+    ${!filters.upstream && html`<${Stat} label="Denied" value=${format.count(total.denied)} tone=${total.denied > 0.2 * total.requests && 'doubtful'} note=${share(total.denied)} />`}
+    <${Stat} label="Abandoned by clients" value=${format.count(total.abandoned)} tone=${alarm(total.abandoned, total.requests)} note=${share(total.abandoned)} />
+    <${Stat} label="Latency p99" value=${latency(total)} note=${total.requests > 0 && `Median ${latency(total, 'p50Millis')}`} />
+  </div>`;
+}
+
+/** Those with the most errors, then the busiest. */
+async function loadTop(by, selection) {
+  const [failing, busy] = await Promise.all(['errors', 'requests'].map((sort) => get('usage', { ...selection, by, sort, top: TOP })));
+  const rows = [...failing.rows.filter((row) => row.figures.errors).slice(0, 4), ...busy.rows];
+  return { from: busy.from, to: busy.to, rows: [...new Map(rows.map((row) => [row.key[by], row])).values()].slice(0, TOP) };
+}
+
+/** A card with the routes or consumers that matter most in a period. */
+export function Top({ by, filters = {}, period }) {
+  const selection = { ...filters, ...period.range };
+  const result = useData(() => loadTop(by, selection), [by, selection], period.step === 'minute' ? 10 : 60);
+  const title = `${format.capital(by)}s, ${period.label}`;
+  const name = { title: format.capital(by), cell: ({ key }) => html`<${Name} kind=${by} name=${key[by]} period=${period.name} />` };
+  const all = link('usage', { ...filters, by, ...(period.zoomed ? period.range : { period: period.name }) });
+  return html`<${Card} title=${title} aside=${html`<a href=${all}>All ${by}s</a>`}>
+    <${Loaded} result=${result}>${(report) => html`
+      <${Table} label=${title} rows=${report.rows} rowKey=${(row) => row.key[by]} empty="No requests in this period."
+        columns=${[name, REQUESTS, errorsColumn(report, filters), hasAny(report, 'denied') ? DENIED : hasAny(report, 'abandoned') && ABANDONED, P99]} />`}
+    <//>
+  <//>`;
+}
+
+const IDLE = { requests: 0, errors: 0, forwarded: 0, denied: 0, cached: 0, abandoned: 0, cost: 0, p50Millis: 0, p99Millis: 0 };
 
 /** Returns a function that gives the figures for the values of a report's dimensions. */
 export function figuresBy(report) {
@@ -55,9 +127,19 @@ export function figuresBy(report) {
   return (...values) => rows.get(JSON.stringify(values)) ?? IDLE;
 }
 
+/** Until the report has arrived, a column shows a placeholder instead of 0. */
+export const awaiting = (report) => (column) => (report ? column : { ...column, cell: () => html`<span class="muted">…</span>` });
+
 /** For a List whose rows have `key` and `figures`. */
 export const trafficColumns = (report) => [
   { ...REQUESTS, value: (row) => row.figures.requests },
   { ...errorsColumn(report ?? {}), value: (row) => row.figures.errors },
+  { ...DENIED, sort: 'denied', value: (row) => row.figures.denied },
+  hasAny(report, 'abandoned') && { ...ABANDONED, sort: 'abandoned', value: (row) => row.figures.abandoned },
   { ...P99, value: (row) => row.figures.p99Millis },
-];
+].filter(Boolean).map(awaiting(report));
+
+/** Why the figures of a report may be too low for a bill. */
+export const Gaps = ({ report: { crashes = [], total } }) => html`
+  ${crashes.slice(0, 3).map(({ node, from, to }) => html`<p class="notice warning">${node} crashed between ${format.time(from)} and ${format.time(to)}. Its last seconds may be missing.</p>`)}
+  ${total.unclassified > 0 && html`<p class="notice warning">Weir 0.2.0 counted ${format.plural(total.unclassified, 'request')}, which Forwarded, Denied and Cost leave out.</p>`}`;

@@ -2,13 +2,23 @@ import { html } from '../vendor/preact.js';
 import { link, linkWith, pick, setQuery } from '../lib/address.js';
 import { get, useData } from '../lib/api.js';
 import { Badge, Field, Heading, Loaded, Table, Time } from '../lib/components.js';
+import * as format from '../lib/format.js';
+
+const MAX_CHANGES = 3;
+
+function action({ problem, changes = [], resource }) {
+  if (problem) return `Rejected: ${problem.split(':').at(-1).replaceAll('-', ' ')}`;
+  if (/dry-run=true/.test(resource)) return 'Checked a change';
+  const more = changes.length > MAX_CHANGES ? ` and ${changes.length - MAX_CHANGES} more` : '';
+  return format.capital(changes.slice(0, MAX_CHANGES).join('; ')) + more;
+}
 
 const COLUMNS = [
-  { title: 'When', cell: (entry) => html`<${Time} value=${entry.at} /><small>${entry.who ?? 'not signed in'}</small>` },
-  { title: 'From', wide: true, cell: (entry) => html`${entry.address}<small>to ${entry.node}</small>` },
-  { title: 'Request', cell: (entry) => html`<code>${entry.method} ${entry.resource}</code><small>${entry.problem ?? entry.changes?.join('; ')}</small>` },
-  { title: 'Revision', wide: true, number: true, cell: ({ before, after }) => after !== before && html`<a href=${link('configuration', {}, after)}>${before} → ${after}</a>` },
-  { title: 'Status', number: true, cell: ({ outcome }) => html`<${Badge} tone=${outcome < 400 ? 'good' : 'critical'}>${outcome}<//>` },
+  { title: 'When', cell: (entry) => html`<${Time} value=${entry.at} />` },
+  { title: 'Who', cell: (entry) => html`${entry.who ?? 'not signed in'}<small class="wide">${entry.address} to ${entry.node}</small>` },
+  { title: 'What', cell: (entry) => html`${action(entry)}<small><code>${entry.method} ${entry.resource}</code></small>` },
+  { title: 'Revision', wide: true, number: true, cell: ({ before, after }) => after !== before && html`<a href=${link('history', {}, after)}>${before} → ${after}</a>` },
+  { title: 'Status', number: true, cell: ({ outcome }) => html`<${Badge} tone=${outcome >= 400 && 'critical'}>${outcome}<//>` },
 ];
 
 function View({ query }) {

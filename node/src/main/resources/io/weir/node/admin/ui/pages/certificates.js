@@ -1,6 +1,7 @@
 import { html, useState } from '../vendor/preact.js';
+import { link } from '../lib/address.js';
 import { get, may, path, send, useAction, useData } from '../lib/api.js';
-import { Badge, Dialog, Failure, Form, Heading, Input, Loaded } from '../lib/components.js';
+import { Badge, Dialog, Empty, Failure, Form, Heading, Input, Loaded } from '../lib/components.js';
 import * as format from '../lib/format.js';
 import { List, Search } from '../lib/list.js';
 
@@ -16,6 +17,11 @@ function Upload({ name, onClose }) {
     <${Input} label="Private key, unless it is in that file" name="key" type="file" />
   <//><//>`;
 }
+
+const None = () => html`<${Empty}>
+  <b>There are no certificates.</b><br />Upload one, or let Weir order and renew one: add a certificate with <code>acme</code>
+  ${' '}to the <a class="count" href=${link('configuration')}>configuration</a>.
+<//>`;
 
 function View({ query, status, user }) {
   const result = useData(() => get('certificates'), [], 5, status?.revision);
@@ -42,10 +48,10 @@ function View({ query, status, user }) {
     <${Heading} title="Certificates" note="As this node has them. Files are read again when they change.">
       ${may(user, 'admin') && html`<button class="primary" onClick=${() => setUpload({})}>Upload…</button>`}
     <//>
-    <div class="row controls"><${Search} query=${query} placeholder="Name or host" /></div>
+    ${result.data?.certificates.length > 0 && html`<div class="row controls"><${Search} query=${query} placeholder="Name or host" /></div>`}
     <${Failure} error=${action.error} />
-    <section class="card"><${Loaded} result=${result}>${({ certificates }) => html`
-      <${List} label="Certificates" ...${{ query, columns }} rows=${certificates} rowKey=${(row) => row.name} words=${(row) => [row.name, row.names]} empty="There are no certificates." />`}
+    <section class="card"><${Loaded} result=${result}>${({ certificates }) => (!certificates.length ? html`<${None} />` : html`
+      <${List} label="Certificates" ...${{ query, columns }} rows=${certificates} rowKey=${(row) => row.name} words=${(row) => [row.name, row.names]} />`)}
     <//></section>
     ${upload && html`<${Upload} name=${upload.name} onClose=${close} />`}`;
 }

@@ -2,50 +2,26 @@
 import { html, useState } from '../vendor/preact.js';
 import { link, linkWith, oneOf, pick, setQuery } from '../lib/address.js';
 import { get, may, send, useAction, useData } from '../lib/api.js';
-import { Chart, Sparkline, STEP_MILLIS } from '../lib/chart.js';
-import { Badge, Card, Dialog, Facts, Failure, Field, Filters, Heading, Loaded, Select, Table, Tabs, Time } from '../lib/components.js';
+import { Chart } from '../lib/chart.js';
+import { Card, Dialog, Facts, Failure, Field, Filters, Heading, Loaded, Name, Select, Table, Tabs, Time } from '../lib/components.js';
 import * as format from '../lib/format.js';
+import { affected, GroupTable, placeOf, State, titleOf } from '../lib/groups.js';
+import { useMarks } from '../lib/marks.js';
+import { STEP_MILLIS } from '../lib/period.js';
 
 const STATES = { 'open,regressed': 'Unresolved', resolved: 'Resolved', muted: 'Muted', all: 'All' };
 const KINDS = { '5xx,reset': '5xx and resets', '4xx': 'Rejections (4xx)', '4xx,5xx,reset': 'Both' };
-const TONES = { open: 'warning', regressed: 'critical', resolved: 'good' };
 const TRENDS = { minute: '1 hour', hour: '48 hours' };
 const MUTES = { '1h': '1 hour', '24h': '1 day', '168h': '1 week', '': 'Until it is reopened' };
 const ACTIONS = { resolve: 'resolved this', mute: 'muted this', reopen: 'reopened this', comment: 'commented' };
 const MAX_GROUPS = 1000;
-
-function titleOf({ type, status, cause }) {
-  if (type === 'upstream-response') return `The upstream responded with ${cause || status}`;
-  if (type === 'local-response') return `Fixed or cached response with ${cause || status}`;
-  // A cause of one word names a policy or a reason, and means little without the type.
-  return format.capital(cause.includes(' ') ? cause : [type.replaceAll('-', ' '), cause].filter(Boolean).join(': '));
-}
-
-const placeOf = (group) => [group.route || '(no route)', group.endpoint || group.upstream].filter(Boolean).join(' → ');
-const State = ({ group }) => html`<${Badge} tone=${TONES[group.state]}>${format.capital(group.state)}<//>`;
-
-function affected({ consumers, count }) {
-  const [first, ...others] = consumers.filter((one) => one.consumer);
-  if (!first) return format.NONE;
-  if (first.count === count) return html`only <b>${first.consumer}</b>`;
-  return others.length ? `${first.consumer} and ${others.length} more` : first.consumer;
-}
-
-const GROUP_COLUMNS = [
-  { title: 'Error', cell: (group) => html`<a href=${link('errors', {}, group.id)}><b>${titleOf(group)}</b></a><small>${group.status || 'Reset'} · ${placeOf(group)}</small>` },
-  { title: 'Consumers', cell: affected },
-  { title: 'State', wide: true, cell: (group) => html`<${State} group=${group} />` },
-  { title: 'Last hour', wide: true, cell: ({ minutes }) => html`<${Sparkline} values=${minutes} label="${minutes.reduce((a, b) => a + b, 0)} in the last hour" />` },
-  { title: 'Count', number: true, cell: (group) => format.count(group.count) },
-  { title: 'Last seen', number: true, wide: true, cell: (group) => html`<${Time} value=${group.last} />` },
-];
 
 function Groups({ query, status }) {
   const state = oneOf(STATES, query.state);
   const kind = oneOf(KINDS, query.status);
   const selection = { ...pick(query, ['route', 'upstream', 'consumer', 'from', 'to', 'limit']), status: kind, state: state === 'all' ? null : state };
   const result = useData(() => get('errors', selection), [selection], 5, status?.problems.map((problem) => problem.id).join());
-  const times = Object.entries(pick(query, ['from', 'to'])).map(([name, value]) => [name, value.includes('T') ? format.time(value) : value]);
+  const times = Object.entries(pick(query, ['from', 'to'])).map(([name, value]) => [name, value.includes('T') ? format.time(value) : /^\d+[a-z]$/.test(value) ? `${value} ago` : value]);
   return html`
     <${Heading} title="Errors" note="From all nodes, grouped by route, endpoint and cause" />
     <div class="row controls">
@@ -58,7 +34,7 @@ function Groups({ query, status }) {
       aside=${html`<${Tabs} label="State" name="state" value=${state} options=${STATES} />`}>
       <${Loaded} result=${result}>${({ groups, total, unknown }) => html`
         ${unknown?.map((text) => html`<p class="more">${text}</p>`)}
-        <${Table} label="Error groups" columns=${GROUP_COLUMNS} rows=${groups} rowKey=${(group) => group.id} empty="No errors match this selection." />
+        <${GroupTable} groups=${groups} consumer=${query.consumer} empty="No errors match this selection." />
         ${groups.length < total && html`<p class="more">
           The latest ${format.count(groups.length)} are shown. ${groups.length < MAX_GROUPS && html`<a href=${linkWith({ limit: MAX_GROUPS })}>Show more</a>`}
         </p>`}`}
@@ -90,8 +66,8 @@ function Actions({ group, change }) {
 const Summary = ({ group }) => html`<${Card} title="Summary" aside=${html`<${State} group=${group} />`}>
   <${Facts} values=${{
     Type: group.status ? `${group.type} (${group.status})` : group.type,
-    Route: group.route && html`<a href=${link('usage', { route: group.route, by: 'consumer' })}>${group.route}</a>`,
-    Upstream: group.upstream,
+    Route: group.route && html`<${Name} kind="route" name=${group.route} />`,
+    Upstream: group.upstream && html`<${Name} kind="upstream" name=${group.upstream} />`,
     Endpoint: group.endpoint,
     Consumers: affected(group),
     'First seen': format.time(group.first, 'medium') + (group.regressedAt ? '' : `, with revision ${group.revision}`),
@@ -101,12 +77,13 @@ const Summary = ({ group }) => html`<${Card} title="Summary" aside=${html`<${Sta
   }} />
 <//>`;
 
-function Trend({ group, step }) {
+function Trend({ group, step, status }) {
+  const marks = useMarks({ route: group.route, upstream: group.upstream }, status);
   const values = step === 'hour' ? group.hours : group.minutes;
   const current = Math.floor(Date.now() / STEP_MILLIS[step]);
   const times = values.map((_, index) => (current - values.length + 1 + index) * STEP_MILLIS[step]);
   return html`<${Card} title="Errors per ${step}" aside=${html`<${Tabs} label="Period" name="step" value=${step} options=${TRENDS} />`}>
-    <${Chart} label="Errors per ${step}" times=${times} step=${step} series=${[{ label: 'Errors', color: 'red', bars: true, values }]} />
+    <${Chart} label="Errors per ${step}" ...${{ times, step, marks }} series=${[{ label: 'Errors', color: group.byClient ? 'amber' : 'red', bars: true, values }]} />
   <//>`;
 }
 
@@ -143,7 +120,7 @@ function Samples({ samples }) {
 
 const Consumers = ({ group }) => html`<${Card} title="Affected consumers">
   <${Table} label="Affected consumers" rows=${group.consumers} empty="These requests had no consumer." columns=${[
-    { title: 'Consumer', cell: ({ consumer }) => html`<a href=${link('usage', { consumer })}>${consumer || '(none)'}</a>` },
+    { title: 'Consumer', cell: ({ consumer }) => html`<${Name} kind="consumer" name=${consumer} />` },
     { title: 'Errors', number: true, cell: ({ count }) => format.count(count) },
     { title: 'Share', number: true, cell: ({ count }) => format.share(count, group.count) },
   ]} />
@@ -168,22 +145,22 @@ function Activity({ activity, change }) {
   </div><//>`;
 }
 
-function Group({ id, query, user }) {
+function Group({ id, query, status, user }) {
   const path = `errors/${encodeURIComponent(id)}`;
-  const result = useData(() => get(path), [path]);
+  const filters = pick(query, ['consumer']);
+  const result = useData(() => get(path, filters), [path, filters]);
+  const own = ({ countOfConsumer }) => (query.consumer ? `${countOfConsumer == null ? 'Some' : format.count(countOfConsumer)} of ` : '');
   const change = may(user, 'operator') && ((action, options) => send('POST', `${path}/${action}`, options).then(result.reload));
   return html`
-    <p><a href=${link('errors')}>← All errors</a></p>
     <${Loaded} result=${result}>${({ group, samples, activity }) => html`
-      <${Heading} title=${titleOf(group)} note="${format.plural(group.count, 'request')} · ${placeOf(group)}">
+      <${Heading} parent="errors" title=${titleOf(group)} note="${own(group)}${format.plural(group.count, 'request')} · ${placeOf(group)}">
+        <${Filters} values=${filters} />
         ${change && html`<${Actions} group=${group} change=${change} />`}
       <//>
-      <div class="grid"><${Summary} group=${group} /><${Trend} group=${group} step=${oneOf(TRENDS, query.step)} /></div>
+      <div class="grid"><${Summary} group=${group} /><${Trend} ...${{ group, status }} step=${oneOf(TRENDS, query.step)} /></div>
       <${Samples} samples=${samples} />
       <div class="grid"><${Consumers} group=${group} /><${Activity} activity=${activity} change=${change} /></div>`}
     <//>`;
 }
 
-const View = (props) => html`<${props.id ? Group : Groups} ...${props} />`;
-
-export default { path: 'errors', title: 'Errors', icon: 'M12 3 2 20h20zM12 10v4M12 17v.1', View };
+export default { path: 'errors', title: 'Errors', icon: 'M12 3 2 20h20zM12 10v4M12 17v.1', View: Groups, Detail: Group };

@@ -1,43 +1,93 @@
-import { html } from '../vendor/preact.js';
+// A picture of the cluster, and the checks of its nodes.
+import { html, useRef } from '../vendor/preact.js';
 import { get, may, path, send, useAction, useData } from '../lib/api.js';
-import { Badge, Card, Failure, Heading, Loaded, Table } from '../lib/components.js';
+import { Badge, Card, Failure, Heading, Loaded, Meter, Table } from '../lib/components.js';
 import * as format from '../lib/format.js';
 
-const state = (member) => (member.reachable
-  ? html`<${Badge} tone=${member.status === 'up' ? 'good' : 'warning'}>${format.capital(member.status)}<//>`
-  : html`<${Badge} tone="critical">Unreachable<//>`);
+const CHECKS = { ports: 'Ports', clock: 'Clock', dns: 'DNS', 'cluster-tls': 'TLS', files: 'Files', disk: 'Disk' };
+const LOAD_SAMPLES = 5;
 
-const MEMBERS = [
-  { title: 'Node', cell: (member) => html`<b>${member.name}</b><small>${[member.self && 'this node', member.leader && 'leader', member.role === 'edge' && 'edge'].filter(Boolean).join(', ')}</small>` },
-  { title: 'Cluster address', wide: true, cell: (member) => member.address },
-  { title: 'State', cell: state },
-  { title: 'Revision', number: true, cell: (member) => member.revision ?? format.NONE },
-];
-const CHECKS = [
-  { title: 'Check', cell: (check) => html`${check.check}<small>${check.node}</small>` },
-  { title: 'Result', cell: (check) => html`<${Badge} tone=${check.status === 'ok' ? 'good' : check.status}>${check.status}<//>` },
-  { title: 'Detail', cell: (check) => check.detail },
-];
+const toneOf = ({ reachable, status }) => (!reachable ? 'critical' : status === 'up' ? 'good' : 'warning');
+const State = ({ node }) => html`<${Badge} tone=${toneOf(node)}>${node.reachable || node.gone ? format.capital(node.status) : 'Unreachable'}<//>`;
+
+/** The load of each node by name, with rates over the last samples. */
+function useLoad() {
+  const samples = useRef([]);
+  return useData(async () => {
+    const { nodes } = await get('cluster/load');
+    const earlier = samples.current.flat();
+    samples.current = [...samples.current, nodes].slice(-LOAD_SAMPLES);
+    return new Map(nodes.map((now) => {
+      const before = earlier.find((one) => one.name === now.name && one.uptimeMillis < now.uptimeMillis && one.cpuMillis <= now.cpuMillis && one.requests <= now.requests);
+      const rate = (name) => (now[name] - before[name]) / (now.uptimeMillis - before.uptimeMillis);
+      return [now.name, { ...now, ...(before && { perSecond: 1000 * rate('requests'), cpu: Math.min(1, rate('cpuMillis') / now.processors) }) }];
+    }));
+  }, [], 2).data;
+}
+
+const Tile = ({ node }) => html`<li class="node is-${toneOf(node)}">
+  <div class="row spread"><b class="wrap">${node.name}</b><${State} node=${node} /></div>
+  <small>${node.gone ?? ([node.self && 'this node', node.leader && 'leader'].filter(Boolean).join(', ') || node.address)}</small>
+  ${node.load && html`
+    <p><span class="rate">${node.load.cpu == null ? '…' : format.rate(node.load.perSecond)}</span> <span class="muted">requests/s</span></p>
+    <div class="row spread"><small>CPU</small>${node.load.cpu == null ? '…' : html`<${Meter} label="CPU of ${node.name}" value=${node.load.cpu} />`}</div>
+    <small>${format.count(node.load.inFlight)} in flight, ${format.plural(node.load.sockets, 'socket')}</small>`}
+</li>`;
+
+function Picture({ nodes }) {
+  const tier = (role, title, note) => {
+    const members = nodes.filter((node) => node.role === role);
+    return members.length > 0 && html`<section class="tier ${role ?? 'gone'}">
+      <h2>${title} <span class="muted">${role && `${members.filter((node) => toneOf(node) === 'good').length} of ${members.length} up · `}${note}</span></h2>
+      <ul>${members.map((node) => html`<${Tile} key=${node.name} node=${node} />`)}</ul>
+    </section>`;
+  };
+  return html`<div class="card cluster">
+    ${tier('core', 'Core nodes', 'they decide changes by majority, own the limits and serve traffic')}
+    ${tier('edge', 'Edge nodes', 'they serve traffic and follow the core')}
+    ${tier(undefined, 'Cut off', 'removed as unreachable')}
+  </div>`;
+}
 
 function View({ status, user }) {
   const cluster = useData(() => get('cluster'), [], 5, JSON.stringify(status?.members));
-  const diagnostics = useData(() => get('diagnostics'), [], 60);
+  const diagnostics = useData(() => get('diagnostics'), [], 60, status?.members.length);
+  const load = useLoad();
   const action = useAction();
   const forget = (name) => action.run(() => send('DELETE', path`cluster/cut-off/${name}`).then(cluster.reload));
+  const checks = diagnostics.data?.checks ?? [];
+  const failed = checks.filter((check) => check.status !== 'ok');
+  const nodesOf = ({ members, cutOff, lost }) => [
+    ...members.map((member) => ({ ...member, name: member.name || member.address, load: load?.get(member.name) })),
+    ...cutOff.map((name) => ({ name, status: 'cut off', gone: 'may still serve with old state' })),
+    ...lost.map(({ name, since }) => ({ name, role: 'core', status: 'lost', gone: `since ${format.time(since)}` })),
+  ];
+  const result = (node, name) => {
+    const own = checks.filter((check) => check.node === node.name && check.check === name);
+    const worst = ['critical', 'warning', 'ok'].find((level) => own.some((check) => check.status === level));
+    return worst && html`<span title=${own.map((check) => check.detail).join('\n')}>${worst === 'ok' ? html`<span class="muted">✓</span>` : html`<${Badge} tone=${worst}>!<//>`}</span>`;
+  };
+  const columns = [
+    { title: 'Node', cell: (node) => html`<b>${node.name}</b><small>${node.gone ?? `${node.role}, ${node.address}`}</small>` },
+    { title: 'State', cell: (node) => html`<${State} node=${node} />
+      ${node.gone && may(user, 'operator') && html`<button class="quiet" onClick=${() => forget(node.name)}>It has ended</button>`}` },
+    { title: 'Version', cell: (node) => node.load?.version ?? format.NONE },
+    { title: 'Uptime', wide: true, number: true, cell: (node) => (node.load ? format.duration(node.load.uptimeMillis) : format.NONE) },
+    { title: 'Requests', wide: true, number: true, cell: (node) => (node.load ? format.count(node.load.requests) : format.NONE) },
+    { title: 'Revision', wide: true, number: true, cell: (node) => node.revision ?? format.NONE },
+    ...Object.entries(CHECKS).map(([name, title]) => ({ title, wide: true, number: true, cell: (node) => result(node, name) })),
+  ];
   return html`
-    <${Heading} title="Nodes" />
+    <${Heading} title="Nodes" note=${status && `As seen by ${status.node}`} />
     ${status?.problems.filter(({ kind }) => kind === 'node').map(({ severity, name, text }) => html`<p class="notice ${severity}"><b>${name}</b>: ${text}</p>`)}
-    <${Failure} error=${action.error} />
-    <${Loaded} result=${cluster}>${({ members, cutOff }) => html`
-      ${cutOff.map((name) => html`<div class="card row spread">
-        <p><b>${name}</b> was removed, and may still be serving with old state.</p>
-        ${may(user, 'operator') && html`<button onClick=${() => forget(name)}>It has ended</button>`}
-      </div>`)}
-      <${Card} title="Members"><${Table} label="Members" rows=${members} columns=${MEMBERS} /><//>`}
-    <//>
-    <${Card} title="Checks"><${Loaded} result=${diagnostics}>${({ checks }) => html`
-      <${Table} label="Checks" rows=${checks.toSorted((a, b) => (a.status === 'ok') - (b.status === 'ok'))} columns=${CHECKS} empty="No node has replied." />`}
-    <//><//>`;
+    <${Failure} error=${action.error ?? diagnostics.error} />
+    <${Loaded} result=${cluster}>${(report) => html`
+      <${Picture} nodes=${nodesOf(report)} />
+      <${Card} title="Members and checks">
+        <${Table} label="Members" rows=${nodesOf(report)} rowKey=${(node) => node.name} columns=${columns} />
+        ${failed.map((check) => html`<p class="notice foot ${check.status}"><b>${check.node}, ${CHECKS[check.check] ?? check.check}</b>: ${check.detail}</p>`)}
+      <//>`}
+    <//>`;
 }
 
 export default { path: 'nodes', title: 'Nodes', icon: 'M9 3h6v6H9zM3 15h6v6H3zM15 15h6v6h-6zM10 9l-4 6M14 9l4 6', View };

@@ -1,69 +1,78 @@
-import { html, useState } from '../vendor/preact.js';
+// The list of upstreams, and one upstream.
+import { html } from '../vendor/preact.js';
 import { link, pick } from '../lib/address.js';
-import { get, may, path, send, useAction, useData } from '../lib/api.js';
-import { Badge, Dialog, Failure, Filters, Form, Heading, Input, Loaded } from '../lib/components.js';
+import { Card, Filters, Heading, Loaded, Name, Table } from '../lib/components.js';
+import { endpointsOf, Summary, useEndpointTable, useEndpointUsage, useUpstreams } from '../lib/endpoints.js';
 import * as format from '../lib/format.js';
+import { ErrorsOf } from '../lib/groups.js';
 import { List, Search, Toggle } from '../lib/list.js';
-import { figuresBy, latency } from '../lib/traffic.js';
+import { Source, Unconfigured } from '../lib/object.js';
+import { periodOf, PeriodPicker } from '../lib/period.js';
+import { ProblemsOf } from '../lib/problems.js';
+import { Top, Totals, TrafficCharts, useSeries } from '../lib/traffic.js';
 
-const SECONDS = 3;
-const TONES = { Down: 'critical', Draining: 'warning', Reduced: 'warning', Healthy: 'good' };
+// Usage by endpoint is kept for less than a day.
+const PERIODS = ['5m', '15m', '1h', '6h'];
+const COLORS = ['teal', 'violet', 'slate', 'blue', 'pink'];
 
-const health = (row) => (!row.usable ? 'Down' : row.draining ? 'Draining' : row.reduced ? 'Reduced' : 'Healthy');
+const rowKey = (row) => `${row.upstream} ${row.endpoint}`;
+const needsAttention = (row) => row.tone !== 'good';
 
-function Weight({ row, onClose }) {
-  const save = async ({ weight }) => {
-    await send('PATCH', path`config/upstreams/${row.upstream}/endpoints/${row.endpoint}`, { json: { weight: Number(weight) } });
-    onClose();
-  };
-  return html`<${Dialog} title="${row.endpoint} of ${row.upstream}" onClose=${onClose}>
-    <${Form} button="Set weight" onSubmit=${save}>
-      <${Input} label="Weight" name="weight" type="number" min="0" max="1000" defaultValue=${row.weight} required autofocus />
-      <p class="muted">This changes the configuration. With 0, the endpoint gets no new requests.</p>
-    <//>
-  <//>`;
-}
-
-function View({ query, status, user }) {
-  const result = useData(() => get('upstreams'), [], 2, JSON.stringify([status?.revision, status?.problems]));
-  const figures = figuresBy(useData(() => get('usage/live', { by: 'upstream,endpoint', seconds: SECONDS }), [], 1).data);
-  const [edited, setEdited] = useState();
-  const action = useAction();
-  const drain = (row) => action.run(async () => {
-    const { missing } = await send('POST', path`upstreams/${row.upstream}/endpoints/${row.endpoint}/${row.draining ? 'undrain' : 'drain'}`);
-    result.reload();
-    if (missing.length) throw new Error(`The change is stored, but ${missing.join(', ')} has not confirmed it yet.`);
-  });
-  const rows = (report) => report.upstreams
+function Upstreams({ query, status, user }) {
+  const result = useUpstreams(status);
+  const period = periodOf(query, '15m', PERIODS);
+  const { columns, withFigures, overlay } = useEndpointTable({ usage: useEndpointUsage(period.range), user, reload: result.reload });
+  const rows = ({ upstreams }) => upstreams
     .filter(({ name }) => name === (query.upstream ?? name))
-    .flatMap(({ name, endpoints }) => endpoints.map((one) => ({ ...one, upstream: name, figures: figures(name, one.endpoint) })))
-    .filter((row) => !('down' in query) || !row.usable);
-  const number = (title, sort, value, cell = value) => ({ title, sort, value, cell, number: true, wide: true });
-  const columns = [
-    { title: 'Endpoint', sort: 'name', value: (row) => row.upstream, cell: (row) => html`<div><a href=${link('usage', { upstream: row.upstream })}>${row.upstream}</a></div><small>${row.endpoint}</small>` },
-    { title: 'Health', sort: 'health', value: health, cell: (row) => html`<${Badge} tone=${TONES[health(row)]}>${health(row)}<//>${row.reasons.map((text) => html`<small>${text}</small>`)}` },
-    number('Weight', 'weight', (row) => row.weight),
-    number('In flight', 'active', (row) => row.inFlight),
-    number('Requests/s', 'requests', (row) => row.figures.requests, (row) => format.compact(row.figures.requests / SECONDS)),
-    number('p99', 'p99', (row) => row.figures.p99Millis, (row) => latency(row.figures)),
-    may(user, 'operator') && { title: 'Actions', number: true, cell: (row) => html`<div class="row actions">
-      <button onClick=${() => drain(row)}>${row.draining ? 'Undrain' : 'Drain'}</button>
-      ${may(user, 'admin') && html`<button onClick=${() => setEdited(row)}>Weight…</button>`}
-    </div>` },
-  ];
+    .map((upstream) => ({ ...upstream, all: endpointsOf(upstream, status) }))
+    .sort((a, b) => b.all.some(needsAttention) - a.all.some(needsAttention))
+    .flatMap(({ name, all }) => (all.length ? all : [{ upstream: name, endpoint: format.NONE, state: 'None', tone: 'warning', reasons: [] }]).map((row) => ({ ...withFigures(row), all })))
+    .filter((row) => !('down' in query) || needsAttention(row));
+  const group = { of: (row) => row.upstream, head: (row) => html`<${Name} kind="upstream" name=${row.upstream} /> <${Summary} endpoints=${row.all} />` };
   return html`
-    <${Heading} title="Upstreams" note="Rates and latency are those of the last ${SECONDS} seconds, over all nodes." />
+    <${Heading} title="Upstreams" note="Endpoints with their traffic from all nodes, ${period.label}"><${PeriodPicker} period=${period} /><//>
     <div class="row controls">
       <${Search} query=${query} placeholder="Upstream or address" />
-      <${Toggle} query=${query} name="down">Only what is down<//>
+      <${Toggle} query=${query} name="down">Only what needs attention<//>
       <${Filters} values=${pick(query, ['upstream'])} />
     </div>
-    <${Failure} error=${action.error} />
+    ${overlay}
     <section class="card"><${Loaded} result=${result}>${(report) => html`
-      <${List} label="Endpoints" ...${{ query, columns }} rows=${rows(report)} rowKey=${(row) => `${row.upstream} ${row.endpoint}`}
-        words=${(row) => [row.upstream, row.endpoint]} empty=${'down' in query ? 'No endpoint is down.' : 'There are no endpoints.'} />`}
-    <//></section>
-    ${edited && html`<${Weight} row=${edited} onClose=${() => setEdited(null)} />`}`;
+      <${List} label="Endpoints" ...${{ query, columns, rowKey, group }} rows=${rows(report)}
+        words=${(row) => [row.upstream, row.endpoint]} empty=${'down' in query ? 'All endpoints are healthy.' : 'There are no upstreams.'} />`}
+    <//></section>`;
 }
 
-export default { path: 'upstreams', title: 'Upstreams', icon: 'M4 4h16v6H4zM4 14h16v6H4zM8 7h.1M8 17h.1', View };
+function Upstream({ id: name, query, status, user }) {
+  const filters = { upstream: name };
+  const period = periodOf(query, '1h', PERIODS);
+  const series = useSeries(filters, period);
+  const result = useUpstreams(status);
+  const usage = useEndpointUsage({ ...filters, ...period.range });
+  const { columns, withFigures, overlay } = useEndpointTable({ usage, user, reload: result.reload });
+  const upstream = result.data?.upstreams.find((one) => one.name === name);
+  const present = upstream ? endpointsOf(upstream, status) : [];
+  const former = (usage.totals?.rows ?? []).map(({ key }) => key.endpoint).filter((endpoint) => endpoint && !present.some((one) => one.endpoint === endpoint));
+  const rows = [...present, ...former.map((endpoint) => ({ upstream: name, endpoint, state: 'Removed', reasons: [] }))].map(withFigures);
+  const slowest = rows.filter((row) => usage.byMinute(name, row.endpoint)).sort((a, b) => b.figures.p99Millis - a.figures.p99Millis).slice(0, COLORS.length);
+  const latencies = (times) => rows.filter((row) => slowest.includes(row)).map(({ endpoint }, index) => ({
+    label: endpoint, color: COLORS[index], values: times.map((time) => usage.byMinute(name, endpoint).get(time)?.p50Millis ?? null),
+  }));
+  const note = upstream && `${format.plural(present.length, 'endpoint')} · ${upstream.balance} · ${upstream.tls === 'none' ? 'no TLS' : `TLS, ${upstream.tls}`}`;
+  return html`
+    <${Heading} parent="upstreams" title=${name} note=${note}>
+      <a class="button" href=${link('requests', filters)}>Recent requests</a><${PeriodPicker} period=${period} />
+    <//>
+    ${result.data && !upstream && html`<${Unconfigured} kind="upstream" />`}
+    <${ProblemsOf} ...${{ status, filters }} upstreams=${[name]} />
+    ${overlay}
+    <${Loaded} result=${series}>${(report) => html`<${Totals} ...${{ report, filters }} />`}<//>
+    <${Card} title="Endpoints, ${period.label}">
+      <${Loaded} result=${result}>${() => html`<${Table} label="Endpoints" ...${{ columns, rows, rowKey }} empty="There are no endpoints." />`}<//>
+    <//>
+    ${series.data && html`<${TrafficCharts} report=${series.data} step=${period.step} ...${{ filters, status }} latencies=${slowest.length > 1 && period.step === 'minute' && latencies} />`}
+    <div class="grid"><${ErrorsOf} ...${{ filters, period }} /><${Top} by="route" ...${{ filters, period }} /></div>
+    ${upstream && html`<${Source} section="upstreams" ...${{ name, status }} />`}`;
+}
+
+export default { path: 'upstreams', title: 'Upstreams', icon: 'M4 4h16v6H4zM4 14h16v6H4zM8 7h.1M8 17h.1', View: Upstreams, Detail: Upstream };

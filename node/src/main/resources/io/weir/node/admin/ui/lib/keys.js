@@ -1,0 +1,105 @@
+// Dialogs that change a consumer.
+import { html, useState } from '../vendor/preact.js';
+import { get, path, send, useData } from './api.js';
+import { Dialog, Form, Input } from './components.js';
+import * as format from './format.js';
+
+const hex = (bytes) => [...new Uint8Array(bytes)].map((byte) => byte.toString(16).padStart(2, '0')).join('');
+
+/** The key is made here; the node only gets its hash. */
+async function newKey() {
+  if (!crypto.subtle) throw new Error('Keys can only be made over HTTPS or on localhost. Use weir key new.');
+  const secret = hex(crypto.getRandomValues(new Uint8Array(32)));
+  return { secret, sha256: hex(await crypto.subtle.digest('SHA-256', new TextEncoder().encode(secret))) };
+}
+
+/**
+ * `prepare(fields)` gives { json, secret }. A change whose dry run raises doubts has to be submitted again. Without `consumer`,
+ * it creates the one that the field `name` names.
+ */
+function Change({ title, button, consumer, prepare, onClose, children }) {
+  const [secret, setSecret] = useState();
+  const [doubts, setDoubts] = useState([]);
+  const submit = async (fields) => {
+    const { json, secret: made } = await prepare(fields);
+    const change = (query) => (consumer
+      ? send('PATCH', path`config/consumers/${consumer.name}`, { query, json, headers: { 'If-Match': consumer.etag } })
+      : send('PUT', path`config/consumers/${fields.name.trim()}`, { query, json, headers: { 'If-None-Match': '*' } }));
+    const { unknownNames = [], restoredAccess = [] } = await change({ 'dry-run': true });
+    const found = [...unknownNames, ...restoredAccess.map((action) => `this will ${action}`)];
+    setDoubts(found);
+    if (found.some((text) => !doubts.includes(text))) return;
+    await change({});
+    if (made) setSecret(made);
+    else onClose();
+  };
+  return html`<${Dialog} ...${{ title, onClose }}>${secret
+    ? html`<p class="notice good" role="status">The API key is valid on all nodes. Copy it now: it is not shown again.</p><pre>${secret}</pre>`
+    : html`<${Form} button=${doubts.length ? 'Do it anyway' : button} onSubmit=${submit}>
+      ${children}
+      ${doubts.map((text) => html`<p class="notice warning" role="alert">Nothing was changed yet: ${text}</p>`)}
+    <//>`}
+  <//>`;
+}
+
+function Plan(attributes) {
+  const policies = useData(() => get('config/policies'), [], 600).data?.objects ?? [];
+  const plans = new Set(policies.flatMap(({ value }) => value['rate-limit']?.plans ?? []).map(({ name }) => name));
+  return html`<${Input} name="plan" list="plans" ...${attributes} />
+    <datalist id="plans">${[...plans].map((name) => html`<option value=${name} />`)}</datalist>`;
+}
+
+export function NewConsumer({ onClose }) {
+  const prepare = async ({ plan, groups }) => {
+    const { secret, sha256 } = await newKey();
+    return { secret, json: { plan: plan.trim() || undefined, groups: groups.match(/[^\s,]+/g) ?? undefined, 'api-keys': [{ sha256 }] } };
+  };
+  return html`<${Change} title="New consumer" button="Create with a key" ...${{ prepare, onClose }}>
+    <${Input} label="Name" name="name" maxlength="200" required autofocus />
+    <${Plan} label="Plan (optional)" />
+    <${Input} label="Groups, separated by commas (optional)" name="groups" />
+  <//>`;
+}
+
+const keysOf = (consumer) => [consumer.value['api-keys'] ?? []].flat();
+
+export function NewKey({ consumer, onClose }) {
+  const keys = keysOf(consumer);
+  const prepare = async (fields) => {
+    const name = fields.name.trim();
+    if (keys.some((key) => key.name === name)) throw new Error(`${consumer.name} already has a key named ${name}. Usage could not tell them apart.`);
+    const { secret, sha256 } = await newKey();
+    return { secret, json: { 'api-keys': [...keys, { name, sha256, scopes: fields.scopes.match(/\S+/g) ?? undefined }] } };
+  };
+  return html`<${Change} title="New key for ${consumer.name}" button="Create key" ...${{ consumer, prepare, onClose }}>
+    <${Input} label="Name, for logs and usage" name="name" required autofocus />
+    <${Input} label="Scopes, separated by spaces (optional)" name="scopes" defaultValue=${[keys.at(-1)?.scopes ?? []].flat().join(' ')} />
+    <p class="muted">The other keys stay valid. Revoke the old one when it is no longer used.</p>
+  <//>`;
+}
+
+export const ChangePlan = ({ consumer, onClose }) => html`<${Change} title="Plan of ${consumer.name}" button="Change plan" ...${{ consumer, onClose }}
+  prepare=${({ plan }) => ({ json: { plan: plan.trim() || null } })}>
+  <${Plan} label="Plan; empty for none" defaultValue=${consumer.value.plan} autofocus />
+  <p class="muted">Each plan has its own counts: what was used of the present quota does not carry over.</p>
+<//>`;
+
+const LastUse = ({ apiKey }) => html`<p>${apiKey.lastUsed ? html`It was last used at <b>${format.time(apiKey.lastUsed, 'medium')}</b>.` : 'It was not used in the last 31 days.'}</p>`;
+
+export const DeleteKey = ({ consumer, apiKey, onClose }) => html`<${Change} title="Delete the key ${apiKey.name}" button="Delete key" ...${{ consumer, onClose }}
+  prepare=${() => ({ json: { 'api-keys': keysOf(consumer).filter(({ sha256 }) => sha256.toLowerCase() !== apiKey.sha256) } })}>
+  <${LastUse} apiKey=${apiKey} />
+  ${apiKey.state !== 'revoked' && html`<p class="muted">If it has leaked, revoke it first: a restored revision would make it valid again.</p>`}
+<//>`;
+
+export function RevokeKey({ apiKey, onClose }) {
+  const revoke = async () => {
+    const { missing } = await send('POST', 'revocations', { json: { kind: 'api-key', value: apiKey.sha256 } });
+    if (missing.length) throw new Error(`The revocation is stored, but ${missing.join(', ')} has not confirmed it yet.`);
+    onClose();
+  };
+  return html`<${Dialog} title="Revoke the key ${apiKey.name}" onClose=${onClose}><${Form} button="Revoke on all nodes" onSubmit=${revoke}>
+    <${LastUse} apiKey=${apiKey} />
+    <p class="muted">Requests with it get 401 at once, also after a rollback of the configuration.</p>
+  <//><//>`;
+}

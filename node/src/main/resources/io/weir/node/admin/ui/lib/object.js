@@ -1,0 +1,26 @@
+// One object of the configuration.
+import { html } from '../vendor/preact.js';
+import { link } from './address.js';
+import { path, request, useData } from './api.js';
+import { Card } from './components.js';
+
+async function load(section, name, type) {
+  try {
+    const response = await request(path`config/${section}/${name}`, { headers: { Accept: `application/${type}` } });
+    return { part: response.headers.get('Weir-Part'), etag: response.headers.get('ETag'), value: await (type === 'json' ? response.json() : response.text()) };
+  } catch (error) {
+    if (error.problem?.status === 404) return {};
+    throw error;
+  }
+}
+
+/** A result of useData with { part, etag, value }. They are undefined if there is no such object. */
+export const useObject = (section, name, status, type = 'json') => useData(() => load(section, name, type), [section, name], 600, status?.revision);
+
+export function Source({ section, name, status }) {
+  const { part, value } = useObject(section, name, status, 'yaml').data ?? {};
+  if (!value) return null;
+  return html`<${Card} title="Configuration" aside=${html`<a href=${link('configuration', { part })}>Open the part ${part}</a>`}><pre>${value.trimEnd()}</pre><//>`;
+}
+
+export const Unconfigured = ({ kind }) => html`<p class="notice plain">No ${kind} of this name is in the configuration. This page shows what usage has recorded for the name.</p>`;

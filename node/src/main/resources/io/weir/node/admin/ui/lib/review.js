@@ -1,0 +1,60 @@
+// Reviewing a change of the configuration, and confirming it.
+import { html, useEffect, useState } from '../vendor/preact.js';
+import { get, may, send, useAction, useData } from './api.js';
+import { Dialog, Diff, Failure, Form, Input, Time } from './components.js';
+
+const CONFIRM = { '': 'Keep it', '1m': 'Roll back unless confirmed in 1 minute', '5m': 'Roll back unless confirmed in 5 minutes', '30m': 'Roll back unless confirmed in 30 minutes' };
+
+export const Changes = ({ report }) => html`
+  ${report.warnings?.map((text) => html`<p class="notice warning">${text}</p>`)}
+  ${report.hiddenValues?.length > 0 && html`<p class="notice warning">This sets ${report.hiddenValues.join(', ')} to "hidden", which replaces secrets in a viewer's copy.</p>`}
+  <p class="wrap">${report.changes.slice(0, 20).join('; ') || 'No object changes.'}${report.changes.length > 20 && '; …'}</p>
+  ${report.diff && html`<${Diff} text=${report.diff} />`}`;
+
+/** Keeps a form from being submitted until the user has agreed to the access that its change gives back. */
+const RestoredAccess = ({ report: { restoredAccess = [] } }) => restoredAccess.length > 0 && html`
+  <p class="notice warning">This change will ${restoredAccess.slice(0, 20).join('; ')}${restoredAccess.length > 20 ? '; …' : '.'}</p>
+  <label class="check"><input type="checkbox" name="access" required />Give this access back</label>`;
+
+/** Shows the result of a dry run. `apply` makes the same request with the options that it is given. */
+export function Review({ title, report, apply, onClose }) {
+  const submit = ({ message, confirm }) => apply({ confirm: confirm || null }, message ? { 'X-Weir-Message': encodeURIComponent(message) } : {}).then(onClose);
+  return html`<${Dialog} ...${{ title, onClose }}>
+    <${Changes} report=${report} />
+    <${Form} button="Apply on all nodes" onSubmit=${submit}>
+      <${RestoredAccess} report=${report} />
+      <${Input} label="Reason, for the history" name="message" maxlength="500" />
+      <label>Afterwards<select name="confirm">${Object.entries(CONFIRM).map(([value, text]) => html`<option value=${value}>${text}</option>`)}</select></label>
+    <//>
+  <//>`;
+}
+
+export function Pending({ revision, user }) {
+  const pending = useData(() => get('config/confirm'), [], 10, revision).data?.pending;
+  const action = useAction();
+  const [review, setReview] = useState();
+  if (!pending) return null;
+  const decide = (method, query) => send(method, 'config/confirm', { query: { base: pending.base, ...query } });
+  const rollBack = async () => {
+    const report = await decide('DELETE', { 'dry-run': true });
+    if (report.restoredAccess?.length) setReview({ base: pending.base, report });
+    else await decide('DELETE');
+  };
+  return html`<div class="notice warning row spread">
+    <p>The change by ${pending.by} is rolled back at <${Time} value=${pending.deadline} /> unless it is confirmed.</p>
+    ${(may(user, 'admin') || pending.parts.includes(user.part)) && html`<div class="row">
+      <button disabled=${action.busy} onClick=${() => action.run(() => decide('POST'))}>Confirm</button>
+      <button disabled=${action.busy} onClick=${() => action.run(rollBack)}>Roll back now</button>
+    </div>`}
+  </div><${Failure} error=${action.error} />
+  ${review?.base === pending.base && html`<${Dialog} title="Roll back" onClose=${() => setReview(null)}>
+    <${Form} button="Roll back on all nodes" onSubmit=${() => decide('DELETE').then(() => setReview(null))}><${RestoredAccess} report=${review.report} /><//>
+  <//>`}`;
+}
+
+/** [revision, onApplied]. The response to a change comes before the status has its revision. */
+export function useRevision(status) {
+  const [applied, onApplied] = useState(0);
+  useEffect(() => onApplied(0), [status?.revision]);
+  return [status && Math.max(applied, status.revision), onApplied];
+}
