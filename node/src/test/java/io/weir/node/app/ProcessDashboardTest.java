@@ -394,6 +394,7 @@ final class ProcessDashboardTest {
         inspect("editor");
         browser.run(editor + "editor.setValue(editor.getValue().replace('status: 2011', 'status: 201'))");
         press("Check and review…");
+        browser.awaitText("recent requests would change");
         browser.click("//option[@value='30m']");
         inspect("review");
         fill("message", HOSTILE + Chromium.ENTER);

@@ -6,7 +6,7 @@ import * as format from './format.js';
 import { countColumn } from './traffic.js';
 
 export const MONTHS = { 0: 'This month', '-1': 'Last month' };
-export const BILLING_NOTE = 'Forwarded is what the backends received. Denied requests did not reach them, and have no cost. Months are in UTC.';
+export const BILLING_NOTE = 'Forwarded is what the backends received. Cost is the sum of all requests that were not denied, each with its cost in rate limits. Months are in UTC.';
 
 export const BILLING_COLUMNS = [
   { ...countColumn('Forwarded', 'forwarded', false), cell: (row) => html`<b>${format.count(row.figures.forwarded)}</b>` },

@@ -6,7 +6,7 @@ import { STEP_MILLIS } from './period.js';
 const HEIGHT = 170;
 // The margins of the plot; `.overlay` in app.css has the same.
 const LEFT = 52;
-const RIGHT = 14;
+const RIGHT = 18;
 const MARK_WIDTH = 46;
 const WHOLE_TICKS = Array.from({ length: 13 }, (_, power) => [1, 2, 5].map((digit) => digit * 10 ** power)).flat();
 const TIME_TICKS = [1, 2, 5, 10, 15, 30, 60, 120, 180, 360, 720, 1440, 2880, 10080, 20160, 43200, 86400, 172800].map((minutes) => minutes * STEP_MILLIS.minute);

@@ -4,11 +4,13 @@ import { link, linkTo, linkWith } from './address.js';
 import { useAction } from './api.js';
 import * as format from './format.js';
 
+const MAX_TITLE = 160;
+
 /** `parent` is the path of the list that the page belongs to. */
 export const Heading = ({ parent, title, note, children }) => html`<div class="row spread heading">
   <div class="wrap">
     ${parent && html`<a class="parent" href=${link(parent)}>← ${format.capital(parent)}</a>`}
-    <h1 class=${title.length > 40 ? 'long' : ''}>${title}</h1>
+    <h1 class=${title.length > 40 ? 'long' : ''} title=${title.length > MAX_TITLE ? title : null}>${format.shortenTo(title, MAX_TITLE)}</h1>
     ${note && html`<p class="muted">${note}</p>`}
   </div>
   <div class="row">${children}</div>

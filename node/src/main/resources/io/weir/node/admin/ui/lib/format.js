@@ -15,7 +15,9 @@ export const plural = (number, noun) => `${count(number)} ${noun}${number === 1 
 export const capital = (text) => text.charAt(0).toUpperCase() + text.slice(1);
 
 /** Generated names can have 1,000 characters, and differ at both ends. */
-export const shorten = (name) => (name.length > MAX_NAME ? `${name.slice(0, MAX_NAME - 23)}…${name.slice(-22)}` : name);
+export const shortenTo = (name, max) => (name.length > max ? `${name.slice(0, max - 23)}…${name.slice(-22)}` : name);
+export const shorten = (name) => shortenTo(name, MAX_NAME);
+export const shortenWords = (text) => text.replace(/\S+/g, shorten);
 
 export function duration(value) {
   const minutes = Math.floor(value / 60e3);

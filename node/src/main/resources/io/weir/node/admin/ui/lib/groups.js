@@ -34,7 +34,7 @@ const countOf = ({ count, countOfConsumer }, consumer) => (consumer
 const trend = ({ minutes, byClient }) => html`<${Sparkline} values=${minutes} bad=${byClient ? [] : minutes} label="${minutes.reduce((a, b) => a + b, 0)} in the last hour" />`;
 
 export const GroupTable = ({ groups, consumer, brief, empty }) => html`<${Table} label="Error groups" rows=${groups} rowKey=${(group) => group.id} empty=${empty} columns=${[
-  { title: 'Error', cell: (group) => html`<a href=${link('errors', { consumer }, group.id)}>${titleOf(group)}</a><small>${group.status || 'Reset'} · ${placeOf(group)}</small>` },
+  { title: 'Error', cell: (group) => html`<a href=${link('errors', { consumer }, group.id)}><b>${titleOf(group)}</b></a><small>${group.status || 'Reset'} · ${placeOf(group)}</small>` },
   !brief && { title: 'Consumers', cell: affected },
   !brief && { title: 'State', wide: true, cell: (group) => html`<${State} group=${group} />` },
   !brief && { title: consumer ? 'Last hour, all consumers' : 'Last hour', wide: true, cell: trend },

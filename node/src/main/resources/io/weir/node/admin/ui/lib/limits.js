@@ -3,14 +3,11 @@ import { html } from '../vendor/preact.js';
 import { Badge, Meter, Name, Table } from './components.js';
 import * as format from './format.js';
 
-/** The API's `used` includes what nodes have reserved and not spent. */
-const spent = (quota) => Math.max(0, quota.used - (quota.reserved ?? 0));
-
 /** The share that is used, of the quota if there is one. A bucket is empty for a moment only. */
-export const usedOf = ({ used, limit: { quota } }) => (quota ? Math.min(1, spent(quota) / Math.max(1, quota.requests)) : used);
+export const usedOf = ({ used, limit: { quota } }) => (quota ? Math.min(1, quota.spent / Math.max(1, quota.requests)) : used);
 
 const amount = ({ quota, ratePerSecond, burst }) => (quota
-  ? html`${format.count(spent(quota))} of ${format.count(quota.requests)}<small>until ${format.time(quota.resetsAt)}${quota.reserved > 0 && `, ${format.count(quota.reserved)} reserved`}</small>`
+  ? html`${format.count(quota.spent)} of ${format.count(quota.requests)}<small>until ${format.time(quota.resetsAt)}${quota.reserved > 0 && `, ${format.count(quota.reserved)} reserved`}</small>`
   : html`${format.compact(ratePerSecond)}/s<small>burst ${format.count(burst)}</small>`);
 
 export const LimitTable = ({ limits, named, empty }) => html`<${Table} label="Limits" rows=${limits.toSorted((a, b) => usedOf(b) - usedOf(a))} empty=${empty} columns=${[

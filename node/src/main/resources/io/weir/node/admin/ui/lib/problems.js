@@ -28,25 +28,29 @@ const TARGETS = {
 
 export const subjectLabel = ({ kind }) => `Show ${{ all: 'details', api: 'API', policy: 'limit' }[kind] ?? kind}`;
 
+/** Pages have a button in place of the command. */
+export const withoutCommand = (text) => format.shortenWords(text.replace(/\. To undo: .*/, ''));
+
 function Sentence({ problem: { kind, name, text, since, group, stopped } }) {
   const start = since && `since ${format.time(since)}`;
   if (kind === 'alert') {
     const [, what, figures] = text.match(/^(?:firing: )?(.*?)(: .*)?$/s);
-    return html`<b>${what}</b>${figures}<small>Alert ${name}, firing ${start}</small>`;
+    return html`<b>${format.shortenWords(what)}</b>${figures}<small>Alert ${name}, firing ${start}</small>`;
   }
   if (kind === 'endpoint') {
     const [state, ...reason] = text.split(': ');
     return html`<b>${name.slice(name.indexOf('/') + 1)} is ${state}</b>: ${reason.join(': ')}<small>Endpoint of ${format.shorten(upstreamOf({ name }))}</small>`;
   }
-  const note = [{ error: 'Route', revision: 'Configuration' }[kind] ?? format.capital(kind), start, stopped && `last at ${format.time(group.last)}`];
-  return html`<b title=${name}>${kind === 'revision' ? `Revision ${name}` : format.shorten(name)}</b>: ${text}<small>${note.filter(Boolean).join(', ')}</small>`;
+  if (kind === 'revision') return html`<b>Revision ${name}</b> ${withoutCommand(text)}<small>${format.capital(start)}</small>`;
+  const note = [{ error: 'Route' }[kind] ?? format.capital(kind), start, stopped && `last at ${format.time(group.last)}`];
+  return html`<b title=${name}>${format.shorten(name)}</b>: ${text}<small>${note.filter(Boolean).join(', ')}</small>`;
 }
 
 const isHere = (href) => href.split('?')[0] === location.hash.split('?')[0];
 
-const Items = ({ problems }) => html`<ul class="problems">${problems.map((problem) => {
+const Items = ({ problems }) => html`<ul class="problems">${problems.map((problem, index) => {
   const [label, href] = TARGETS[problem.kind]?.(problem) ?? [];
-  return html`<li key=${problem.kind + problem.name + problem.id}>
+  return html`<li key=${problem.kind + problem.name + (problem.kind === 'revision' ? index : problem.id)}>
     <${Badge} tone=${!problem.stopped && problem.severity}>${problem.stopped ? 'Stopped' : format.capital(problem.severity)}<//>
     <p class="wrap"><${Sentence} problem=${problem} /></p>
     ${href && !isHere(href) && html`<a href=${href}>${label}</a>`}
@@ -85,7 +89,7 @@ export function ProblemsOf({ status, filters, upstreams = [] }) {
     upstream: () => upstreams.includes(problem.name),
     endpoint: () => upstreams.includes(upstreamOf(problem)),
     rollout: () => problem.name === filters.route,
-    revision: () => problem.name === filters.revision,
+    revision: () => problem.name === filters.revision || problem.text.includes(` that ${filters.route} served `),
   })[problem.kind]?.());
   return problems.length ? html`<${Card} title="What is wrong"><${Items} problems=${problems} /><//>` : null;
 }

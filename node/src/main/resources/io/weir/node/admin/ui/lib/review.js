@@ -2,7 +2,9 @@
 import { html, useEffect, useState } from '../vendor/preact.js';
 import { get, may, send, useAction, useData } from './api.js';
 import { Dialog, Diff, Failure, Form, Input, Time } from './components.js';
+import * as format from './format.js';
 
+const MAX_EFFECTS = 5;
 const CONFIRM = { '': 'Keep it', '1m': 'Roll back unless confirmed in 1 minute', '5m': 'Roll back unless confirmed in 5 minutes', '30m': 'Roll back unless confirmed in 30 minutes' };
 
 export const Changes = ({ report }) => html`
@@ -11,15 +13,28 @@ export const Changes = ({ report }) => html`
   <p class="wrap">${report.changes.slice(0, 20).join('; ') || 'No object changes.'}${report.changes.length > 20 && '; …'}</p>
   ${report.diff && html`<${Diff} text=${report.diff} />`}`;
 
+/** What /v1/what-if finds when it replays the recent requests with a new text of a part. */
+export function Effects({ part, text, type }) {
+  const { data, error } = useData(() => send('POST', 'what-if', { query: { part }, body: text, headers: { 'Content-Type': type } }), [part, text], 600);
+  if (!data) return html`<p class="muted">${error ? `The effect on recent requests is not known: ${error.message}` : 'Replaying recent requests…'}</p>`;
+  const describe = ({ what, before, after }) => `${what} ${before || '(none)'} → ${after || '(none)'}`;
+  return data.requests > 0 && html`<div class="notice ${data.changed ? 'warning' : 'plain'}" role="status">
+    <b>${format.count(data.changed)} of ${format.plural(data.requests, 'recent request')} would change${data.uncertain > 0 && `; ${format.count(data.uncertain)} uncertain`}.</b>
+    ${data.changes.slice(0, MAX_EFFECTS).map(({ requests, route, differences }) => html`
+      <p>${format.count(requests)} of ${format.shorten(route) || '(no route)'}: ${format.shortenWords(differences.map(describe).join(', '))}</p>`)}
+  </div>`;
+}
+
 /** Keeps a form from being submitted until the user has agreed to the access that its change gives back. */
 const RestoredAccess = ({ report: { restoredAccess = [] } }) => restoredAccess.length > 0 && html`
   <p class="notice warning">This change will ${restoredAccess.slice(0, 20).join('; ')}${restoredAccess.length > 20 ? '; …' : '.'}</p>
   <label class="check"><input type="checkbox" name="access" required />Give this access back</label>`;
 
 /** Shows the result of a dry run. `apply` makes the same request with the options that it is given. */
-export function Review({ title, report, apply, onClose }) {
+export function Review({ title, report, apply, onClose, children }) {
   const submit = ({ message, confirm }) => apply({ confirm: confirm || null }, message ? { 'X-Weir-Message': encodeURIComponent(message) } : {}).then(onClose);
   return html`<${Dialog} ...${{ title, onClose }}>
+    ${children}
     <${Changes} report=${report} />
     <${Form} button="Apply on all nodes" onSubmit=${submit}>
       <${RestoredAccess} report=${report} />

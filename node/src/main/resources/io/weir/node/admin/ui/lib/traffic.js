@@ -91,7 +91,8 @@ export function Totals({ report: { total }, filters }) {
   return html`<div class="grid stats">
     <${Stat} label="Requests" value=${format.count(total.requests)} note="${format.count(total.forwarded)} forwarded" />
     <${Stat} label="Errors (5xx)" value=${format.count(total.errors)} tone=${alarm(total.errors, total.requests)} note=${share(total.errors)} />
-    ${!filters.upstream && html`<${Stat} label="Denied" value=${format.count(total.denied)} tone=${total.denied > 0.2 * total.requests && 'doubtful'} note=${share(total.denied)} />`}
+    ${!filters.upstream && html`<${Stat} label="Denied" value=${format.count(total.denied)} tone=${total.denied > 0.2 * total.requests && 'doubtful'}
+      note=${total.unrouted ? `${format.count(total.unrouted)} had lost their route` : share(total.denied)} />`}
     <${Stat} label="Abandoned by clients" value=${format.count(total.abandoned)} tone=${alarm(total.abandoned, total.requests)} note=${share(total.abandoned)} />
     <${Stat} label="Latency p99" value=${latency(total)} note=${total.requests > 0 && `Median ${latency(total, 'p50Millis')}`} />
   </div>`;

@@ -34,9 +34,9 @@ function View({ query, status, user }) {
   const [tested, setTested] = useState();
   const test = ({ name }) => action.run(async () => setTested(await send('POST', path`alerts/${name}/test`)));
   const columns = [
-    { title: 'Alert', cell: (alert) => html`<b>${alert.name}</b><small><code>${alert.when}</code></small><small>${alert.description}</small>` },
+    { title: 'Alert', cell: (alert) => html`<b>${alert.name}</b><small><code>${alert.when}</code></small><small>${alert.description}</small><small class="phone">${alert.value}</small>` },
     { title: 'State', cell: ({ state, since }) => html`<${Badge} tone=${STATES[state][1]}>${STATES[state][0]}<//><small>${since && `since ${format.time(since)}`}</small>` },
-    { title: 'Now', wide: true, cell: (alert) => alert.summary || html`<span class="muted">${alert.value || 'Not measured yet'}</span>` },
+    { title: 'Now', wide: true, cell: (alert) => format.shortenWords(alert.summary) || html`<span class="muted">${alert.value || 'Not measured yet'}</span>` },
     { title: 'Subject', cell: subject },
     { title: 'Last notification', wide: true, cell: (alert) => notified(alert.notifications) },
     may(user, 'operator') && { title: 'Actions', number: true, wide: true, cell: (alert) => html`<button class="quiet" disabled=${action.busy} onClick=${() => test(alert)}>Send a test</button>` },

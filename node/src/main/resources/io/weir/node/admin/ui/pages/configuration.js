@@ -2,7 +2,7 @@ import { html, useMemo, useState } from '../vendor/preact.js';
 import { setQuery } from '../lib/address.js';
 import { describeMistake, drafts, get, may, path, request, send, useAction, useData } from '../lib/api.js';
 import { Failure, Heading, Loaded, Select } from '../lib/components.js';
-import { Pending, Review, useRevision } from '../lib/review.js';
+import { Effects, Pending, Review, useRevision } from '../lib/review.js';
 import history from './history.js';
 
 async function loadPart(name, exists) {
@@ -25,10 +25,11 @@ function PartEditor({ name, live: { Editor, schema, ...live }, writable, onAppli
     keep(null);
     setDiscards(discards + 1);
   });
+  const type = /^\s*{/.test(draft?.text) ? 'application/json' : 'application/yaml';
   const put = (query, headers) => send('PUT', path`config/parts/${name}`, {
     query,
     body: draft.text,
-    headers: { ...headers, 'Content-Type': /^\s*{/.test(draft.text) ? 'application/json' : 'application/yaml', ...(base.etag && { 'If-Match': base.etag }) },
+    headers: { ...headers, 'Content-Type': type, ...(base.etag && { 'If-Match': base.etag }) },
   });
   const apply = async (query, headers) => {
     const { revision } = await put(query, headers);
@@ -48,7 +49,9 @@ function PartEditor({ name, live: { Editor, schema, ...live }, writable, onAppli
       <button disabled=${!draft} onClick=${discard}>Discard</button>
       <span class="muted wide">Ctrl+Space lists the fields that are allowed at the cursor.</span>
     </div>` : html`<p class="muted">The role admin is needed to change this part, and to see its comments.</p>`}
-    ${report && html`<${Review} title="Changes to ${name}" ...${{ report, apply }} onClose=${() => setReport(null)} />`}`;
+    ${report && html`<${Review} title="Changes to ${name}" ...${{ report, apply }} onClose=${() => setReport(null)}>
+      ${draft && live.etag && html`<${Effects} part=${name} text=${draft.text} type=${type} />`}
+    <//>`}`;
 }
 
 function Parts({ query, revision, user, onApplied }) {

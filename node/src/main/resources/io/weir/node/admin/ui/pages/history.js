@@ -5,7 +5,7 @@ import { get, may, path, send, useAction, useData } from '../lib/api.js';
 import { Badge, Card, Failure, Heading, Loaded, Table, Time } from '../lib/components.js';
 import * as format from '../lib/format.js';
 import { between, periodOf, STEP_MILLIS, Zoomed } from '../lib/period.js';
-import { ProblemsOf } from '../lib/problems.js';
+import { ProblemsOf, withoutCommand } from '../lib/problems.js';
 import { Changes, Pending, Review, useRevision } from '../lib/review.js';
 import { TrafficCharts, useSeries } from '../lib/traffic.js';
 
@@ -46,11 +46,11 @@ function History({ status, user }) {
     ${undo.overlay}
     <section class="card"><${Loaded} result=${useRevisions(revision)}>${({ revisions }) => html`
       <${Table} label="Revisions" rows=${revisions} rowKey=${(row) => row.id} empty="There is no revision yet." columns=${[
-        { title: 'Revision', cell: (row) => html`<a href=${link('history', {}, row.id)}>Revision ${row.id}</a>${' '}
+        { title: 'Revision', cell: (row) => html`<a class="unbroken" href=${link('history', {}, row.id)}>Revision ${row.id}</a>${' '}
           ${row.state !== 'earlier' && html`<${Badge} tone=${row.state === 'live' ? 'good' : 'warning'}>${format.capital(row.state)}<//>`}` },
         { title: 'When', wide: true, cell: (row) => html`<${Time} value=${row.at} />` },
-        { title: 'Author', wide: true, cell: (row) => row.by },
-        { title: 'Change', cell: (row) => html`${row.message}<small>${summary(row)}</small>${findings(row).map(({ text }) => html`<small class="bad">${format.capital(text)}</small>`)}` },
+        { title: 'Author', wide: true, unbroken: true, cell: (row) => format.shorten(row.by) },
+        { title: 'Change', cell: (row) => html`${row.message}<small>${summary(row)}</small>${findings(row).map(({ text }) => html`<small class="bad">This ${withoutCommand(text)}</small>`)}` },
         may(user, 'admin') && { title: 'Actions', number: true, cell: (row) => isRevertible(row)
           && html`<button class="quiet" disabled=${undo.busy || !revision} onClick=${() => undo.begin('revert', row.id)}>Revert…</button>` },
       ]} />`}

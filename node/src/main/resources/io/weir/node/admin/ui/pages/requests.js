@@ -21,7 +21,7 @@ async function load(filters) {
 }
 
 const Status = ({ row: { status, reason, problem } }) => html`
-  <${Badge} tone=${status >= 500 ? 'critical' : (status >= 400 || !status) && 'warning'}>${status || 'Abandoned'}<//><small>${reason ?? problem}</small>`;
+  <${Badge} tone=${status >= 500 ? 'critical' : (status >= 400 || !status) && 'warning'}>${status || 'Abandoned'}<//><small class="unbroken wide">${reason ?? problem}</small>`;
 
 const factsOf = (row) => Object.fromEntries(Object.entries(row).map(([name, value]) => (name.endsWith('Micros')
   ? [name.replace('Micros', ' time').replace('duration', 'total'), format.millis(value / 1000)]
