@@ -507,12 +507,16 @@ final class ProcessDashboardTest {
         int turn = inspected++;
         for (String look : List.of("phone", "dark", "light")) {
             boolean phone = look.equals("phone");
+            // A short run takes turns: one look of each page.
+            boolean audited = turn++ % Scale.of(3, 1) == 0;
+            if (look.equals("dark") && !audited && !PICTURES) {
+                continue;
+            }
             browser.emulate(phone ? 375 : 1360, phone ? 2000 : 1000, phone ? "light" : look);
             if (PICTURES) {
                 Files.write(pictures.resolve(name + "-" + look + ".png"), browser.screenshot());
             }
-            // A short run takes turns: one look of each page.
-            if (turn++ % Scale.of(3, 1) == 0) {
+            if (audited) {
                 browser.accessibilityViolations()
                         .forEach(violation -> flaws.add(name + ", " + look + ": " + violation));
             }
