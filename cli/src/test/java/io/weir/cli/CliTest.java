@@ -99,6 +99,13 @@ class CliTest {
                 !typed.isEmpty());
     }
 
+    @Test
+    void listsALostNode() {
+        responses =
+                target -> "{'members': [{'name': 'a', 'status': 'up', 'reachable': true}], 'lost': [{'name': 'b'}]}";
+        assertThat(run("get nodes").out()).containsPattern("(?m)^a .* up ").containsPattern("(?m)^b .* lost ");
+    }
+
     private Result run(String line) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         ByteArrayOutputStream err = new ByteArrayOutputStream();

@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.weir.config.model.Alert;
 import io.weir.node.health.HealthService;
 import io.weir.node.state.ExchangeRecord;
+import io.weir.node.support.RecordFiles;
 import io.weir.node.testkit.LocalCalls;
 import io.weir.node.testkit.TestErrors;
 import io.weir.node.testkit.TestUsage;
 import io.weir.node.usage.ClusterUsage;
 import io.weir.protocol.admin.AlertsReport;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
@@ -106,6 +108,17 @@ class AlertRulesTest {
                         .history())
                 .containsExactly(new AlertsReport.Firing("1970-01-01T00:00:01Z", "1970-01-01T00:00:05Z", value));
     }
+
+    @Test
+    void readsAStateWithoutHistory() throws IOException {
+        byte[] stored = RecordFiles.encode(new StateOfRelease020(AlertState.Level.FIRING, 1000, List.of()));
+        AlertsReport.Alert report =
+                RecordFiles.decode(stored, AlertState.class).report(TestErrors.rule("errors(*) > 1", "[]"), "");
+        assertThat(report.history()).isEmpty();
+        assertThat(report.value()).isEqualTo("not measured yet");
+    }
+
+    record StateOfRelease020(AlertState.Level level, long since, List<AlertState.Delivery> deliveries) {}
 
     @Test
     void tooFewRequestsMeetNoCondition() {
