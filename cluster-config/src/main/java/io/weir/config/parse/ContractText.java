@@ -25,7 +25,7 @@ public final class ContractText {
             if (!(tree instanceof SyntaxNode.Mapping)) {
                 mistakes.add(tree.at(), "", "is " + tree.kind(), "a mapping");
             }
-            String written = JsonValues.text(tree, ConfigPath.ROOT, mistakes);
+            String written = JsonValues.ofFile(tree, mistakes);
             if (mistakes.isEmpty()) {
                 return written;
             }

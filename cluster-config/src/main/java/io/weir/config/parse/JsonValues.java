@@ -1,5 +1,6 @@
 package io.weir.config.parse;
 
+import java.math.MathContext;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.StreamWriteFeature;
 import com.fasterxml.jackson.databind.DeserializationFeature;
@@ -32,14 +33,18 @@ public final class JsonValues {
 
     private final Mistakes mistakes;
 
-    private JsonValues(Mistakes mistakes) {
-        this.mistakes = mistakes;
-    }
+    /** Whether scalars are read by the core schema of YAML 1.2, and merge keys apply. */
+private final boolean foreign;
+
+private JsonValues(Mistakes mistakes, boolean foreign) { this.mistakes = mistakes; this.foreign = foreign; }
+
+/** As {@link #text}, for a file that was written for other tools: {@code yes} and {@code 12:30} are texts. */
+static String ofFile(SyntaxNode tree, Mistakes mistakes) { return new JsonValues(mistakes, true).value(tree, ConfigPath.ROOT).toString(); }
 
     /** As JSON on one line, members in their order. */
     public static String text(SyntaxNode tree, ConfigPath path, Mistakes mistakes) {
         try {
-            return MAPPER.writeValueAsString(new JsonValues(mistakes).value(tree, path));
+            return MAPPER.writeValueAsString(new JsonValues(mistakes, false).value(tree, path));
         } catch (JsonProcessingException e) {
             throw new IllegalStateException("a JSON tree cannot be serialized", e);
         }
@@ -67,8 +72,9 @@ public final class JsonValues {
         if (tree instanceof SyntaxNode.Mapping mapping) {
             ObjectNode object = NODES.objectNode();
             mapping.entries().forEach((name, entry) -> object.set(name, value(entry.value(), path.field(name))));
-            return object;
-        }
+            if (foreign && object.path("<<").isContainerNode()) { JsonNode merged = object.remove("<<");
+for (JsonNode source : merged.isArray() ? merged : List.of(merged)) { source.properties().forEach(member -> object.putIfAbsent(member.getKey(), member.getValue())); } }
+return object; }
         if (tree instanceof SyntaxNode.Sequence sequence) {
             ArrayNode array = NODES.arrayNode(sequence.items().size());
             for (SyntaxNode item : sequence.items()) {
@@ -83,10 +89,16 @@ public final class JsonValues {
         return switch (scalar.form()) {
             case TEXT -> NODES.textNode(scalar.text());
             case NOTHING -> NODES.nullNode();
-            case TRUTH -> truth(scalar, path);
-            case NUMBER -> number(scalar, path);
-        };
-    }
+            case TRUTH -> foreign ? coreScalar(scalar.text()) : truth(scalar, path); case NUMBER -> foreign ? coreScalar(scalar.text()) : number(scalar, path); }; }
+
+/** YAML 1.2 §10.3.2. */
+private static JsonNode coreScalar(String text) {
+ if (text.matches("(?i)true|false")) { return NODES.booleanNode(Boolean.parseBoolean(text)); }
+ if (text.matches("[-+]?[0-9]{1,99}")) { return NODES.numberNode(new BigInteger(text)); }
+ if (text.matches("0x\\p{XDigit}{1,64}")) { return NODES.numberNode(new BigInteger(text.substring(2), 16)); }
+ // Generators write the largest double with all its digits, which is more than a JSON number may have here.
+ return text.matches("[-+]?(\\.[0-9]{1,400}|[0-9]{1,400}(\\.[0-9]{0,400})?)([eE][-+]?[0-9]{1,3})?") ? NODES.numberNode(new BigDecimal(text, new MathContext(90))) : NODES.textNode(text);
+}
 
     private JsonNode truth(SyntaxNode.Scalar scalar, ConfigPath path) {
         boolean yes = scalar.text().equals("true");

@@ -44,6 +44,10 @@ final class ContentReader {
 
     /** A request body description before its schemas are compiled. */
     record Draft(boolean required, List<MediaKind> kinds) {
+/** Accepts every body, and none. */
+static final Draft ANY = new Draft(false, List.of(new MediaKind("*/*", Form.ANY, null)));
+
+
         List<String> schemas() {
             List<String> schemas = new ArrayList<>();
             for (MediaKind kind : kinds) {
@@ -54,7 +58,7 @@ final class ContentReader {
             return schemas;
         }
 
-        BodyContent compile(JsonNode document, SchemaCompiler compiler, JsonLimits limits) throws SchemaException {
+        BodyContent compile(JsonNode document, SchemaCompiler compiler, JsonLimits limits, ContractErrors faults) {
             FormReader forms = new FormReader(document);
             List<BodyContent.Kind> compiled = new ArrayList<>();
             for (MediaKind kind : kinds) {
@@ -64,7 +68,8 @@ final class ContentReader {
                 if (kind.form() == Form.JSON) {
                     check = new JsonCheck(limits, schema);
                 } else if (kind.form() == Form.FORM && at != null && schema != null) {
-                    check = new FormCheck(forms.members(at), schema, limits);
+                    Map<String, FormCheck.Member> members = new HashMap<>();
+if (faults.tolerate(() -> forms.collect(at, members))) { check = new FormCheck(members, schema, limits); } else { faults.unchecked(at, "is a form with such a field"); }
                 }
                 compiled.add(new BodyContent.Kind(kind.type(), check));
             }
@@ -72,23 +77,37 @@ final class ContentReader {
         }
     }
 
-    static Draft read(ContractTree tree, ContractTree.Place operation, List<String> unchecked) throws SchemaException {
+    static Draft read(ContractTree tree, ContractTree.Place operation, List<String> unchecked, ContractErrors faults) {
         if (!operation.node().has("requestBody")) {
             return new Draft(false, List.of());
         }
-        ContractTree.Place body = tree.follow(Pointers.child(operation.pointer(), "requestBody"));
-        String pointer = Pointers.child(body.pointer(), "content");
-        if (!(body.node().get("content") instanceof ObjectNode content) || content.isEmpty()) {
-            throw new SchemaException(pointer, "names no media type");
+        try {
+            ContractTree.Place body = tree.follow(Pointers.child(operation.pointer(), "requestBody"));
+            String pointer = Pointers.child(body.pointer(), "content");
+            if (!(body.node().get("content") instanceof ObjectNode content) || content.isEmpty()) {
+                throw new SchemaException(pointer, "names no media type");
+            }
+            List<MediaKind> kinds = new ArrayList<>();
+            for (Map.Entry<String, JsonNode> one : content.properties()) {
+                kinds.add(kind(tree, one.getKey(), Pointers.child(pointer, one.getKey()), unchecked, faults));
+            }
+            return new Draft(body.node().path("required").asBoolean(), withJsonOfRanges(kinds));
+        } catch (SchemaException e) {
+            faults.unchecked(e);
+            return Draft.ANY;
         }
-        List<MediaKind> kinds = new ArrayList<>();
-        for (Map.Entry<String, JsonNode> one : content.properties()) {
-            kinds.add(kind(tree, one.getKey(), Pointers.child(pointer, one.getKey()), unchecked));
-        }
-        return new Draft(body.node().path("required").asBoolean(), kinds);
     }
 
-    private static MediaKind kind(ContractTree tree, String name, String pointer, List<String> unchecked)
+    /** The schema of a range such as <code>*&#47;*</code> applies to JSON. An earlier, explicit entry wins. */
+    private static List<MediaKind> withJsonOfRanges(List<MediaKind> kinds) {
+        List<MediaKind> all = new ArrayList<>(kinds);
+        kinds.stream()
+                .filter(kind -> kind.form() == Form.ANY && kind.schema() != null)
+                .forEach(range -> all.add(new MediaKind("application/json", Form.JSON, range.schema())));
+        return all;
+    }
+
+    private static MediaKind kind(ContractTree tree, String name, String pointer, List<String> unchecked, ContractErrors faults)
             throws SchemaException {
         MediaType type = MediaType.parse(name.toLowerCase(Locale.ROOT));
         if (type == null) {
@@ -97,26 +116,25 @@ final class ContentReader {
         ContractTree.Place place = tree.follow(pointer);
         JsonNode schema = place.node().get("schema");
         String at = Pointers.child(place.pointer(), "schema");
-        boolean range = type.essence().endsWith("/*");
+        MediaKind any = new MediaKind(type.essence(), Form.ANY, null);
         if (unchecked.contains(type.essence())) {
-            return new MediaKind(type.essence(), Form.ANY, null);
+            return any;
         }
-        if (type.isJson() && !range) {
+        if (type.isJson() && !type.essence().endsWith("/*")) {
             return new MediaKind(type.essence(), Form.JSON, schema == null ? null : at);
         }
-        if (place.node().has("encoding")) {
-            throw new SchemaException(Pointers.child(place.pointer(), "encoding"), "is not supported");
+        if (schema == null || !type.isForm() && acceptsAnyBytes(schema)) {
+            return any;
         }
-        if (type.isForm() && schema != null) {
+        if (type.isForm() && place.node().path("encoding").isEmpty()) {
             return new MediaKind(type.essence(), Form.FORM, at);
         }
-        if (schema != null && !acceptsAnyBytes(schema)) {
-            throw new SchemaException(
-                    at,
-                    "has constraints that cannot be checked for " + type.essence()
-                            + "; list it in unchecked to skip validation");
+        if (type.essence().matches("(\\*|application)/\\*")) {
+            faults.warn(at, "is checked only for application/json");
+            return new MediaKind(type.essence(), Form.ANY, at);
         }
-        return new MediaKind(type.essence(), Form.ANY, null);
+        faults.unchecked(at, type.isForm() ? "is a form with an encoding" : "describes " + type.essence());
+        return any;
     }
 
     /** Whether the schema accepts any bytes: OpenAPI describes raw content as an unconstrained {@code type: string}. */
@@ -157,20 +175,15 @@ final class ContentReader {
         }
 
         /** @throws SchemaException at a member that a form cannot have */
-        Map<String, FormCheck.Member> members(String pointer) throws SchemaException {
-            Map<String, FormCheck.Member> members = new HashMap<>();
-            collect(pointer, members);
-            return members;
-        }
-
-        private void collect(String pointer, Map<String, FormCheck.Member> members) throws SchemaException {
+        void collect(String pointer, Map<String, FormCheck.Member> members) throws SchemaException {
             if (!(Pointers.find(document, pointer) instanceof ObjectNode schema)) {
                 return;
             }
             if (schema.has("$ref")) {
                 collect(schema.get("$ref").asText().substring(1), members);
             }
-            for (int i = 0; i < schema.path("allOf").size(); i++) {
+            if (SchemaTypes.isNullable(schema)) { collect(Pointers.child(pointer, "else"), members); }
+for (int i = 0; i < schema.path("allOf").size(); i++) {
                 collect(Pointers.child(Pointers.child(pointer, "allOf"), i), members);
             }
             String properties = Pointers.child(pointer, "properties");
@@ -284,7 +297,8 @@ final class ContentReader {
                 if (type.equals("*/*")) {
                     return 1;
                 }
-                boolean within = type.endsWith("/*") && essence.startsWith(type.substring(0, type.length() - 1));
+                int star = type.indexOf('*');
+boolean within = star > 0 && essence.startsWith(type.substring(0, star)) && essence.endsWith(type.substring(star + 1));
                 return within ? 2 : 0;
             }
         }

@@ -1,5 +1,6 @@
 package io.weir.policy.validate;
 
+import io.weir.config.parse.OpenApiUrls;
 import io.weir.policy.validate.ContractErrors.SchemaException;
 import io.weir.policy.validate.OpenApiParameter.ParameterReader;
 import io.weir.protocol.http.Method;
@@ -29,8 +30,8 @@ final class ContractPaths {
 
     private record Entry(OpenApiPath template, EnumMap<Method, ContractReader.Operation> operations) {}
 
-    /** A matched path template and the request's segments. */
-    record Match(OpenApiPath template, String[] segments, EnumMap<Method, ContractReader.Operation> operations) {
+    /** The request's segments, and the operations of its path. */
+    record Match(String[] segments, EnumMap<Method, ContractReader.Operation> operations) {
         /** HEAD is GET without its content (RFC 9110 §9.3.2). */
         ContractReader.@Nullable Operation operation(Method method) {
             ContractReader.Operation found = operations.get(method);
@@ -63,7 +64,7 @@ final class ContractPaths {
     private @Nullable Match find(String[] segments, String first) {
         for (Entry entry : buckets.getOrDefault(new PathBucket(segments.length, first), List.of())) {
             if (entry.template().matches(segments)) {
-                return new Match(entry.template(), segments, entry.operations());
+                return new Match(segments, entry.operations());
             }
         }
         return null;
@@ -72,31 +73,21 @@ final class ContractPaths {
     /** Collects operations. */
     static final class Builder {
         private final String base;
-        private final Map<String, Entry> byPath = new HashMap<>();
-        private final Map<String, String> shapes = new HashMap<>();
+        private final Map<String, Entry> byShape = new HashMap<>();
 
         Builder(String base) {
             this.base = base;
         }
 
-        void add(String path, Method method, ContractReader.Operation operation) throws SchemaException {
-            String pointer = Pointers.child("/paths", path);
-            Entry known = byPath.get(path);
-            if (known == null) {
-                known = new Entry(OpenApiPath.of(path, pointer), ContractReader.none());
-                byPath.put(path, known);
-                String same = shapes.put(known.template().shape(), path);
-                if (same != null) {
-                    throw new SchemaException(
-                            pointer, "is the same as " + same + " except for the names of parameters");
-                }
-            }
-            known.operations().put(method, operation);
-        }
+        /** Returns false if it replaces an operation that has the same requests. */
+boolean add(Method method, ContractReader.Operation operation) {
+ OpenApiPath template = operation.template();
+ return byShape.computeIfAbsent(template.shape(), shape -> new Entry(template, ContractReader.none())).operations().put(method, operation) == null;
+}
 
         ContractPaths build() {
             Map<PathBucket, List<Entry>> shelves = new HashMap<>();
-            for (Entry entry : byPath.values()) {
+            for (Entry entry : byShape.values()) {
                 PathBucket shelf =
                         new PathBucket(entry.template().size(), entry.template().first());
                 shelves.computeIfAbsent(shelf, key -> new ArrayList<>()).add(entry);
@@ -138,29 +129,21 @@ final class ContractPaths {
         }
 
         static OpenApiPath of(String path, String pointer) throws SchemaException {
-            if (!path.startsWith("/")) {
-                throw new SchemaException(pointer, "does not begin with a slash");
-            }
+            
             List<Segment> segments = new ArrayList<>();
-            for (String segment : path.substring(1).split("/", -1)) {
-                segments.add(segment(segment, pointer));
+            for (String segment : OpenApiUrls.template(path).substring(1).split("/", -1)) { segments.add(segment(segment, pointer));
             }
             return new OpenApiPath(segments);
         }
 
         private static Segment segment(String text, String pointer) throws SchemaException {
             int open = text.indexOf('{');
-            int close = text.indexOf('}', Math.max(open, 0));
+            // Several parameters in a segment count as one, whose value is not checked.
+int close = text.lastIndexOf('}');
             if (open < 0 && close < 0) {
                 return new Segment(encoded(text), null, "");
             }
-            boolean one = open >= 0
-                    && close > open + 1
-                    && text.indexOf('{', open + 1) < 0
-                    && text.indexOf('}', close + 1) < 0;
-            if (!one) {
-                throw new SchemaException(pointer, "has more than one parameter in a segment, or an unmatched brace");
-            }
+            if (open < 0 || close <= open + 1) { throw new SchemaException(pointer, "has an unmatched brace"); }
             return new Segment(
                     encoded(text.substring(0, open)),
                     text.substring(open + 1, close),
@@ -172,23 +155,7 @@ final class ContractPaths {
             return PercentEncoding.encode(text, PercentEncoding.SEGMENT + "%");
         }
 
-        /** Checks that the template's parameters and the declared ones agree. */
-        static void checkNames(String path, Collection<ParameterReader.Draft> parameters, String pointer)
-                throws SchemaException {
-            Set<String> described = new HashSet<>();
-            for (ParameterReader.Draft parameter : parameters) {
-                if (parameter.in() == OpenApiParameter.In.PATH) {
-                    described.add(parameter.name());
-                }
-            }
-            Set<String> named = of(path, pointer).names();
-            if (!named.equals(described)) {
-                throw new SchemaException(
-                        pointer, "describes the path's parameters " + described + ", which are " + named);
-            }
-        }
-
-        private Set<String> names() {
+        Set<String> names() {
             Set<String> names = new HashSet<>();
             for (Segment segment : segments) {
                 if (segment.name() != null) {

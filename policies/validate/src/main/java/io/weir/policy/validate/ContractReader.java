@@ -1,5 +1,6 @@
 package io.weir.policy.validate;
 
+import io.weir.config.parse.OpenApiUrls;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.weir.config.json.JsonLimits;
@@ -16,8 +17,8 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * Compiles an OpenAPI description (3.0, 3.1) for request validation. Unsupported constructs are rejected, never
- * ignored. The first pass collects and checks all schemas; the second compiles them. Single use.
+ * Compiles an OpenAPI or Swagger description for request validation. What cannot be checked is passed on, with a
+ * warning. The first pass collects and checks all schemas; the second compiles them. Single use.
  */
 final class ContractReader {
     private static final List<Method> METHODS = List.of(
@@ -29,7 +30,7 @@ final class ContractReader {
             Method.HEAD,
             Method.PATCH,
             Method.TRACE);
-    private static final String BASE_PATH_HINT = "; set base-path in the policy";
+    
 
     private final ContractTree tree;
     private final Validation.OpenApi terms;
@@ -46,7 +47,7 @@ final class ContractReader {
 
     /** An operation that is described, before its schemas are compiled. */
     private record Draft(
-            String path, Method method, List<ParameterReader.Draft> parameters, ContentReader.Draft content) {}
+            String pointer, OpenApiPath path, Method method, List<ParameterReader.Draft> parameters, ContentReader.Draft content) {}
 
     /**
      * @param document modified: its references are rewritten
@@ -54,8 +55,8 @@ final class ContractReader {
      */
     static ContractPaths read(ObjectNode document, Validation.OpenApi terms, JsonLimits limits, ContractErrors faults)
             throws SchemaException {
-        ContractReader reader = new ContractReader(ContractTree.of(document), terms, limits, faults);
-        String base = terms.basePath().isPresent() ? terms.basePath().get() : serversBasePath(document);
+        ContractReader reader = new ContractReader(ContractTree.of(document, faults), terms, limits, faults);
+        String base = terms.basePath().isPresent() ? terms.basePath().get() : reader.serversBasePath();
         reader.paths();
         return reader.compile(base);
     }
@@ -72,49 +73,55 @@ final class ContractReader {
         }
     }
 
-    private void path(String path, String pointer) throws SchemaException {
-        ContractTree.Place item = tree.follow(pointer);
-        noServers(item);
-        List<ContractTree.Place> shared = tree.items(item, "parameters");
+    private void path(String text, String pointer) throws SchemaException {
+        OpenApiPath path = OpenApiPath.of(text, pointer);
+        List<ContractTree.Place> found = new ArrayList<>();
+        if (!faults.tolerate(() -> found.add(tree.follow(pointer)))) {
+            METHODS.forEach(method -> addUnchecked(pointer, path, method));
+            return;
+        }
+        ContractTree.Place item = found.get(0);
+        ownServers(item);
         for (Method method : METHODS) {
             String name = method.name().toLowerCase(Locale.ROOT);
-            if (item.node().has(name)) {
-                faults.attempt(
-                        () -> operation(path, method, shared, tree.follow(Pointers.child(item.pointer(), name))));
+            String at = Pointers.child(item.pointer(), name);
+            if (item.node().has(name) && !faults.tolerate(() -> operation(path, method, item, tree.follow(at)))) {
+                addUnchecked(at, path, method);
             }
         }
     }
 
-    private static void noServers(ContractTree.Place place) throws SchemaException {
-        if (place.node().has("servers")) {
-            throw new SchemaException(
-                    Pointers.child(place.pointer(), "servers"), "servers of a single path are not supported");
+    private void addUnchecked(String pointer, OpenApiPath path, Method method) {
+        drafts.add(new Draft(pointer, path, method, List.of(), ContentReader.Draft.ANY));
+    }
+
+    private void ownServers(ContractTree.Place place) {
+        JsonNode servers = place.node().path("servers");
+        if (!servers.isEmpty() && !serverPath(servers.path(0)).equals(serverPath(tree.root().path("servers").path(0)))) {
+            faults.warn(Pointers.child(place.pointer(), "servers"), "has a path of its own; the policy's base path applies");
         }
     }
 
-    private void operation(String path, Method method, List<ContractTree.Place> shared, ContractTree.Place operation)
-            throws SchemaException {
-        noServers(operation);
-        Map<String, ParameterReader.Draft> parameters = new LinkedHashMap<>();
-        for (ContractTree.Place place : shared) {
-            faults.attempt(() -> ParameterReader.read(place).ifPresent(draft -> parameters.put(draft.key(), draft)));
+    private void operation(OpenApiPath path, Method method, ContractTree.Place item, ContractTree.Place operation) {
+        ownServers(operation);
+        List<ContractTree.Place> places = new ArrayList<>(tree.items(item, "parameters", faults));
+        places.addAll(tree.items(operation, "parameters", faults));
+        // A later definition replaces an earlier one, also if it cannot be checked.
+        Map<String, ContractTree.Place> latest = new LinkedHashMap<>();
+        for (ContractTree.Place place : tree.isSwagger() ? SwaggerOperations.upgrade(tree.root(), operation.node(), places) : places) {
+            String in = place.node().path("in").asText();
+            String name = place.node().path("name").asText();
+            latest.put(in + ":" + (in.equals("header") ? name.toLowerCase(Locale.ROOT) : name), place);
         }
-        List<String> own = new ArrayList<>();
-        for (ContractTree.Place place : tree.items(operation, "parameters")) {
-            faults.attempt(() -> ParameterReader.read(place).ifPresent(draft -> {
-                parameters.put(draft.key(), draft);
-                own.add(draft.key());
-            }));
+        List<ParameterReader.Draft> parameters = new ArrayList<>();
+        for (ContractTree.Place place : latest.values()) {
+            if (place.node().path("in").asText().equals("path") && !path.names().contains(place.node().path("name").asText())) {
+                faults.unchecked(place.pointer(), "is not the only parameter of a segment of the path");
+            } else {
+                faults.tolerate(() -> ParameterReader.read(place).ifPresent(parameters::add));
+            }
         }
-        if (own.stream().distinct().count() != own.size()) {
-            throw new SchemaException(Pointers.child(operation.pointer(), "parameters"), "has a parameter twice");
-        }
-        OpenApiPath.checkNames(path, parameters.values(), operation.pointer());
-        drafts.add(new Draft(
-                path,
-                method,
-                List.copyOf(parameters.values()),
-                ContentReader.read(tree, operation, terms.unchecked())));
+        drafts.add(new Draft(operation.pointer(), path, method, parameters, ContentReader.read(tree, operation, terms.unchecked(), faults)));
     }
 
     private ContractPaths compile(String base) throws SchemaException {
@@ -130,50 +137,44 @@ final class ContractReader {
         for (Draft draft : drafts) {
             List<OpenApiParameter> parameters = new ArrayList<>();
             for (ParameterReader.Draft parameter : draft.parameters()) {
-                faults.attempt(() -> parameters.add(parameter.compile(tree.root(), compiler)));
+                faults.tolerate(() -> parameters.add(parameter.compile(tree.root(), compiler)));
             }
-            faults.attempt(() -> paths.add(
-                    draft.path(),
-                    draft.method(),
-                    new Operation(parameters, draft.content().compile(tree.root(), compiler, limits))));
-        }
-        faults.end();
+            if (!paths.add(draft.method(), new Operation(draft.path(), parameters, draft.content().compile(tree.root(), compiler, limits, faults)))) {
+faults.unchecked(draft.pointer(), "has the same requests as another operation");
+paths.add(draft.method(), new Operation(draft.path(), List.of(), ContentReader.Draft.ANY.compile(tree.root(), compiler, limits, faults)));
+} }
         return paths.build();
     }
 
     /** The parameters and body of an operation. */
-    record Operation(List<OpenApiParameter> parameters, BodyContent content) {}
+    record Operation(OpenApiPath template, List<OpenApiParameter> parameters, BodyContent content) {}
 
     /** By method. */
     static EnumMap<Method, Operation> none() {
         return new EnumMap<>(Method.class);
     }
 
-    /** Derives the base path from {@code servers}. Empty, or a path without a trailing slash. */
-    private static String serversBasePath(ObjectNode document) throws SchemaException {
-        JsonNode servers = document.path("servers");
-        String found = null;
-        for (int i = 0; i < servers.size(); i++) {
-            String pointer = Pointers.child(Pointers.child("/servers", i), "url");
-            String path = serverPath(servers.get(i).path("url").asText(), pointer);
-            if (found != null && !found.equals(path)) {
-                throw new SchemaException(pointer, "has a different path than the previous server" + BASE_PATH_HINT);
-            }
-            found = path;
+    /** The path of the first server. Empty, or a path without a trailing slash. */
+    private String serversBasePath() throws SchemaException {
+        if (tree.isSwagger()) {
+            return OpenApiUrls.basePath("//host/" + tree.root().path("basePath").asText().replaceFirst("^/", ""));
         }
-        return found == null ? "" : found;
+        JsonNode servers = tree.root().path("servers");
+        String first = serverPath(servers.path(0));
+        if (first.contains("{")) {
+            throw new SchemaException("/servers/0/url", "has a variable without a default; set base-path in the policy");
+        }
+        if (servers.valueStream().anyMatch(server -> !serverPath(server).equals(first))) {
+            faults.warn("/servers", "have different paths; the first one applies unless the policy has base-path");
+        }
+        return first;
     }
 
-    private static String serverPath(String url, String pointer) throws SchemaException {
-        int authority = url.indexOf("://");
-        int slash = authority < 0 ? (url.startsWith("/") ? 0 : -1) : url.indexOf('/', authority + 3);
-        if (authority < 0 && slash < 0) {
-            throw new SchemaException(pointer, "is neither a URL nor a path" + BASE_PATH_HINT);
+    private static String serverPath(JsonNode server) {
+        String url = server.path("url").asText();
+        for (Map.Entry<String, JsonNode> variable : server.path("variables").properties()) {
+            url = url.replace("{" + variable.getKey() + "}", variable.getValue().path("default").asText());
         }
-        String path = slash < 0 ? "" : url.substring(slash);
-        if (path.indexOf('{') >= 0 || path.indexOf('?') >= 0 || path.indexOf('#') >= 0) {
-            throw new SchemaException(pointer, "has a path that is not fixed" + BASE_PATH_HINT);
-        }
-        return path.endsWith("/") ? path.substring(0, path.length() - 1) : path;
+        return OpenApiUrls.basePath(url);
     }
 }

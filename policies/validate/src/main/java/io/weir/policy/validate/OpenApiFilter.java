@@ -41,7 +41,7 @@ final class OpenApiFilter implements Filter {
             exchange.response().addHeader("Allow", match.allow());
             return exchange.deny(ValidationProblems.NO_METHOD);
         }
-        List<Fault> faults = parameters(operation, new RequestValues(head, match));
+        List<Fault> faults = parameters(operation, new RequestValues(head, operation.template(), match.segments()));
         if (!faults.isEmpty()) {
             return exchange.deny(ValidationProblems.BAD_PARAMETERS.withErrors(faults));
         }
@@ -83,19 +83,20 @@ final class OpenApiFilter implements Filter {
     /** The parameter values of one request, as strings. Single use. */
     private static final class RequestValues {
         private final RequestHead head;
-        private final ContractPaths.Match match;
+        private final ContractPaths.OpenApiPath template;
+private final String[] segments;
         private @Nullable Map<String, List<String>> query;
 
-        RequestValues(RequestHead head, ContractPaths.Match match) {
+        RequestValues(RequestHead head, ContractPaths.OpenApiPath template, String[] segments) {
             this.head = head;
-            this.match = match;
+            this.template = template; this.segments = segments;
         }
 
         /** Empty if absent; null for invalid percent-encoding or UTF-8. */
         @Nullable
         List<String> of(OpenApiParameter parameter) {
             return switch (parameter.in()) {
-                case PATH -> decoded(raw(match.template().value(match.segments(), parameter.name())), parameter, false);
+                case PATH -> decoded(raw(template.value(segments, parameter.name())), parameter, false);
                 case QUERY -> decoded(query(parameter.name()), parameter, true);
                 case COOKIE -> decoded(cookies(parameter.name()), parameter, false);
                 case HEADER -> fields(parameter);

@@ -99,10 +99,7 @@ record OpenApiParameter(
                 boolean exploded,
                 boolean mayBeEmpty,
                 String schema) {
-            /** Identifies the parameter. */
-            String key() {
-                return in + ":" + (in == OpenApiParameter.In.HEADER ? name.toLowerCase(Locale.ROOT) : name);
-            }
+            
 
             OpenApiParameter compile(JsonNode document, SchemaCompiler compiler) throws SchemaException {
                 SchemaTypes types = new SchemaTypes(document);
@@ -136,18 +133,15 @@ record OpenApiParameter(
                 return Optional.empty();
             }
             if (!node.path("schema").isContainerNode() && !node.path("schema").isBoolean()) {
-                throw new SchemaException(place.pointer(), "has no schema; content in its place is not supported");
+                throw new SchemaException(place.pointer(), "has no schema");
             }
             boolean form = in == OpenApiParameter.In.QUERY || in == OpenApiParameter.In.COOKIE;
             String usual = form ? "form" : "simple";
             if (!node.path("style").asText(usual).equals(usual)) {
                 throw new SchemaException(
-                        Pointers.child(place.pointer(), "style"), "is not supported; use " + usual + " here");
+                        Pointers.child(place.pointer(), "style"), "is not " + usual);
             }
-            boolean required = node.path("required").asBoolean();
-            if (in == OpenApiParameter.In.PATH && !required) {
-                throw new SchemaException(place.pointer(), "is in the path, but not required: true");
-            }
+            boolean required = in == OpenApiParameter.In.PATH || node.path("required").asBoolean();
             return Optional.of(new Draft(
                     in,
                     name,

@@ -79,8 +79,13 @@ final class SchemaChecker {
 
     /** Call after all schemas are checked. */
     void end() {
-        faults.attempt(loops::check);
-    }
+        faults.attempt(() -> loops.each((way, start) -> { throw new SchemaException(start, "is a circular reference"); })); }
+
+/** The first keyword whose value violates the meta-schema; empty if there is none. */
+static String invalidKeyword(ObjectNode schema) throws SchemaException {
+ Error error = MetaSchema.firstError(schema, "");
+ return error == null ? "" : error.getInstanceLocation().toString().replaceFirst("^/([^/]*).*", "$1");
+}
 
     private void meta(String pointer) throws SchemaException {
         JsonNode schema = Pointers.find(document, pointer);
@@ -205,39 +210,42 @@ final class SchemaChecker {
 
         /** @throws SchemaException at the first violation */
         static void check(JsonNode schema, String pointer) throws SchemaException {
-            ValidationBudget steps = new ValidationBudget(STEPS, 1);
+Error error = firstError(schema, pointer);
+if (error != null) { throw new SchemaException(pointer + error.getInstanceLocation(), "is not valid JSON Schema 2020-12: " + SchemaFaults.of(error).detail()); }
+}
+
+static @Nullable Error firstError(JsonNode schema, String pointer) throws SchemaException { ValidationBudget steps = new ValidationBudget(STEPS, 1);
             boolean ended = steps.run(() -> Loaded.SCHEMA.validate(steps, schema));
             if (!ended) {
                 throw new SchemaException(pointer, "is too large to check");
             }
-            for (Error error : steps.found()) {
-                String at = error.getInstanceLocation().toString();
-                throw new SchemaException(
-                        pointer + at,
-                        "is not valid JSON Schema 2020-12: "
-                                + SchemaFaults.of(error).detail());
-            }
+            return steps.found().stream().findFirst().orElse(null);
         }
     }
 
     /** Detects cycles of schemas applied to the same value, which would never terminate (2020-12 §9.4.1). */
-    private static final class SchemaLoops {
+    static final class SchemaLoops {
+interface Handler {
+/** @param way the schemas that were passed; the last one leads back to {@code start} */
+void loop(Deque<String> way, String start) throws SchemaException;
+}
+
+
         private final Map<String, List<String>> leads = new LinkedHashMap<>();
 
         void leads(String from, String to) {
             leads.computeIfAbsent(from, key -> new ArrayList<>()).add(to);
         }
 
-        /** @throws SchemaException at a schema that leads back to itself */
-        void check() throws SchemaException {
+        void each(Handler handler) throws SchemaException {
             Set<String> done = new HashSet<>();
             for (String start : leads.keySet()) {
-                follow(start, done);
+                follow(start, done, handler);
             }
         }
 
         /** Depth first, without recursion: chains may be long. */
-        private void follow(String start, Set<String> done) throws SchemaException {
+        private void follow(String start, Set<String> done, Handler handler) throws SchemaException {
             Map<String, Iterator<String>> open = new HashMap<>();
             Deque<String> way = new ArrayDeque<>();
             enter(start, open, way);
@@ -252,9 +260,7 @@ final class SchemaChecker {
                 }
                 String next = rest.next();
                 if (open.containsKey(next)) {
-                    throw new SchemaException(next, "is a circular reference");
-                }
-                if (!done.contains(next)) {
+                    handler.loop(way, next); } else if (!done.contains(next)) {
                     enter(next, open, way);
                 }
             }

@@ -28,10 +28,10 @@ public record Validation(String name, int bodyBytes, JsonLimits json, Optional<C
     public record Schema(JsonSource source, boolean required, boolean formats) implements Contract {}
 
     /**
-     * An OpenAPI description (3.0, 3.1) of paths, parameters and bodies.
+     * An OpenAPI description (or Swagger 2.0) of paths, parameters and bodies.
      *
      * @param basePath the prefix of its paths; empty takes it from {@code servers}
-     * @param unchecked media types that pass although their schema cannot be checked
+     * @param unchecked media types that pass without a check or a warning
      * @param formats whether the "format" keyword is enforced
      */
     public record OpenApi(JsonSource source, Optional<String> basePath, List<String> unchecked, boolean formats)
