@@ -46,6 +46,10 @@ public final class AuthenticateFilter implements Filter {
     private final Authenticator[] strippers;
 
     private final boolean forwards;
+
+    /** Whether a token that one credential rejects may be valid for another, and must then be forwarded. */
+    private final boolean sharesTokens;
+
     private final CredentialRequirement need;
     private final IdentityHeaderTemplates forwarded;
     private final Revocations revocations;
@@ -67,6 +71,11 @@ public final class AuthenticateFilter implements Filter {
                 .filter(Objects::nonNull)
                 .toArray(LoginEndpoints[]::new);
         this.forwards = !strippers.isEmpty();
+        this.sharesTokens = forwards
+                && authenticators.stream()
+                                .filter(TokenAuthenticator.class::isInstance)
+                                .count()
+                        > 1;
         this.strippers = forwards ? strippers.toArray(Authenticator[]::new) : this.authenticators;
         this.wanted = authenticators.stream()
                 .map(Authenticator::acceptSignature)
@@ -157,7 +166,28 @@ public final class AuthenticateFilter implements Filter {
 
     /** Strips an unverified credential, so that no backend receives it. */
     void strip(int credential, FilterContext exchange) {
-        strippers[credential].strip(exchange);
+        if (!sharesTokens || !(authenticators[credential] instanceof TokenAuthenticator)) {
+            strippers[credential].strip(exchange);
+        }
+    }
+
+    private void stripUnverifiedTokens(FilterContext exchange, Result[] results) {
+        for (int i = 0; i < authenticators.length; i++) {
+            if (authenticators[i] instanceof TokenAuthenticator token && !isVerified(token, exchange.head(), results)) {
+                strippers[i].strip(exchange);
+            }
+        }
+    }
+
+    private boolean isVerified(TokenAuthenticator token, RequestHead head, Result[] results) {
+        for (int i = 0; i < authenticators.length; i++) {
+            if (results[i] instanceof Result.ValidCredential
+                    && authenticators[i] instanceof TokenAuthenticator other
+                    && token.readsSameToken(other, head)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Strips the credential at this index even if the policy forwards credentials. */
@@ -186,6 +216,9 @@ public final class AuthenticateFilter implements Filter {
                 return exchange.deny(UNAVAILABLE);
             }
             return reject(exchange, needed, results, standings);
+        }
+        if (sharesTokens) {
+            stripUnverifiedTokens(exchange, results);
         }
         List<Identity> found = new ArrayList<>(1);
         needed.identities(standings, credential -> {

@@ -88,6 +88,11 @@ final class TokenAuthenticator implements Authenticator {
         location.take(exchange);
     }
 
+    /** Whether both read the same token of this request. */
+    boolean readsSameToken(TokenAuthenticator other, RequestHead head) {
+        return location.find(head) == other.location.find(head);
+    }
+
     @Override
     public void withhold(FilterContext exchange) {
         long range = location.find(exchange.head());
