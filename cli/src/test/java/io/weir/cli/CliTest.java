@@ -41,6 +41,7 @@ class CliTest {
     private String url;
     private final Map<String, String> environment = new HashMap<>();
     private final List<String> requests = new CopyOnWriteArrayList<>();
+    private final List<String> bodies = new CopyOnWriteArrayList<>();
     private volatile UnaryOperator<String> responses = target -> "{}";
     private volatile int status = 200;
     private volatile String notFound = "";
@@ -51,7 +52,7 @@ class CliTest {
         server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
         url = "http://127.0.0.1:" + server.getAddress().getPort();
         server.createContext("/", exchange -> {
-            exchange.getRequestBody().readAllBytes();
+            bodies.add(new String(exchange.getRequestBody().readAllBytes(), UTF_8));
             requests.add(exchange.getRequestMethod() + " " + exchange.getRequestURI() + " "
                     + exchange.getRequestHeaders().getFirst("Authorization"));
             if (status != 0) {
@@ -295,6 +296,20 @@ class CliTest {
             assertThat(run(command.name() + " --help").out).startsWith("usage: weir " + command.name());
         }
         assertThat(run("get --help").out).contains(Kind.names());
+    }
+
+    @Test
+    void applyFillsInVariablesOnlyWithEnv() throws IOException {
+        Files.writeString(folder.resolve("a.yaml"), "a: ${PORT}");
+        responses = target -> "{'diff': '+a'}";
+
+        assertThat(run("apply a.yaml --env -y").err).contains("a.yaml:1: the environment variable PORT is not set");
+        assertThat(requests).noneMatch(request -> request.startsWith("PUT"));
+        environment.put("PORT", "81");
+        run("apply a.yaml --env -y");
+        assertThat(bodies).contains("a: 81").doesNotContain("a: ${PORT}");
+        run("apply a.yaml -y");
+        assertThat(bodies).contains("a: ${PORT}");
     }
 
     @Test

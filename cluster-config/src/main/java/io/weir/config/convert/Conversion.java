@@ -6,7 +6,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.BinaryOperator;
 
 /**
  * The result of an import.
@@ -50,16 +49,17 @@ public record Conversion(String yaml, List<Line> report, int routes, int blocked
 
     /** @throws IOException with place and cause, if the file cannot be read or parsed */
     public static Conversion of(Format format, Path file) throws IOException {
-        return of(format, file, (text, name) -> text);
+        return of(format, file, ImportOptions.NONE);
     }
 
-    /** @param fill gets the text and the name of the file and of each that it includes, and returns the text to convert */
-    public static Conversion of(Format format, Path file, BinaryOperator<String> fill) throws IOException {
+    /** @throws IOException with place and cause, if the file cannot be read or parsed */
+    public static Conversion of(Format format, Path file, ImportOptions options) throws IOException {
         Statement source =
                 switch (format) {
-                    case NGINX -> NginxParser.parse(file, fill);
-                    case HAPROXY -> HaproxyParser.parse(fill.apply(read(file), file.toString()), file.toString());
-                    case KONG, OPENAPI -> Statement.ofYaml(fill.apply(read(file), file.toString()), file.toString());
+                    case NGINX -> NginxParser.parse(file, options.fill());
+                    case HAPROXY -> HaproxyParser.parse(options.read(file), file.toString());
+                    case KONG -> Statement.ofYaml(KongTemplate.read(file, options), file.toString());
+                    case OPENAPI -> Statement.ofYaml(options.read(file), file.toString());
                 };
         if (source.children.isEmpty() && (format == Format.NGINX || format == Format.HAPROXY)) {
             throw new IOException(file + ":1: is empty (expected a configuration)");
@@ -69,7 +69,7 @@ public record Conversion(String yaml, List<Line> report, int routes, int blocked
             case NGINX -> new NginxImport(draft).convert(source);
             case HAPROXY -> new HaproxyImport(draft).convert(source);
             case KONG -> new KongImport(draft, source).convert();
-            case OPENAPI -> new OpenApiImport(draft, source).convert(file);
+            case OPENAPI -> new OpenApiImport(draft, source, file, options).convert();
         }
         String yaml = draft.finish();
         List<Line> report = new ArrayList<>();

@@ -2,7 +2,7 @@ package io.weir.config.convert;
 
 import static io.weir.config.convert.Draft.map;
 
-import io.weir.protocol.hash.Sha256;
+import io.weir.protocol.http.value.PercentEncoding;
 import java.io.IOException;
 import java.net.URL;
 import java.util.ArrayList;
@@ -24,11 +24,9 @@ final class KongImport {
 
     private final Draft draft;
     private final Statement root;
+    private final KongConsumers consumers;
     private final KongPlugins plugins;
     private final List<RankedRoute> routes = new ArrayList<>();
-
-    /** Those that name a consumer or a group of consumers. */
-    private final List<Statement> scopedPlugins = new ArrayList<>();
 
     private record RankedRoute(String name, Statement origin, Rank rank, Map<String, Object> fields) {}
 
@@ -60,7 +58,8 @@ final class KongImport {
     KongImport(Draft draft, Statement root) {
         this.draft = draft;
         this.root = root;
-        this.plugins = new KongPlugins(draft);
+        this.consumers = new KongConsumers(draft, root);
+        this.plugins = new KongPlugins(draft, consumers);
     }
 
     void convert() throws IOException {
@@ -75,8 +74,7 @@ final class KongImport {
                 "proxy",
                 version.differs("Kong's listeners are not in this file: port 8000 is assumed"),
                 map("address", "0.0.0.0:8000"));
-        findScopedPlugins(root);
-        root.items("consumers").forEach(this::consumer);
+        consumers.convert();
         for (Statement service : root.items("services")) {
             if (service.text("enabled", "true").equals("false")) {
                 service.notNeeded("it is disabled");
@@ -96,16 +94,33 @@ final class KongImport {
                 .distinct()
                 .sorted(Rank.ORDER)
                 .toList();
+        // Kong picks any of equal routes. Here the earlier one wins, so those with more restrictions come first.
+        routes.sort(Comparator.comparing(route -> route.fields.containsKey("to")
+                ? -((List<?>) route.fields.getOrDefault("policies", List.of())).size()
+                : Integer.MIN_VALUE));
         for (RankedRoute route : routes) {
             int priority = Collections.binarySearch(ranks, route.rank, Rank.ORDER);
-            Map<String, Object> fields = map("match", Draft.nested(route.fields, "match"), "priority", priority);
+            Map<String, Object> fields =
+                    map("match", Draft.nested(route.fields, "match"), "priority", priority, "rank", 1);
             fields.putAll(route.fields);
             draft.add("routes", route.name, route.origin, fields);
         }
     }
 
     private static void skipMetadata(Statement parent) {
-        parent.all("id", "tags", "created_at", "updated_at", "_transform", "_info", "_comment", "custom_id")
+        parent.all(
+                        "id",
+                        "tags",
+                        "created_at",
+                        "updated_at",
+                        "_transform",
+                        "_info",
+                        "_comment",
+                        "_ignore",
+                        "_workspace",
+                        "_konnect",
+                        "instance_name",
+                        "custom_id")
                 .forEach(one -> one.notNeeded("Weir keeps no such metadata"));
         parent.children.stream().filter(child -> !child.isPresent()).forEach(Statement::taken);
         parent.children.forEach(KongImport::skipMetadata);
@@ -113,6 +128,10 @@ final class KongImport {
 
     /** The entities that are nested in the owner, and the top-level ones that refer to it. */
     private List<Statement> of(Statement owner, String kind, String list) {
+        return of(root, owner, kind, list);
+    }
+
+    static List<Statement> of(Statement root, Statement owner, String kind, String list) {
         return Stream.concat(
                         owner.items(list).stream(),
                         root.child(list).taken().children.stream()
@@ -121,67 +140,10 @@ final class KongImport {
                 .toList();
     }
 
-    private static boolean refers(Statement entity, String kind, Statement owner) {
+    static boolean refers(Statement entity, String kind, Statement owner) {
         return owner.all("name", "username", "id").stream()
                 .map(Statement::value)
                 .anyMatch(entity.texts(kind)::contains);
-    }
-
-    private void consumer(Statement consumer) {
-        List<Object> keys = new ArrayList<>();
-        boolean restricted = isRestricted(consumer);
-        for (Statement key : of(consumer, "consumer", "keyauth_credentials")) {
-            String secret = key.text("key", "");
-            if (secret.isEmpty() || secret.contains("${{") || secret.startsWith("{vault:")) {
-                key.impossible("the key is not in the file");
-            } else if (restricted) {
-                key.impossible("a plugin of this consumer may deny its requests; the key is left out");
-            } else if (!key.text("ttl", "0").equals("0")) {
-                key.impossible("it expires at a time that is not in the file; the key is left out");
-            } else {
-                keys.add(map("sha256", Sha256.hex(secret)));
-            }
-        }
-        consumer.child("basicauth_credentials").takenWhole().impossible("set basic.password from weir hash password");
-        draft.add(
-                "consumers",
-                consumer.text("username", consumer.child("custom_id").value()),
-                consumer,
-                map(
-                        "groups",
-                        of(consumer, "consumer", "acls").stream()
-                                .map(acl -> acl.text("group", ""))
-                                .toList(),
-                        "api-keys",
-                        keys));
-    }
-
-    /** Whether the consumer, or a group of it, has a plugin of its own that can deny requests. */
-    private boolean isRestricted(Statement consumer) {
-        List<String> names = consumer.child("groups").children.stream()
-                .map(group -> group.child("name").value())
-                .toList();
-        List<Statement> groups = root.child("consumer_groups").children.stream()
-                .filter(group -> names.contains(group.child("name").value())
-                        || group.child("consumers").children.stream().anyMatch(member -> member.child("username")
-                                .value()
-                                .equals(consumer.child("username").value())))
-                .toList();
-        return Stream.concat(
-                        Stream.concat(Stream.of(consumer), groups.stream())
-                                .flatMap(owner -> owner.child("plugins").children.stream()),
-                        scopedPlugins.stream()
-                                .filter(plugin -> refers(plugin, "consumer", consumer)
-                                        || !Collections.disjoint(plugin.texts("consumer_group"), names)
-                                        || groups.stream().anyMatch(group -> refers(plugin, "consumer_group", group))))
-                .anyMatch(KongPlugins::mayDeny);
-    }
-
-    private void findScopedPlugins(Statement parent) {
-        parent.child("plugins").children.stream()
-                .filter(plugin -> !plugin.all("consumer", "consumer_group").isEmpty())
-                .forEach(scopedPlugins::add);
-        parent.children.forEach(this::findScopedPlugins);
     }
 
     private void service(Statement service) {
@@ -189,8 +151,10 @@ final class KongImport {
                 "url",
                 service.text("protocol", "http") + "://" + service.text("host", "") + ":" + service.text("port", "80")
                         + service.text("path", "")));
-        if (!url.matches()) {
-            service.takenWhole().impossible("only HTTP and gRPC services with a fixed address are imported");
+        if (!url.matches() || url.group(2).matches(":.*|.*[${].*") || KongTemplate.isPlaceholder(url.group())) {
+            service.takenWhole()
+                    .impossible(
+                            "only HTTP and gRPC services with a fixed address are imported; --env fills in variables");
             // Their requests must not fall to another route.
             of(service, "service", "routes").stream()
                     .filter(route -> route.texts("protocols").stream().noneMatch(name -> name.matches("tcp|udp|tls.*")))
@@ -249,6 +213,11 @@ final class KongImport {
                                 "weight",
                                 Draft.number(target.text("weight", "100"))))
                         .toList());
+        pool.all("slots", "use_srv_name", "hash_on_cookie_path")
+                .forEach(one -> one.notNeeded("Weir balances without it"));
+        if (!pool.text("hash_fallback", "none").equals("none")) {
+            pool.child("hash_fallback").differs("requests without the value are spread over the endpoints");
+        }
         if (pool.text("algorithm", "").matches("least-connections|latency")) {
             upstream.put("balance", "least-request");
         }
@@ -257,7 +226,16 @@ final class KongImport {
             case "ip" -> upstream.put("balance", map("hash", "address"));
             case "consumer" -> upstream.put("balance", map("hash", "consumer"));
             case "header" -> upstream.put("balance", map("hash", "header:" + pool.text("hash_on_header", "")));
-            default -> pool.child("hash_on").impossible("only ip, consumer and header are imported");
+            case "cookie" ->
+                upstream.put(
+                        "balance",
+                        map(
+                                "hash",
+                                "cookie:"
+                                        + pool.child("hash_on_cookie")
+                                                .differs("Weir does not set the cookie")
+                                                .value()));
+            default -> pool.child("hash_on").impossible("only ip, consumer, header and cookie are imported");
         }
         Statement active = pool.child("healthchecks")
                 .takenWhole()
@@ -314,48 +292,68 @@ final class KongImport {
                     route.child("protocols").differs("plain HTTP is redirected; add a listener with TLS"),
                     map()));
         }
-        boolean complete = plugins.convert(pluginsOf(route, service), policies, action);
-        for (Statement condition : route.all("expression", "snis", "sources")) {
-            if (condition.isPresent()) {
-                condition.takenWhole().impossible(Draft.BLOCKED);
-                complete = false;
-            }
-        }
+        KongTransformers transformers = new KongTransformers();
+        boolean complete = plugins.convert(pluginsOf(route, service), policies, action, transformers);
         action.putAll(map("policies", policies));
-        if (route.texts("methods").contains("GET") && !route.texts("methods").contains("HEAD")) {
-            route.child("methods").differs("GET also matches HEAD");
+        List<KongMatch> matches = KongMatch.of(route);
+        if (matches.isEmpty()) {
+            route.child("expression")
+                    .impossible("only tests of http.path, http.host and http.method are imported; " + Draft.BLOCKED);
+            matches = List.of(new KongMatch(List.of(), List.of(), List.of()));
+            complete = false;
         }
-        Map<String, Object> headers = map();
-        route.items("headers")
-                .forEach(header -> headers.put(
-                        header.name,
-                        map(
-                                "regex",
-                                route.child("headers").texts(header.name).stream()
-                                        .map(value -> value.startsWith("~*")
-                                                ? value.substring(2)
-                                                : "^" + Draft.quoted(value) + "$")
-                                        .collect(Collectors.joining("|", "(?i)", "")))));
-        for (String path : route.texts("paths").isEmpty() ? List.of("/") : route.texts("paths")) {
+        Map<String, Object> headers = headers(route);
+        int first = routes.size();
+        for (KongMatch match : matches) {
             Map<String, Object> fields = map(
                     "match",
                     map(
                             "hosts",
-                            route.texts("hosts"),
+                            match.weirHosts(route.child("hosts")),
                             "path",
                             "/**",
                             "methods",
-                            route.texts("methods"),
+                            match.methods(),
+                            "strict-methods",
+                            match.methods().isEmpty() ? "" : (Object) true,
                             "headers",
                             headers));
             fields.putAll(action);
-            for (Map<String, Object> one : paths(route, path, base, fields, policies)) {
-                if (!complete) {
-                    Draft.block(one);
+            for (String path : match.paths().isEmpty() ? List.of("/") : match.paths()) {
+                for (Map<String, Object> one : paths(route, path, base, fields, transformers.rewrite)) {
+                    routes.add(new RankedRoute(route.text("name", upstream), route, rank(route, path), one));
                 }
-                routes.add(new RankedRoute(route.text("name", upstream), route, rank(route, path), one));
             }
         }
+        if (!otherFields(route, base) || !complete) {
+            routes.subList(first, routes.size()).forEach(one -> Draft.block(one.fields));
+        }
+    }
+
+    private static Map<String, Object> headers(Statement route) {
+        Map<String, Object> headers = map();
+        for (Statement header : route.items("headers")) {
+            String regex = route.child("headers").texts(header.name).stream()
+                    .map(value -> value.startsWith("~*") ? value.substring(2) : "^" + Draft.quoted(value) + "$")
+                    .collect(Collectors.joining("|", "(?i)", ""));
+            headers.put(header.name, map("regex", regex));
+        }
+        return headers;
+    }
+
+    /** Returns false if the route has a field that is not imported, such as {@code snis}: it may restrict access. */
+    private boolean otherFields(Statement route, String base) {
+        route.all("request_buffering", "response_buffering").forEach(one -> one.notNeeded("Weir streams bodies"));
+        route.child("https_redirect_status_code").notNeeded("redirects to HTTPS have the status 308");
+        route.all("name", "service", "preserve_host", "priority", "regex_priority")
+                .forEach(Statement::takenWhole);
+        if (route.text("path_handling", "v0").equals("v1") && !base.endsWith("/") && !isVersion3()) {
+            route.child("path_handling").differs("as with v0, a slash follows the service's path");
+        }
+        List<Statement> unknown =
+                route.children.stream().filter(Statement::isOpen).toList();
+        unknown.forEach(field -> field.takenWhole().impossible("it is not imported; " + Draft.BLOCKED));
+        return unknown.isEmpty();
     }
 
     private boolean isVersion3() {
@@ -373,66 +371,80 @@ final class KongImport {
         }
         List<String> hosts = route.texts("hosts");
         boolean regex = isRegex(path);
-        String priority = route.text("regex_priority", "0");
+        boolean expression = route.child("expression").isPresent();
+        String text = route.text(expression ? "priority" : "regex_priority", "0");
+        long priority = text.matches("-?\\d{1,15}") ? Long.parseLong(text) : 0;
+        if (expression) {
+            return new Rank(true, 0, 0, false, 0, false, priority, 0);
+        }
         return new Rank(
-                route.child("expression").isPresent(),
+                false,
                 Integer.bitCount(category),
                 isVersion3() ? 0 : category,
                 !hosts.isEmpty() && hosts.stream().noneMatch(host -> host.contains("*")),
                 route.child("headers").children.size(),
                 regex,
-                regex && priority.matches("-?\\d{1,15}") ? Long.parseLong(priority) : 0,
+                regex ? priority : 0,
                 regex || !route.child("paths").isPresent() ? 0 : path.length());
     }
 
     /** The routes for one of Kong's paths. */
     private List<Map<String, Object>> paths(
-            Statement route, String path, String base, Map<String, Object> fields, List<String> policies) {
+            Statement route, String written, String base, Map<String, Object> fields, Map<String, Object> rewrite) {
         boolean strips = route.text("strip_path", "true").equals("true");
-        if (isRegex(path)) {
-            route.child("paths").differs("among routes of equal rank in Kong, Weir chooses the most specific path");
-            String pattern = "^" + path.replaceFirst("^~?\\^?", "");
-            String target = pattern.endsWith("$") ? base : base.replaceFirst("/$", "") + "/{match.rest}";
-            return List.of(byRegex(
-                    route,
-                    strips ? pattern + "/?(?P<rest>.*)" : pattern,
-                    strips ? target : "",
-                    base,
-                    fields,
-                    policies));
+        String rest = base.replaceFirst("/$", "") + "/{match.rest}";
+        if (isRegex(written)) {
+            String body = written.replaceFirst("^~?\\^?", "");
+            String pattern = "^" + (body.replaceAll("\\([^()]*\\)", "").contains("|") ? "(?:" + body + ")" : body);
+            Map<String, Object> one = withPath(fields, map("regex", strips ? pattern + "/?(?P<rest>.*)" : pattern));
+            return List.of(
+                    forwarded(route, one, strips ? pattern.endsWith("$") ? base : rest : "", "/", base, rewrite));
         }
-        Map<String, Object> prefix = withPath(fields, path.replaceFirst("/$", "") + "/**");
-        if (fields.containsKey("to") && !base.equals(strips ? path : "/")) {
-            prefix.put("path-rewrite", map("prefix", strips ? path : "/", "replacement", base));
+        String path = PercentEncoding.encode(written, PercentEncoding.SEGMENT + "/%");
+        if (written.matches(".*[\\[({*$].*")) {
+            route.child("paths").differs("as in Kong 3, a path without ~ is a text and not a regex");
         }
+        String folder = path.replaceFirst("(?<=.)/$", "");
+        Map<String, Object> prefix =
+                withPath(fields, path.contains("*") ? map("prefix", folder) : path.replaceFirst("/$", "") + "/**");
+        forwarded(route, prefix, "", strips ? path : "/", base, rewrite);
         if (path.endsWith("/")) {
-            if (path.length() > 1) {
-                route.child("paths").differs("a prefix also matches the path without its last slash");
+            if (!folder.equals(path)) {
+                Draft.set(prefix, "match.not", map("path", map("exact", folder)));
             }
             return List.of(prefix);
         }
         // Kong's /admin also matches /admin.php.
-        String longer = "^" + Draft.quoted(path) + (strips ? "(?P<rest>[^/].*)" : "[^/]");
-        String target = strips ? base.replaceFirst("/$", "") + "/{match.rest}" : "";
-        return List.of(prefix, byRegex(route, longer, target, base, fields, policies));
+        Map<String, Object> longer =
+                withPath(fields, map("regex", "^" + Draft.quoted(path) + (strips ? "(?P<rest>[^/].*)" : "[^/]")));
+        return List.of(prefix, forwarded(route, longer, strips ? rest : "", "/", base, rewrite));
     }
 
-    /** @param target the template of the forwarded path; empty to put {@code base} before the request's */
-    private Map<String, Object> byRegex(
+    /**
+     * Adds the changes of the request to a route, and returns it.
+     *
+     * @param target the template of the forwarded path; empty to replace {@code prefix} with {@code base}
+     * @param rewrite what request-transformer changes
+     */
+    private Map<String, Object> forwarded(
             Statement route,
-            String regex,
+            Map<String, Object> fields,
             String target,
+            String prefix,
             String base,
-            Map<String, Object> common,
-            List<String> policies) {
-        Map<String, Object> fields = withPath(common, map("regex", regex));
-        if (fields.containsKey("to") && !target.isEmpty()) {
-            String rewrite = draft.policy("rewrite", route, map("request", map("path", target)));
-            fields.put(
-                    "policies",
-                    Stream.concat(policies.stream(), Stream.of(rewrite)).toList());
-        } else if (fields.containsKey("to") && !base.equals("/")) {
-            fields.put("path-rewrite", map("prefix", "/", "replacement", base));
+            Map<String, Object> rewrite) {
+        if (!fields.containsKey("to")) {
+            return fields;
+        }
+        Map<String, Object> request = map("path", target);
+        request.putAll(rewrite);
+        if (!request.containsKey("path") && !base.equals(prefix)) {
+            fields.put("path-rewrite", map("prefix", prefix, "replacement", base));
+        }
+        if (!request.isEmpty()) {
+            List<Object> policies = new ArrayList<>((List<?>) fields.getOrDefault("policies", List.of()));
+            policies.add(draft.policy("rewrite", route, map("request", request)));
+            fields.put("policies", policies);
         }
         return fields;
     }

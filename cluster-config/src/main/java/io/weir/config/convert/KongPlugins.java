@@ -2,11 +2,14 @@ package io.weir.config.convert;
 
 import static io.weir.config.convert.Draft.map;
 
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -18,10 +21,31 @@ final class KongPlugins {
     private static final Pattern ADMITS =
             Pattern.compile("rate-limiting.*|response-ratelimiting|\\w+-transformer.*|correlation-id|proxy-cache.*");
 
-    private final Draft draft;
+    private static final Set<String> DEFAULTS = Set.of(
+            "key_in_body=false",
+            "run_on_preflight=true",
+            "preflight_continue=false",
+            "always_use_authenticated_groups=false",
+            "include_consumer_groups=false",
+            "require_content_length=false",
+            "ignore_uri_case=false",
+            "echo=false",
+            "error_code=429",
+            "strategy=memory",
+            "hide_groups_header=false",
+            "allow_origin_absent=true");
 
-    KongPlugins(Draft draft) {
+    /** Fields without an equivalent whose loss admits no further request. */
+    private static final Pattern PRESENTATION = Pattern.compile(
+            "error_code|error_message|message|status|realm|hide_client_headers|hide_groups_header|generator|echo_downstream"
+                    + "|run_on_preflight|preflight_continue|allow_origin_absent|header_name|cache_ttl|storage_ttl|cache_control|content_type|request_method|response_code|response_headers|vary_query_params|memory");
+
+    private final Draft draft;
+    private final KongConsumers consumers;
+
+    KongPlugins(Draft draft, KongConsumers consumers) {
         this.draft = draft;
+        this.consumers = consumers;
     }
 
     /** Whether the plugin can shut a consumer out. Rate limits only slow it down. */
@@ -33,10 +57,15 @@ final class KongPlugins {
     }
 
     /** Returns false if one is unknown: it may restrict access. */
-    boolean convert(Collection<Statement> plugins, List<String> policies, Map<String, Object> route) {
+    boolean convert(
+            Collection<Statement> plugins,
+            List<String> policies,
+            Map<String, Object> route,
+            KongTransformers transformers) {
         boolean complete = true;
+        List<Statement> authenticators = new ArrayList<>();
         boolean identified =
-                plugins.stream().anyMatch(plugin -> plugin.child("name").value().matches("key-auth|basic-auth"));
+                plugins.stream().anyMatch(plugin -> plugin.child("name").value().matches("key-auth|basic-auth|jwt"));
         for (Statement plugin : plugins) {
             String name = plugin.child("name").value();
             Statement config = plugin.child("config").taken();
@@ -47,44 +76,30 @@ final class KongPlugins {
                 continue;
             }
             switch (name) {
-                case "key-auth" -> policies.add(authenticate(plugin, config, keyPlaces(config)));
-                case "basic-auth" ->
-                    policies.add(authenticate(
-                            plugin, config, List.of(map("basic", map("realm", config.text("realm", "service"))))));
+                case "key-auth", "basic-auth", "jwt" -> authenticators.add(plugin);
                 case "acl" ->
                     policies.add(draft.policy(
                             "authorize",
                             plugin,
-                            config.texts("deny").isEmpty()
-                                    ? map("groups", config.texts("allow"))
+                            list(config, "deny").isEmpty()
+                                    ? map("groups", list(config, "allow"))
                                     : map(
                                             "not",
                                             map(
                                                     "any-of",
-                                                    config.texts("deny").stream()
+                                                    list(config, "deny").stream()
                                                             .map(group -> map("group", group))
                                                             .toList()))));
                 case "ip-restriction" ->
                     policies.add(draft.policy(
-                            "address", plugin, map("allow", config.texts("allow"), "deny", config.texts("deny"))));
+                            "address", plugin, map("allow", list(config, "allow"), "deny", list(config, "deny"))));
                 case "rate-limiting" -> limits(plugin, config, identified, policies);
-                case "cors" ->
-                    policies.add(draft.policy(
-                            "cors",
-                            plugin,
-                            map(
-                                    "origins",
-                                    orAny(config, "origins"),
-                                    "methods",
-                                    orAny(config, "methods"),
-                                    "headers",
-                                    orAny(config, "headers"),
-                                    "expose",
-                                    config.texts("exposed_headers"),
-                                    "max-age",
-                                    config.text("max_age", "600") + "s",
-                                    "credentials",
-                                    config.text("credentials", "").equals("true"))));
+                case "cors" -> {
+                    Map<String, Object> cors = KongCors.convert(config);
+                    if (!cors.isEmpty()) {
+                        policies.add(draft.policy("cors", plugin, cors));
+                    }
+                }
                 case "request-size-limiting" ->
                     policies.add(draft.policy(
                             "request-limits",
@@ -101,22 +116,22 @@ final class KongPlugins {
                             map("header", config.text("header_name", "Kong-Request-ID"))));
                 case "proxy-cache" -> policies.add(cache(plugin, config, identified));
                 case "request-transformer", "response-transformer" ->
-                    route.putAll(map(name.replace("transformer", "headers"), headers(config)));
+                    complete &= transformers.convert(config, name.startsWith("request"), route);
                 case "request-termination" -> {
                     route.remove("to");
-                    route.put(
-                            "respond",
-                            map(
-                                    "status",
-                                    Draft.number(config.text("status_code", "503")),
-                                    "body",
-                                    config.text("body", config.text("message", "")),
-                                    "content-type",
-                                    config.text("content_type", "")));
+                    route.put("respond", response(config));
                 }
                 default -> complete &= leaveOut(plugin, name);
             }
         }
+        if (identified) {
+            Optional<String> policy =
+                    authenticators.isEmpty() ? Optional.empty() : consumers.authenticate(authenticators);
+            policy.ifPresent(policies::add);
+            complete &= policy.isPresent();
+            removeIdentityHeaders(route);
+        }
+        plugins.forEach(plugin -> remainingFields(plugin.child("config")));
         if (!route.containsKey("to")) {
             route.remove("request-headers");
         }
@@ -143,32 +158,6 @@ final class KongPlugins {
                 "cache",
                 plugin.differs("the backend's headers decide what is stored, and cookies are part of the key"),
                 map("heuristic", 0, "key", map("headers", headers, "consumer", identified ? (Object) true : "")));
-    }
-
-    private static Object orAny(Statement config, String field) {
-        List<String> values = config.texts(field);
-        return values.isEmpty() || values.contains("*") ? "*" : values;
-    }
-
-    private static List<Object> keyPlaces(Statement config) {
-        List<Object> places = new ArrayList<>();
-        for (String name : config.texts("key_names").isEmpty() ? List.of("apikey") : config.texts("key_names")) {
-            Stream.of("header", "query")
-                    .filter(place -> config.text("key_in_" + place, "true").equals("true"))
-                    .forEach(place -> places.add(map("api-key", map(place, name))));
-        }
-        return places;
-    }
-
-    private String authenticate(Statement plugin, Statement config, List<Object> credentials) {
-        return draft.policy(
-                "authenticate",
-                plugin.differs("backends get X-Consumer-Name, not X-Consumer-Username"),
-                map(
-                        "any-of",
-                        credentials,
-                        "forward-credentials",
-                        !config.text("hide_credentials", "").equals("true")));
     }
 
     private void limits(Statement plugin, Statement config, boolean identified, List<String> policies) {
@@ -200,21 +189,43 @@ final class KongPlugins {
         }
     }
 
-    private static Map<String, Object> headers(Statement config) {
-        Map<String, Object> edits = map("remove", config.child("remove").taken().texts("headers"));
-        for (String verb : List.of("add", "replace", "append")) {
-            Statement list = config.child(verb).taken();
-            for (String header : list.texts("headers")) {
-                String[] parts = header.split(":", 2);
-                if (parts.length < 2 || header.contains("$(")) {
-                    list.child("headers").impossible("only fixed values are imported");
-                } else {
-                    Draft.nested(edits, verb.equals("append") ? "add" : "set").put(parts[0], parts[1].strip());
-                    list.setsHeader(parts[0]);
-                    list.differs("it applies whether or not the header is there");
-                }
+    /** Kong sets these on routes with authentication, so a backend may trust them. */
+    private static void removeIdentityHeaders(Map<String, Object> route) {
+        Map<String, Object> edits = Draft.nested(route, "request-headers");
+        List<Object> removed = new ArrayList<>((List<?>) edits.getOrDefault("remove", List.of()));
+        Stream.of("X-Consumer-ID", "X-Consumer-Custom-ID", "X-Credential-Identifier", "X-Anonymous-Consumer")
+                .filter(name -> removed.stream().noneMatch(other -> name.equalsIgnoreCase(other.toString())))
+                .forEach(removed::add);
+        edits.put("remove", removed);
+    }
+
+    /** Kong 1 has other names for the lists. */
+    private static List<String> list(Statement config, String name) {
+        return Stream.concat(
+                        config.texts(name).stream(),
+                        config.texts(name.equals("allow") ? "whitelist" : "blacklist").stream())
+                .toList();
+    }
+
+    private static Map<String, Object> response(Statement config) {
+        String message = config.text("message", "");
+        String json =
+                JsonNodeFactory.instance.objectNode().put("message", message).toString();
+        return map(
+                "status", Draft.number(config.text("status_code", "503")),
+                "body", config.text("body", message.isEmpty() ? "" : json),
+                "content-type", config.text("content_type", "application/json; charset=utf-8"));
+    }
+
+    /** Exports have every field, mostly with its default. */
+    private static void remainingFields(Statement config) {
+        for (Statement field :
+                config.children.stream().filter(Statement::isOpen).toList()) {
+            if (DEFAULTS.contains(field.name + "=" + field.value())) {
+                field.notNeeded("Weir does the same");
+            } else if (PRESENTATION.matcher(field.name).matches()) {
+                field.takenWhole().differs("Weir's own behaviour applies");
             }
         }
-        return edits;
     }
 }

@@ -1,6 +1,5 @@
 package io.weir.config.parse;
 
-import io.weir.config.parse.ConfigLocation.ConfigPath;
 import io.weir.config.parse.ParseResult.Mistake;
 import io.weir.config.parse.SyntaxNode.SyntaxException;
 import java.util.List;

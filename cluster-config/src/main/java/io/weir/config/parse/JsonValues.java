@@ -1,6 +1,5 @@
 package io.weir.config.parse;
 
-import java.math.MathContext;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.StreamWriteFeature;
 import com.fasterxml.jackson.databind.DeserializationFeature;
@@ -13,6 +12,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.weir.config.parse.ConfigLocation.ConfigPath;
 import java.math.BigDecimal;
 import java.math.BigInteger;
+import java.math.MathContext;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -34,12 +34,17 @@ public final class JsonValues {
     private final Mistakes mistakes;
 
     /** Whether scalars are read by the core schema of YAML 1.2, and merge keys apply. */
-private final boolean foreign;
+    private final boolean foreign;
 
-private JsonValues(Mistakes mistakes, boolean foreign) { this.mistakes = mistakes; this.foreign = foreign; }
+    private JsonValues(Mistakes mistakes, boolean foreign) {
+        this.mistakes = mistakes;
+        this.foreign = foreign;
+    }
 
-/** As {@link #text}, for a file that was written for other tools: {@code yes} and {@code 12:30} are texts. */
-static String ofFile(SyntaxNode tree, Mistakes mistakes) { return new JsonValues(mistakes, true).value(tree, ConfigPath.ROOT).toString(); }
+    /** As {@link #text}, for a file that was written for other tools: {@code yes} and {@code 12:30} are texts. */
+    static String ofFile(SyntaxNode tree, Mistakes mistakes) {
+        return new JsonValues(mistakes, true).value(tree, ConfigPath.ROOT).toString();
+    }
 
     /** As JSON on one line, members in their order. */
     public static String text(SyntaxNode tree, ConfigPath path, Mistakes mistakes) {
@@ -72,9 +77,14 @@ static String ofFile(SyntaxNode tree, Mistakes mistakes) { return new JsonValues
         if (tree instanceof SyntaxNode.Mapping mapping) {
             ObjectNode object = NODES.objectNode();
             mapping.entries().forEach((name, entry) -> object.set(name, value(entry.value(), path.field(name))));
-            if (foreign && object.path("<<").isContainerNode()) { JsonNode merged = object.remove("<<");
-for (JsonNode source : merged.isArray() ? merged : List.of(merged)) { source.properties().forEach(member -> object.putIfAbsent(member.getKey(), member.getValue())); } }
-return object; }
+            if (foreign && object.path("<<").isContainerNode()) {
+                JsonNode merged = object.remove("<<");
+                for (JsonNode source : merged.isArray() ? merged : List.of(merged)) {
+                    source.properties().forEach(member -> object.putIfAbsent(member.getKey(), member.getValue()));
+                }
+            }
+            return object;
+        }
         if (tree instanceof SyntaxNode.Sequence sequence) {
             ArrayNode array = NODES.arrayNode(sequence.items().size());
             for (SyntaxNode item : sequence.items()) {
@@ -89,16 +99,27 @@ return object; }
         return switch (scalar.form()) {
             case TEXT -> NODES.textNode(scalar.text());
             case NOTHING -> NODES.nullNode();
-            case TRUTH -> foreign ? coreScalar(scalar.text()) : truth(scalar, path); case NUMBER -> foreign ? coreScalar(scalar.text()) : number(scalar, path); }; }
+            case TRUTH -> foreign ? coreScalar(scalar.text()) : truth(scalar, path);
+            case NUMBER -> foreign ? coreScalar(scalar.text()) : number(scalar, path);
+        };
+    }
 
-/** YAML 1.2 §10.3.2. */
-private static JsonNode coreScalar(String text) {
- if (text.matches("(?i)true|false")) { return NODES.booleanNode(Boolean.parseBoolean(text)); }
- if (text.matches("[-+]?[0-9]{1,99}")) { return NODES.numberNode(new BigInteger(text)); }
- if (text.matches("0x\\p{XDigit}{1,64}")) { return NODES.numberNode(new BigInteger(text.substring(2), 16)); }
- // Generators write the largest double with all its digits, which is more than a JSON number may have here.
- return text.matches("[-+]?(\\.[0-9]{1,400}|[0-9]{1,400}(\\.[0-9]{0,400})?)([eE][-+]?[0-9]{1,3})?") ? NODES.numberNode(new BigDecimal(text, new MathContext(90))) : NODES.textNode(text);
-}
+    /** YAML 1.2 §10.3.2. */
+    private static JsonNode coreScalar(String text) {
+        if (text.matches("(?i)true|false")) {
+            return NODES.booleanNode(Boolean.parseBoolean(text));
+        }
+        if (text.matches("[-+]?[0-9]{1,99}")) {
+            return NODES.numberNode(new BigInteger(text));
+        }
+        if (text.matches("0x\\p{XDigit}{1,64}")) {
+            return NODES.numberNode(new BigInteger(text.substring(2), 16));
+        }
+        // Generators write the largest double with all its digits, which is more than a JSON number may have here.
+        return text.matches("[-+]?(\\.[0-9]{1,400}|[0-9]{1,400}(\\.[0-9]{0,400})?)([eE][-+]?[0-9]{1,3})?")
+                ? NODES.numberNode(new BigDecimal(text, new MathContext(90)))
+                : NODES.textNode(text);
+    }
 
     private JsonNode truth(SyntaxNode.Scalar scalar, ConfigPath path) {
         boolean yes = scalar.text().equals("true");

@@ -2,6 +2,8 @@ package io.weir.node.app;
 
 import io.weir.cli.EnvironmentText;
 import io.weir.config.convert.Conversion;
+import io.weir.config.convert.ImportOptions;
+import io.weir.config.parse.ConfigChecker;
 import io.weir.config.parse.ConfigReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -38,6 +40,41 @@ final class ImportCommand implements Callable<Integer> {
     @Option(names = "--env", description = "Replace $${NAME} and $${NAME:-default} from the environment.")
     private boolean env;
 
+    @Option(
+            names = "--backend",
+            paramLabel = "URL",
+            description = "openapi: the backend, in place of the first server.")
+    private String backend = "";
+
+    @Option(names = "--issuer", paramLabel = "URL", description = "openapi: the issuer of bearer and OAuth 2 tokens.")
+    private String issuer = "";
+
+    @Option(names = "--audience", paramLabel = "TEXT", description = "openapi: the audience of these tokens.")
+    private String audience = "";
+
+    @Option(
+            names = "--backend-checks-credentials",
+            description = "openapi: forward requests without checking their credentials.")
+    private boolean backendChecksCredentials;
+
+    private ImportOptions options(Conversion.Format known) throws IOException {
+        if (known != Conversion.Format.OPENAPI
+                && (backendChecksCredentials || !(backend + issuer + audience).isEmpty())) {
+            throw new IOException(
+                    "--backend, --issuer, --audience and --backend-checks-credentials are for the format openapi");
+        }
+        if (backendChecksCredentials && !(issuer + audience).isEmpty()) {
+            throw new IOException(
+                    "--backend-checks-credentials excludes --issuer and --audience (expected one way to check credentials)");
+        }
+        return new ImportOptions(
+                env ? new EnvironmentText(System.getenv())::fillKnown : ImportOptions.NONE.fill(),
+                backend,
+                issuer,
+                audience,
+                backendChecksCredentials);
+    }
+
     @Override
     public Integer call() {
         try {
@@ -46,19 +83,17 @@ final class ImportCommand implements Callable<Integer> {
                     .findFirst()
                     .orElseThrow(() -> new IOException(
                             "there is no format '" + format + "' (expected openapi, nginx, kong or haproxy)"));
-            Conversion result = env
-                    ? Conversion.of(known, file, new EnvironmentText(System.getenv())::fillKnown)
-                    : Conversion.of(known, file);
+            Conversion result = Conversion.of(known, file, options(known));
             System.out.writeBytes(result.yaml().getBytes(StandardCharsets.UTF_8));
             result.report().stream()
                     .filter(line -> !onlyBad
                             || line.verdict() == Conversion.Verdict.DIFFERENT
                             || line.verdict() == Conversion.Verdict.NOT_POSSIBLE)
                     .forEach(System.err::println);
-            List<String> mistakes = Main.CheckCommand.checkFiles(
-                            Path.of(""),
-                            ConfigReader.read(result.yaml(), "weir.yaml").orThrow())
-                    .mistakes();
+            ConfigChecker.Findings found = Main.CheckCommand.checkFiles(
+                    Path.of(""), ConfigReader.read(result.yaml(), "weir.yaml").orThrow());
+            found.warnings().forEach(warning -> System.err.println("the result: warning: " + warning));
+            List<String> mistakes = found.mistakes();
             mistakes.forEach(mistake -> System.err.println("the result: " + mistake));
             System.err.println(Stream.of(Conversion.Verdict.values())
                     .map(verdict -> result.count(verdict) + " " + verdict.text)

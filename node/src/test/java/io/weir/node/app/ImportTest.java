@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.weir.cli.EnvironmentText;
 import io.weir.config.convert.Conversion;
 import io.weir.config.convert.Conversion.Format;
+import io.weir.config.convert.ImportOptions;
 import io.weir.config.model.EnumNames;
 import io.weir.config.parse.ConfigReader;
 import io.weir.node.outbound.OutboundCalls;
@@ -53,12 +54,14 @@ class ImportTest {
     }
 
     static Stream<Arguments> sources() {
-        return Stream.concat(
-                Stream.of(Format.values()).map(format -> Arguments.of(format, "")),
-                Stream.concat(
+
+        return Stream.of(
+                        Stream.of(Format.values()).map(format -> Arguments.of(format, "")),
+                        Stream.of(Format.KONG, Format.OPENAPI).map(format -> Arguments.of(format, "-fields")),
                         Stream.of(Format.NGINX, Format.HAPROXY, Format.KONG)
                                 .map(format -> Arguments.of(format, "-rules")),
-                        Stream.of(Format.NGINX, Format.HAPROXY).map(format -> Arguments.of(format, "-site"))));
+                        Stream.of(Format.NGINX, Format.HAPROXY).map(format -> Arguments.of(format, "-site")))
+                .flatMap(some -> some);
     }
 
     /** Responds with its name, the target and the user that the request names. */
@@ -183,7 +186,7 @@ class ImportTest {
                 "HAPROXY | bind :80 | outside a section",
                 "KONG | a: [ | expected YAML",
                 "KONG | a: b | _format_version",
-                "OPENAPI | swagger: 2 | not OpenAPI 3"
+                "OPENAPI | swagger: 1.2 | not an API description"
             })
     void mistakesNameTheLine(Format format, String text, String cause) {
         assertThatThrownBy(() -> convert(format, text))
@@ -287,7 +290,11 @@ class ImportTest {
     void fillsVariablesInIncludedFilesToo() throws IOException {
         Files.writeString(folder.resolve("site"), "server { listen ${PORT}; return 301 https://${host}/; }");
         Path main = Files.writeString(folder.resolve("main"), "include site;");
-        assertThat(Conversion.of(Format.NGINX, main, new EnvironmentText(Map.of("PORT", "81"))::fillKnown)
+        assertThat(Conversion.of(
+                                Format.NGINX,
+                                main,
+                                new ImportOptions(
+                                        new EnvironmentText(Map.of("PORT", "81"))::fillKnown, "", "", "", false))
                         .yaml())
                 .contains("0.0.0.0:81", "https://{request.host}/");
     }

@@ -44,9 +44,8 @@ final class ContentReader {
 
     /** A request body description before its schemas are compiled. */
     record Draft(boolean required, List<MediaKind> kinds) {
-/** Accepts every body, and none. */
-static final Draft ANY = new Draft(false, List.of(new MediaKind("*/*", Form.ANY, null)));
-
+        /** Accepts every body, and none. */
+        static final Draft ANY = new Draft(false, List.of(new MediaKind("*/*", Form.ANY, null)));
 
         List<String> schemas() {
             List<String> schemas = new ArrayList<>();
@@ -69,7 +68,11 @@ static final Draft ANY = new Draft(false, List.of(new MediaKind("*/*", Form.ANY,
                     check = new JsonCheck(limits, schema);
                 } else if (kind.form() == Form.FORM && at != null && schema != null) {
                     Map<String, FormCheck.Member> members = new HashMap<>();
-if (faults.tolerate(() -> forms.collect(at, members))) { check = new FormCheck(members, schema, limits); } else { faults.unchecked(at, "is a form with such a field"); }
+                    if (faults.tolerate(() -> forms.collect(at, members))) {
+                        check = new FormCheck(members, schema, limits);
+                    } else {
+                        faults.unchecked(at, "is a form with such a field");
+                    }
                 }
                 compiled.add(new BodyContent.Kind(kind.type(), check));
             }
@@ -107,7 +110,8 @@ if (faults.tolerate(() -> forms.collect(at, members))) { check = new FormCheck(m
         return all;
     }
 
-    private static MediaKind kind(ContractTree tree, String name, String pointer, List<String> unchecked, ContractErrors faults)
+    private static MediaKind kind(
+            ContractTree tree, String name, String pointer, List<String> unchecked, ContractErrors faults)
             throws SchemaException {
         MediaType type = MediaType.parse(name.toLowerCase(Locale.ROOT));
         if (type == null) {
@@ -182,8 +186,10 @@ if (faults.tolerate(() -> forms.collect(at, members))) { check = new FormCheck(m
             if (schema.has("$ref")) {
                 collect(schema.get("$ref").asText().substring(1), members);
             }
-            if (SchemaTypes.isNullable(schema)) { collect(Pointers.child(pointer, "else"), members); }
-for (int i = 0; i < schema.path("allOf").size(); i++) {
+            if (SchemaTypes.isNullable(schema)) {
+                collect(Pointers.child(pointer, "else"), members);
+            }
+            for (int i = 0; i < schema.path("allOf").size(); i++) {
                 collect(Pointers.child(Pointers.child(pointer, "allOf"), i), members);
             }
             String properties = Pointers.child(pointer, "properties");
@@ -298,7 +304,9 @@ for (int i = 0; i < schema.path("allOf").size(); i++) {
                     return 1;
                 }
                 int star = type.indexOf('*');
-boolean within = star > 0 && essence.startsWith(type.substring(0, star)) && essence.endsWith(type.substring(star + 1));
+                boolean within = star > 0
+                        && essence.startsWith(type.substring(0, star))
+                        && essence.endsWith(type.substring(star + 1));
                 return within ? 2 : 0;
             }
         }

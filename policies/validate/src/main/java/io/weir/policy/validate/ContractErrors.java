@@ -7,7 +7,7 @@ import java.util.Set;
 /** Collects all errors and warnings of a contract, so that they can be fixed at once. */
 final class ContractErrors {
     private static final int MAX = 100;
-private static final String UNCHECKED = "; it is not checked";
+    private static final String UNCHECKED = "; it is not checked";
 
     private final Set<String> found = new LinkedHashSet<>();
     private final Set<String> warnings = new LinkedHashSet<>();
@@ -28,14 +28,25 @@ private static final String UNCHECKED = "; it is not checked";
     }
 
     /** Runs a step whose subject is passed on unchecked if it fails. Returns whether it succeeded. */
-boolean tolerate(Part part) {
- try { part.run(); return true; } catch (SchemaException e) { unchecked(e); return false; } }
+    boolean tolerate(Part part) {
+        try {
+            part.run();
+            return true;
+        } catch (SchemaException e) {
+            unchecked(e);
+            return false;
+        }
+    }
 
-void unchecked(SchemaException cause) { cause.faults().forEach(fault -> warnings.add(fault + UNCHECKED)); }
+    void unchecked(SchemaException cause) {
+        cause.faults().forEach(fault -> warnings.add(fault + UNCHECKED));
+    }
 
-void unchecked(String pointer, String why) { warn(pointer, why + UNCHECKED); }
+    void unchecked(String pointer, String why) {
+        warn(pointer, why + UNCHECKED);
+    }
 
-/** @throws SchemaException if there are errors */
+    /** @throws SchemaException if there are errors */
     void end() throws SchemaException {
         if (!found.isEmpty()) {
             throw new SchemaException(List.copyOf(found));

@@ -2,11 +2,9 @@ package io.weir.policy.validate;
 
 import io.weir.config.parse.OpenApiUrls;
 import io.weir.policy.validate.ContractErrors.SchemaException;
-import io.weir.policy.validate.OpenApiParameter.ParameterReader;
 import io.weir.protocol.http.Method;
 import io.weir.protocol.http.value.PercentEncoding;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -80,10 +78,13 @@ final class ContractPaths {
         }
 
         /** Returns false if it replaces an operation that has the same requests. */
-boolean add(Method method, ContractReader.Operation operation) {
- OpenApiPath template = operation.template();
- return byShape.computeIfAbsent(template.shape(), shape -> new Entry(template, ContractReader.none())).operations().put(method, operation) == null;
-}
+        boolean add(Method method, ContractReader.Operation operation) {
+            OpenApiPath template = operation.template();
+            return byShape.computeIfAbsent(template.shape(), shape -> new Entry(template, ContractReader.none()))
+                            .operations()
+                            .put(method, operation)
+                    == null;
+        }
 
         ContractPaths build() {
             Map<PathBucket, List<Entry>> shelves = new HashMap<>();
@@ -129,9 +130,10 @@ boolean add(Method method, ContractReader.Operation operation) {
         }
 
         static OpenApiPath of(String path, String pointer) throws SchemaException {
-            
+
             List<Segment> segments = new ArrayList<>();
-            for (String segment : OpenApiUrls.template(path).substring(1).split("/", -1)) { segments.add(segment(segment, pointer));
+            for (String segment : OpenApiUrls.template(path).substring(1).split("/", -1)) {
+                segments.add(segment(segment, pointer));
             }
             return new OpenApiPath(segments);
         }
@@ -139,11 +141,13 @@ boolean add(Method method, ContractReader.Operation operation) {
         private static Segment segment(String text, String pointer) throws SchemaException {
             int open = text.indexOf('{');
             // Several parameters in a segment count as one, whose value is not checked.
-int close = text.lastIndexOf('}');
+            int close = text.lastIndexOf('}');
             if (open < 0 && close < 0) {
                 return new Segment(encoded(text), null, "");
             }
-            if (open < 0 || close <= open + 1) { throw new SchemaException(pointer, "has an unmatched brace"); }
+            if (open < 0 || close <= open + 1) {
+                throw new SchemaException(pointer, "has an unmatched brace");
+            }
             return new Segment(
                     encoded(text.substring(0, open)),
                     text.substring(open + 1, close),

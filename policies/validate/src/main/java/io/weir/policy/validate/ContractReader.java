@@ -1,9 +1,9 @@
 package io.weir.policy.validate;
 
-import io.weir.config.parse.OpenApiUrls;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.weir.config.json.JsonLimits;
+import io.weir.config.parse.OpenApiUrls;
 import io.weir.policy.validate.ContentReader.BodyContent;
 import io.weir.policy.validate.ContractErrors.SchemaException;
 import io.weir.policy.validate.ContractPaths.OpenApiPath;
@@ -30,7 +30,6 @@ final class ContractReader {
             Method.HEAD,
             Method.PATCH,
             Method.TRACE);
-    
 
     private final ContractTree tree;
     private final Validation.OpenApi terms;
@@ -47,7 +46,11 @@ final class ContractReader {
 
     /** An operation that is described, before its schemas are compiled. */
     private record Draft(
-            String pointer, OpenApiPath path, Method method, List<ParameterReader.Draft> parameters, ContentReader.Draft content) {}
+            String pointer,
+            OpenApiPath path,
+            Method method,
+            List<ParameterReader.Draft> parameters,
+            ContentReader.Draft content) {}
 
     /**
      * @param document modified: its references are rewritten
@@ -97,8 +100,12 @@ final class ContractReader {
 
     private void ownServers(ContractTree.Place place) {
         JsonNode servers = place.node().path("servers");
-        if (!servers.isEmpty() && !serverPath(servers.path(0)).equals(serverPath(tree.root().path("servers").path(0)))) {
-            faults.warn(Pointers.child(place.pointer(), "servers"), "has a path of its own; the policy's base path applies");
+        if (!servers.isEmpty()
+                && !serverPath(servers.path(0))
+                        .equals(serverPath(tree.root().path("servers").path(0)))) {
+            faults.warn(
+                    Pointers.child(place.pointer(), "servers"),
+                    "has a path of its own; the policy's base path applies");
         }
     }
 
@@ -108,20 +115,27 @@ final class ContractReader {
         places.addAll(tree.items(operation, "parameters", faults));
         // A later definition replaces an earlier one, also if it cannot be checked.
         Map<String, ContractTree.Place> latest = new LinkedHashMap<>();
-        for (ContractTree.Place place : tree.isSwagger() ? SwaggerOperations.upgrade(tree.root(), operation.node(), places) : places) {
+        for (ContractTree.Place place :
+                tree.isSwagger() ? SwaggerOperations.upgrade(tree.root(), operation.node(), places) : places) {
             String in = place.node().path("in").asText();
             String name = place.node().path("name").asText();
             latest.put(in + ":" + (in.equals("header") ? name.toLowerCase(Locale.ROOT) : name), place);
         }
         List<ParameterReader.Draft> parameters = new ArrayList<>();
         for (ContractTree.Place place : latest.values()) {
-            if (place.node().path("in").asText().equals("path") && !path.names().contains(place.node().path("name").asText())) {
+            if (place.node().path("in").asText().equals("path")
+                    && !path.names().contains(place.node().path("name").asText())) {
                 faults.unchecked(place.pointer(), "is not the only parameter of a segment of the path");
             } else {
                 faults.tolerate(() -> ParameterReader.read(place).ifPresent(parameters::add));
             }
         }
-        drafts.add(new Draft(operation.pointer(), path, method, parameters, ContentReader.read(tree, operation, terms.unchecked(), faults)));
+        drafts.add(new Draft(
+                operation.pointer(),
+                path,
+                method,
+                parameters,
+                ContentReader.read(tree, operation, terms.unchecked(), faults)));
     }
 
     private ContractPaths compile(String base) throws SchemaException {
@@ -139,10 +153,21 @@ final class ContractReader {
             for (ParameterReader.Draft parameter : draft.parameters()) {
                 faults.tolerate(() -> parameters.add(parameter.compile(tree.root(), compiler)));
             }
-            if (!paths.add(draft.method(), new Operation(draft.path(), parameters, draft.content().compile(tree.root(), compiler, limits, faults)))) {
-faults.unchecked(draft.pointer(), "has the same requests as another operation");
-paths.add(draft.method(), new Operation(draft.path(), List.of(), ContentReader.Draft.ANY.compile(tree.root(), compiler, limits, faults)));
-} }
+            if (!paths.add(
+                    draft.method(),
+                    new Operation(
+                            draft.path(),
+                            parameters,
+                            draft.content().compile(tree.root(), compiler, limits, faults)))) {
+                faults.unchecked(draft.pointer(), "has the same requests as another operation");
+                paths.add(
+                        draft.method(),
+                        new Operation(
+                                draft.path(),
+                                List.of(),
+                                ContentReader.Draft.ANY.compile(tree.root(), compiler, limits, faults)));
+            }
+        }
         return paths.build();
     }
 
@@ -157,12 +182,14 @@ paths.add(draft.method(), new Operation(draft.path(), List.of(), ContentReader.D
     /** The path of the first server. Empty, or a path without a trailing slash. */
     private String serversBasePath() throws SchemaException {
         if (tree.isSwagger()) {
-            return OpenApiUrls.basePath("//host/" + tree.root().path("basePath").asText().replaceFirst("^/", ""));
+            return OpenApiUrls.basePath(
+                    "//host/" + tree.root().path("basePath").asText().replaceFirst("^/", ""));
         }
         JsonNode servers = tree.root().path("servers");
         String first = serverPath(servers.path(0));
         if (first.contains("{")) {
-            throw new SchemaException("/servers/0/url", "has a variable without a default; set base-path in the policy");
+            throw new SchemaException(
+                    "/servers/0/url", "has a variable without a default; set base-path in the policy");
         }
         if (servers.valueStream().anyMatch(server -> !serverPath(server).equals(first))) {
             faults.warn("/servers", "have different paths; the first one applies unless the policy has base-path");
@@ -173,7 +200,9 @@ paths.add(draft.method(), new Operation(draft.path(), List.of(), ContentReader.D
     private static String serverPath(JsonNode server) {
         String url = server.path("url").asText();
         for (Map.Entry<String, JsonNode> variable : server.path("variables").properties()) {
-            url = url.replace("{" + variable.getKey() + "}", variable.getValue().path("default").asText());
+            url = url.replace(
+                    "{" + variable.getKey() + "}",
+                    variable.getValue().path("default").asText());
         }
         return OpenApiUrls.basePath(url);
     }

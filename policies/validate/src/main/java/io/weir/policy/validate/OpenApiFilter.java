@@ -84,12 +84,13 @@ final class OpenApiFilter implements Filter {
     private static final class RequestValues {
         private final RequestHead head;
         private final ContractPaths.OpenApiPath template;
-private final String[] segments;
+        private final String[] segments;
         private @Nullable Map<String, List<String>> query;
 
         RequestValues(RequestHead head, ContractPaths.OpenApiPath template, String[] segments) {
             this.head = head;
-            this.template = template; this.segments = segments;
+            this.template = template;
+            this.segments = segments;
         }
 
         /** Empty if absent; null for invalid percent-encoding or UTF-8. */

@@ -99,7 +99,6 @@ record OpenApiParameter(
                 boolean exploded,
                 boolean mayBeEmpty,
                 String schema) {
-            
 
             OpenApiParameter compile(JsonNode document, SchemaCompiler compiler) throws SchemaException {
                 SchemaTypes types = new SchemaTypes(document);
@@ -138,10 +137,10 @@ record OpenApiParameter(
             boolean form = in == OpenApiParameter.In.QUERY || in == OpenApiParameter.In.COOKIE;
             String usual = form ? "form" : "simple";
             if (!node.path("style").asText(usual).equals(usual)) {
-                throw new SchemaException(
-                        Pointers.child(place.pointer(), "style"), "is not " + usual);
+                throw new SchemaException(Pointers.child(place.pointer(), "style"), "is not " + usual);
             }
-            boolean required = in == OpenApiParameter.In.PATH || node.path("required").asBoolean();
+            boolean required =
+                    in == OpenApiParameter.In.PATH || node.path("required").asBoolean();
             return Optional.of(new Draft(
                     in,
                     name,

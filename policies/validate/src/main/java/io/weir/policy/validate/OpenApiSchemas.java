@@ -2,8 +2,8 @@ package io.weir.policy.validate;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.BooleanNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.weir.policy.validate.ContractErrors.SchemaException;
 import io.weir.policy.validate.SchemaChecker.Subschemas;
 import java.util.ArrayDeque;
@@ -23,14 +23,31 @@ import java.util.Set;
  */
 final class OpenApiSchemas {
     /** Without effect on validation, and often malformed. */
-    private static final List<String> ANNOTATIONS = List.of("title", "description", "default", "example", "examples", "deprecated", "discriminator", "xml", "externalDocs", "writeOnly", "$comment", "$schema", "$id", "id", "collectionFormat");
+    private static final List<String> ANNOTATIONS = List.of(
+            "title",
+            "description",
+            "default",
+            "example",
+            "examples",
+            "deprecated",
+            "discriminator",
+            "xml",
+            "externalDocs",
+            "writeOnly",
+            "$comment",
+            "$schema",
+            "$id",
+            "id",
+            "collectionFormat");
 
-    private static final Set<String> KEYWORDS = Set.of(("$ref $dynamicRef $anchor $dynamicAnchor $defs definitions type enum const format readOnly"
-            + " multipleOf maximum exclusiveMaximum minimum exclusiveMinimum maxLength minLength pattern"
-            + " items prefixItems contains maxContains minContains maxItems minItems uniqueItems unevaluatedItems"
-            + " properties patternProperties additionalProperties propertyNames unevaluatedProperties required"
-            + " maxProperties minProperties dependentRequired dependentSchemas allOf anyOf oneOf not if then else"
-            + " contentMediaType contentEncoding contentSchema").split(" "));
+    private static final Set<String> KEYWORDS =
+            Set.of(("$ref $dynamicRef $anchor $dynamicAnchor $defs definitions type enum const format readOnly"
+                            + " multipleOf maximum exclusiveMaximum minimum exclusiveMinimum maxLength minLength pattern"
+                            + " items prefixItems contains maxContains minContains maxItems minItems uniqueItems unevaluatedItems"
+                            + " properties patternProperties additionalProperties propertyNames unevaluatedProperties required"
+                            + " maxProperties minProperties dependentRequired dependentSchemas allOf anyOf oneOf not if then else"
+                            + " contentMediaType contentEncoding contentSchema")
+                    .split(" "));
 
     private static final List<String> COMBINATIONS = List.of("$ref", "allOf", "anyOf", "oneOf");
 
@@ -108,7 +125,8 @@ final class OpenApiSchemas {
         }
 
         private void removeUnsupported(ObjectNode schema, String pointer) throws SchemaException {
-            for (String keyword : schema.properties().stream().map(Map.Entry::getKey).toList()) {
+            for (String keyword :
+                    schema.properties().stream().map(Map.Entry::getKey).toList()) {
                 if (!KEYWORDS.contains(keyword) && !keyword.startsWith("x-")) {
                     remove(schema, pointer, keyword, "is not a keyword of JSON Schema 2020-12");
                 }
@@ -116,11 +134,14 @@ final class OpenApiSchemas {
             ObjectNode shallow = schema.deepCopy();
             shallow.remove("$ref");
             Subschemas.each(shallow, "", (part, same) -> Pointers.replace(shallow, part, BooleanNode.TRUE));
-            for (String keyword = SchemaChecker.invalidKeyword(shallow); shallow.remove(keyword) != null; keyword = SchemaChecker.invalidKeyword(shallow)) {
+            for (String keyword = SchemaChecker.invalidKeyword(shallow);
+                    shallow.remove(keyword) != null;
+                    keyword = SchemaChecker.invalidKeyword(shallow)) {
                 remove(schema, pointer, keyword, "is not valid JSON Schema 2020-12");
             }
             removeUnsafe(schema, pointer, "pattern", schema.path("pattern").asText());
-            for (Map.Entry<String, JsonNode> member : schema.path("patternProperties").properties()) {
+            for (Map.Entry<String, JsonNode> member :
+                    schema.path("patternProperties").properties()) {
                 removeUnsafe(schema, pointer, "patternProperties", member.getKey());
             }
         }
@@ -164,7 +185,9 @@ final class OpenApiSchemas {
         private void spreadRelaxation() {
             Deque<String> open = new ArrayDeque<>(relaxed);
             for (String next = open.poll(); next != null; next = open.poll()) {
-                users.getOrDefault(next, List.of()).stream().filter(relaxed::add).forEach(open::add);
+                users.getOrDefault(next, List.of()).stream()
+                        .filter(relaxed::add)
+                        .forEach(open::add);
             }
         }
 
@@ -178,7 +201,8 @@ final class OpenApiSchemas {
                     remove(schema, pointer, keyword, why);
                 }
             }
-            List.of("unevaluatedProperties", "unevaluatedItems", "maxContains").forEach(keyword -> remove(schema, pointer, keyword, why));
+            List.of("unevaluatedProperties", "unevaluatedItems", "maxContains")
+                    .forEach(keyword -> remove(schema, pointer, keyword, why));
             String branches = Pointers.child(pointer, "oneOf");
             for (int i = 0; i < schema.path("oneOf").size(); i++) {
                 if (relaxed.contains(Pointers.child(branches, i))) {
@@ -193,7 +217,8 @@ final class OpenApiSchemas {
 
     /** Idempotent. Descriptions mix the forms of all versions, so each is read wherever it has only one meaning. */
     private void translate(ObjectNode schema) {
-        boolean nullable = schema.path("nullable").asBoolean() || schema.path("x-nullable").asBoolean();
+        boolean nullable =
+                schema.path("nullable").asBoolean() || schema.path("x-nullable").asBoolean();
         schema.remove(List.of("nullable", "x-nullable"));
         schema.remove(ANNOTATIONS);
         if (schema.has("$ref") && tree.ignoresSiblingsOfReferences()) {
@@ -221,13 +246,16 @@ final class OpenApiSchemas {
         if (type.isTextual() && !type.asText().equals("null")) {
             schema.putArray("type").add(type).add("null");
         }
-        if (schema.get("enum") instanceof ArrayNode values && values.valueStream().noneMatch(JsonNode::isNull)) {
+        if (schema.get("enum") instanceof ArrayNode values
+                && values.valueStream().noneMatch(JsonNode::isNull)) {
             values.addNull();
         }
         if (!schema.has("if") && COMBINATIONS.stream().anyMatch(schema::has)) {
             schema.putObject("if").put("type", "null");
             ObjectNode otherwise = schema.putObject("else");
-            COMBINATIONS.stream().filter(schema::has).forEach(keyword -> otherwise.set(keyword, schema.remove(keyword)));
+            COMBINATIONS.stream()
+                    .filter(schema::has)
+                    .forEach(keyword -> otherwise.set(keyword, schema.remove(keyword)));
         }
     }
 
@@ -243,7 +271,9 @@ final class OpenApiSchemas {
             }
         }
         for (Map.Entry<String, JsonNode> member : schema.path("properties").properties()) {
-            if (tree.isSwagger() && !needed.contains(member.getKey()) && member.getValue() instanceof ObjectNode optional) {
+            if (tree.isSwagger()
+                    && !needed.contains(member.getKey())
+                    && member.getValue() instanceof ObjectNode optional) {
                 optional.put("x-nullable", true);
             }
         }
@@ -252,6 +282,7 @@ final class OpenApiSchemas {
     private boolean isReadOnly(JsonNode member) {
         String target = Pointers.of(member.path("$ref").asText());
         JsonNode meant = target == null ? null : Pointers.find(root, target);
-        return member.path("readOnly").asBoolean() || meant != null && meant.path("readOnly").asBoolean();
+        return member.path("readOnly").asBoolean()
+                || meant != null && meant.path("readOnly").asBoolean();
     }
 }

@@ -1,8 +1,8 @@
 package io.weir.policy.validate;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.JsonNode;
 import io.weir.config.json.JsonPointer;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
@@ -33,14 +33,18 @@ final class Pointers {
     }
 
     /** Replaces the value at a pointer, which must exist below the root. */
-static void replace(JsonNode root, String pointer, JsonNode value) {
- int slash = pointer.lastIndexOf('/');
- JsonNode parent = find(root, pointer.substring(0, slash));
- String name = pointer.substring(slash + 1).replace("~1", "/").replace("~0", "~");
- if (parent instanceof ObjectNode object) { object.set(name, value); } else if (parent instanceof ArrayNode array) { array.set(Integer.parseInt(name), value); }
-}
+    static void replace(JsonNode root, String pointer, JsonNode value) {
+        int slash = pointer.lastIndexOf('/');
+        JsonNode parent = find(root, pointer.substring(0, slash));
+        String name = pointer.substring(slash + 1).replace("~1", "/").replace("~0", "~");
+        if (parent instanceof ObjectNode object) {
+            object.set(name, value);
+        } else if (parent instanceof ArrayNode array) {
+            array.set(Integer.parseInt(name), value);
+        }
+    }
 
-/** Null if absent. */
+    /** Null if absent. */
     static @Nullable JsonNode find(JsonNode root, String pointer) {
         return JsonPointer.of(pointer).find(root);
     }

@@ -79,13 +79,16 @@ final class SchemaChecker {
 
     /** Call after all schemas are checked. */
     void end() {
-        faults.attempt(() -> loops.each((way, start) -> { throw new SchemaException(start, "is a circular reference"); })); }
+        faults.attempt(() -> loops.each((way, start) -> {
+            throw new SchemaException(start, "is a circular reference");
+        }));
+    }
 
-/** The first keyword whose value violates the meta-schema; empty if there is none. */
-static String invalidKeyword(ObjectNode schema) throws SchemaException {
- Error error = MetaSchema.firstError(schema, "");
- return error == null ? "" : error.getInstanceLocation().toString().replaceFirst("^/([^/]*).*", "$1");
-}
+    /** The first keyword whose value violates the meta-schema; empty if there is none. */
+    static String invalidKeyword(ObjectNode schema) throws SchemaException {
+        Error error = MetaSchema.firstError(schema, "");
+        return error == null ? "" : error.getInstanceLocation().toString().replaceFirst("^/([^/]*).*", "$1");
+    }
 
     private void meta(String pointer) throws SchemaException {
         JsonNode schema = Pointers.find(document, pointer);
@@ -210,11 +213,17 @@ static String invalidKeyword(ObjectNode schema) throws SchemaException {
 
         /** @throws SchemaException at the first violation */
         static void check(JsonNode schema, String pointer) throws SchemaException {
-Error error = firstError(schema, pointer);
-if (error != null) { throw new SchemaException(pointer + error.getInstanceLocation(), "is not valid JSON Schema 2020-12: " + SchemaFaults.of(error).detail()); }
-}
+            Error error = firstError(schema, pointer);
+            if (error != null) {
+                throw new SchemaException(
+                        pointer + error.getInstanceLocation(),
+                        "is not valid JSON Schema 2020-12: "
+                                + SchemaFaults.of(error).detail());
+            }
+        }
 
-static @Nullable Error firstError(JsonNode schema, String pointer) throws SchemaException { ValidationBudget steps = new ValidationBudget(STEPS, 1);
+        static @Nullable Error firstError(JsonNode schema, String pointer) throws SchemaException {
+            ValidationBudget steps = new ValidationBudget(STEPS, 1);
             boolean ended = steps.run(() -> Loaded.SCHEMA.validate(steps, schema));
             if (!ended) {
                 throw new SchemaException(pointer, "is too large to check");
@@ -225,11 +234,10 @@ static @Nullable Error firstError(JsonNode schema, String pointer) throws Schema
 
     /** Detects cycles of schemas applied to the same value, which would never terminate (2020-12 §9.4.1). */
     static final class SchemaLoops {
-interface Handler {
-/** @param way the schemas that were passed; the last one leads back to {@code start} */
-void loop(Deque<String> way, String start) throws SchemaException;
-}
-
+        interface Handler {
+            /** @param way the schemas that were passed; the last one leads back to {@code start} */
+            void loop(Deque<String> way, String start) throws SchemaException;
+        }
 
         private final Map<String, List<String>> leads = new LinkedHashMap<>();
 
@@ -260,7 +268,8 @@ void loop(Deque<String> way, String start) throws SchemaException;
                 }
                 String next = rest.next();
                 if (open.containsKey(next)) {
-                    handler.loop(way, next); } else if (!done.contains(next)) {
+                    handler.loop(way, next);
+                } else if (!done.contains(next)) {
                     enter(next, open, way);
                 }
             }

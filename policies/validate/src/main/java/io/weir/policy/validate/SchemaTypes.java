@@ -1,11 +1,11 @@
 package io.weir.policy.validate;
 
-import java.util.ArrayList;
-import java.util.List;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.weir.config.model.EnumNames;
 import io.weir.policy.validate.ContractErrors.SchemaException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -24,35 +24,52 @@ final class SchemaTypes {
         if (types == null) {
             throw new SchemaException(pointer, "does not declare its type");
         }
-        if (types.size() > 1 && types.contains("array")) { types.remove("null"); }
-return types; }
+        if (types.size() > 1 && types.contains("array")) {
+            types.remove("null");
+        }
+        return types;
+    }
 
-/** The pointer to an array's item schema. */
+    /** The pointer to an array's item schema. */
     String items(String pointer) throws SchemaException {
         JsonNode schema = Pointers.find(document, pointer);
         if (schema != null && schema.has("items")) {
             return Pointers.child(pointer, "items");
         }
         if (schema != null && schema.has("$ref")) {
-            return items(schema.get("$ref").asText().substring(1)); }
-for (String part : parts(pointer)) { Set<String> types = find(part); if (types != null && types.contains("array")) { return items(part); } }
+            return items(schema.get("$ref").asText().substring(1));
+        }
+        for (String part : parts(pointer)) {
+            Set<String> types = find(part);
+            if (types != null && types.contains("array")) {
+                return items(part);
+            }
+        }
         throw new SchemaException(pointer, "does not declare the type of its items");
     }
 
     /** The schemas that one is combined from. */
-private List<String> parts(String pointer) {
- List<String> parts = new ArrayList<>();
- if (Pointers.find(document, pointer) instanceof ObjectNode schema) {
- for (String keyword : List.of("allOf", "anyOf", "oneOf")) { for (int i = 0; i < schema.path(keyword).size(); i++) { parts.add(Pointers.child(Pointers.child(pointer, keyword), i)); } }
- if (isNullable(schema)) { parts.add(Pointers.child(pointer, "else")); }
- }
- return parts;
-}
+    private List<String> parts(String pointer) {
+        List<String> parts = new ArrayList<>();
+        if (Pointers.find(document, pointer) instanceof ObjectNode schema) {
+            for (String keyword : List.of("allOf", "anyOf", "oneOf")) {
+                for (int i = 0; i < schema.path(keyword).size(); i++) {
+                    parts.add(Pointers.child(Pointers.child(pointer, keyword), i));
+                }
+            }
+            if (isNullable(schema)) {
+                parts.add(Pointers.child(pointer, "else"));
+            }
+        }
+        return parts;
+    }
 
-/** Whether it has the form that {@link OpenApiSchemas} gives a nullable combination. */
-static boolean isNullable(ObjectNode schema) { return schema.path("if").path("type").asText().equals("null"); }
+    /** Whether it has the form that {@link OpenApiSchemas} gives a nullable combination. */
+    static boolean isNullable(ObjectNode schema) {
+        return schema.path("if").path("type").asText().equals("null");
+    }
 
-private @Nullable Set<String> find(String pointer) {
+    private @Nullable Set<String> find(String pointer) {
         if (!(Pointers.find(document, pointer) instanceof ObjectNode schema)) {
             return null;
         }
@@ -66,8 +83,10 @@ private @Nullable Set<String> find(String pointer) {
             }
             return types;
         }
-        if (isNullable(schema)) { return find(Pointers.child(pointer, "else")); }
-Set<String> referred =
+        if (isNullable(schema)) {
+            return find(Pointers.child(pointer, "else"));
+        }
+        Set<String> referred =
                 schema.has("$ref") ? find(schema.get("$ref").asText().substring(1)) : null;
         Set<String> all = narrowest(schema, pointer, referred);
         if (all != null) {

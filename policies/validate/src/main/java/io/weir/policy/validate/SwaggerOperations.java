@@ -10,7 +10,8 @@ final class SwaggerOperations {
     private static final String FORM = "application/x-www-form-urlencoded";
 
     /** All other fields of a parameter are keywords of its schema. */
-    private static final List<String> OWN_FIELDS = List.of("name", "in", "required", "allowEmptyValue", "collectionFormat");
+    private static final List<String> OWN_FIELDS =
+            List.of("name", "in", "required", "allowEmptyValue", "collectionFormat");
 
     private SwaggerOperations() {}
 
@@ -19,7 +20,8 @@ final class SwaggerOperations {
      *
      * @param parameters those of the path, then those of the operation
      */
-    static List<ContractTree.Place> upgrade(ObjectNode root, ObjectNode operation, List<ContractTree.Place> parameters) {
+    static List<ContractTree.Place> upgrade(
+            ObjectNode root, ObjectNode operation, List<ContractTree.Place> parameters) {
         List<String> types = new ArrayList<>();
         (operation.has("consumes") ? operation : root).path("consumes").forEach(type -> types.add(type.asText()));
         List<ContractTree.Place> others = new ArrayList<>();
@@ -37,7 +39,10 @@ final class SwaggerOperations {
     }
 
     private static void body(ObjectNode operation, ContractTree.Place parameter, List<String> types) {
-        ObjectNode content = operation.putObject("requestBody").put("required", parameter.node().path("required").asBoolean()).putObject("content");
+        ObjectNode content = operation
+                .putObject("requestBody")
+                .put("required", parameter.node().path("required").asBoolean())
+                .putObject("content");
         JsonNode schema = parameter.node().path("schema");
         for (String type : types) {
             ObjectNode media = content.putObject(type);
@@ -48,7 +53,9 @@ final class SwaggerOperations {
     }
 
     private static void field(ObjectNode operation, ObjectNode parameter, List<String> consumed) {
-        List<String> forms = consumed.stream().filter(type -> type.startsWith(FORM) || type.startsWith("multipart/")).toList();
+        List<String> forms = consumed.stream()
+                .filter(type -> type.startsWith(FORM) || type.startsWith("multipart/"))
+                .toList();
         ObjectNode body = operation.withObjectProperty("requestBody");
         String name = parameter.path("name").asText();
         for (String type : forms.isEmpty() ? List.of(FORM, "multipart/form-data") : forms) {

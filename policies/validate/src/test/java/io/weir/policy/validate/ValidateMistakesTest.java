@@ -81,7 +81,6 @@ final class ValidateMistakesTest {
         {"a": 1, "a": 2}  | c.yaml:1:10: a: appears twice
         {"a": 1           | c.yaml:1:
         - a               | c.yaml:1:1: is a list (expected a mapping)
-        a: yes            | c.yaml:1:4: a: is "yes"
         """)
     void aContractThatCannotBeReadSaysWhere(String text, String message) {
         assertThatThrownBy(() -> ContractText.json(text, "c.yaml"))

@@ -1,0 +1,111 @@
+package io.weir.config.convert;
+
+import static io.weir.config.convert.Draft.map;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+
+/** Converts the plugins request-transformer and response-transformer of one route. */
+final class KongTransformers {
+    private static final Pattern EXPRESSION =
+            Pattern.compile("\\$\\((uri_captures|headers|query_params)(?:\\.(\\w+)|\\[[\"']?([\\w-]+)[\"']?])\\)");
+
+    /** The field {@code request} of the route's policy {@code rewrite}. */
+    final Map<String, Object> rewrite = map();
+
+    private boolean complete = true;
+
+    /** Returns false if an edit is lost: a backend may trust what it sets, and clients must not see what it removes. */
+    boolean convert(Statement config, boolean request, Map<String, Object> route) {
+        String fixed = request ? "request-headers" : "response-headers";
+        List<String> removed = config.child("remove").taken().texts("headers");
+        if (!removed.isEmpty()) {
+            Draft.set(route, fixed + ".remove", removed);
+        }
+        for (String verb : List.of("add", "replace", "append")) {
+            Statement edits = config.child(verb).taken();
+            String kind = verb.equals("append") ? "add" : "set";
+            pairs(edits, "headers").forEach((name, value) -> {
+                if (request && value.contains("$(")) {
+                    Draft.nested(rewrite, "headers." + kind).put(name, template(value, edits));
+                    // The route's own edits come after those of the policy.
+                    if (removed.stream().anyMatch(name::equalsIgnoreCase)) {
+                        Draft.set(
+                                route,
+                                fixed + ".remove",
+                                removed.stream()
+                                        .filter(other -> !other.equalsIgnoreCase(name))
+                                        .toList());
+                    }
+                } else {
+                    Draft.nested(route, fixed + "." + kind).put(name, value);
+                    edits.setsHeader(name);
+                }
+                edits.differs("it applies whether or not the header is there");
+            });
+            if (request) {
+                pairs(edits, "querystring").forEach((name, value) -> {
+                    Draft.nested(rewrite, "query." + kind).put(name, template(value, edits));
+                    edits.differs("it applies whether or not the parameter is there");
+                });
+            }
+        }
+        if (request) {
+            requestLine(config);
+        }
+        for (Statement verb : config.children) {
+            verb.children.stream()
+                    .filter(edit -> edit.isOpen() && edit.isPresent())
+                    .forEach(edit -> lose(edit.takenWhole(), "it is not imported"));
+        }
+        return complete;
+    }
+
+    private void requestLine(Statement config) {
+        Statement rename = config.child("rename").taken();
+        pairs(rename, "headers")
+                .forEach((old, name) -> Draft.nested(rewrite, "headers.rename").put(old, name));
+        pairs(rename, "querystring")
+                .forEach((old, name) -> Draft.nested(rewrite, "query.rename").put(old, name));
+        List<String> removed = config.child("remove").texts("querystring");
+        if (!removed.isEmpty()) {
+            Draft.set(rewrite, "query.remove", removed);
+        }
+        Statement replace = config.child("replace");
+        rewrite.putAll(
+                map("method", config.text("http_method", ""), "path", template(replace.text("uri", ""), replace)));
+    }
+
+    private Map<String, String> pairs(Statement edits, String field) {
+        Map<String, String> pairs = new LinkedHashMap<>();
+        for (String pair : edits.texts(field)) {
+            String[] parts = pair.split(":", 2);
+            if (parts.length < 2 || KongTemplate.isPlaceholder(parts[1].strip())) {
+                lose(edits, "a value is not in the file: set its variable and import with --env");
+            } else {
+                pairs.put(parts[0].strip(), parts[1].strip());
+            }
+        }
+        return pairs;
+    }
+
+    private String template(String value, Statement origin) {
+        String template = EXPRESSION
+                .matcher(value.replace("{", "{{").replace("}", "}}"))
+                .replaceAll(found -> "{"
+                        + Map.of("uri_captures", "match.", "headers", "request.header.")
+                                .getOrDefault(found.group(1), "query.")
+                        + found.group(found.group(2) == null ? 3 : 2) + "}");
+        if (template.contains("$(")) {
+            lose(origin, "Lua is not imported");
+        }
+        return template;
+    }
+
+    private void lose(Statement edit, String why) {
+        edit.impossible(why + "; " + Draft.BLOCKED);
+        complete = false;
+    }
+}

@@ -1,0 +1,167 @@
+package io.weir.policy.validate;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.weir.policy.validate.BodyCheckRunner.BodyCheck;
+import io.weir.policy.validate.ContentReader.BodyContent;
+import io.weir.protocol.http.Method;
+import io.weir.protocol.http.value.MediaType;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** What cannot be checked is passed on with a warning, and the rest is still checked. */
+final class DescriptionsAsWrittenTest {
+    private static final String SCHEMAS =
+            """
+            definitions:
+              Text: { type: string }
+              Pet: { oneOf: [{ $ref: "#/definitions/Cat" }, { $ref: "#/definitions/Dog" }] }
+              Cat: { allOf: [{ $ref: "#/definitions/Pet" }], required: [claws] }
+              Dog: { allOf: [{ $ref: "#/definitions/Pet" }], required: [bark] }
+            """;
+
+    private final ContractErrors faults = new ContractErrors();
+
+    private ContractReader.Operation operation(String version, String operation) throws Exception {
+        String yaml = "\n" + (version.equals("2.0") ? "swagger: " : "openapi: ") + version + "\npaths: { /a: { post: "
+                + operation + " } }\n" + SCHEMAS;
+        ContractPaths.Match match = Objects.requireNonNull(
+                ContractReaderTest.read(yaml, Optional.empty(), faults).find("/a"));
+        return Objects.requireNonNull(match.operation(Method.POST));
+    }
+
+    private static boolean passes(BodyContent content, String type, String body) {
+        BodyContent.Kind kind = content.kind(Objects.requireNonNull(MediaType.parse(type)));
+        BodyCheck check = kind == null ? null : kind.check();
+        return kind != null && (check == null || check.check(body.getBytes(StandardCharsets.UTF_8), 10_000) == null);
+    }
+
+    private void assertWarning(String warning) {
+        if (warning.isEmpty()) {
+            assertThat(faults.warnings()).isEmpty();
+        } else {
+            assertThat(faults.warnings()).anyMatch(line -> line.contains(warning));
+        }
+    }
+
+    @ParameterizedTest(name = "{0} {1}")
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '`',
+            textBlock =
+                    """
+            3.0.3 | { enum: [18:00, yes, 0x10], example: 18:00 }                         | "18:00"    | true       | ``
+            3.0.3 | { maximum: 1.7976931348623157E+308, minimum: .5 }                    | 1          | 0.25       | ``
+            3.0.3 | { <<: { type: string, maxLength: 1 }, maxLength: 2 }                 | "ab"       | 1          | ``
+            3.0.3 | { const: 1, examples: { a: 1 } }                                     | 1          | 2          | ``
+            3.0.3 | { type: string, enum: [a], nullable: true }                          | null       | "b"        | ``
+            3.0.3 | { $ref: "#/definitions/Text", nullable: true }                       | null       | 1          | ``
+            3.0.3 | { allOf: [{ $ref: "#/definitions/Text" }], nullable: true }          | null       | 1          | ``
+            3.1.0 | { type: number, minimum: 1, exclusiveMinimum: true, nullable: true } | null       | 1          | ``
+            3.2.0 | { $id: a, $schema: "http://json-schema.org/draft-07/schema#", type: string } | "a" | 1         | ``
+            2.0   | { required: [a], properties: { a: { type: string }, b: { $ref: "#/definitions/Text" } } } | {"a":"","b":null} | {"a":null} | ``
+            3.0.3 | { type: string, maxlength: 1 }                                       | "ab"       | 1          | /maxlength: is not a keyword
+            3.0.3 | { type: strong, maxLength: 1 }                                       | 1          | "ab"       | /type: is not valid
+            3.0.3 | { properties: { a: { type: string, required: true }, b: text } }     | {"b":1}    | {"a":1}    | /a/required: is not valid
+            3.0.3 | { type: string, pattern: "(?=a)" }                                   | "b"        | 1          | /pattern: is a pattern that cannot
+            3.0.3 | { type: array, items: { $ref: "other.yaml#/A" } }                    | [1]        | 1          | is an external reference
+            3.0.3 | { type: array, items: { $ref: "#/definitions/None" } }               | [1]        | 1          | cannot be resolved
+            3.0.3 | { type: array, items: [{ type: string }] }                           | [1]        | 1          | /items: is not a schema
+            3.0.3 | { $ref: "#/definitions/Pet" }                                        | {"bark":1} | {}         | is a circular reference
+            3.0.3 | { type: string, not: { pattern: "(?=a)" } }                          | "b"        | 1          | /not: depends on
+            3.0.3 | { type: string, oneOf: [{ pattern: "(?=a)" }, { pattern: b }] }      | "b"        | 1          | /oneOf: depends on
+            3.1.0 | { type: object, patternProperties: { "(?=a)": {} }, additionalProperties: false } | {"a":1} | 1  | /additionalProperties: depends on
+            """)
+    void schemas(String version, String schema, String good, String bad, String warning) throws Exception {
+        BodyContent content = operation(
+                        version,
+                        version.equals("2.0")
+                                ? "{ parameters: [{ name: b, in: body, schema: " + schema + " }] }"
+                                : "{ requestBody: { content: { application/json: { schema: " + schema + " } } } }")
+                .content();
+        assertThat(passes(content, "application/json", good)).isTrue();
+        assertThat(passes(content, "application/json", bad)).isFalse();
+        assertWarning(warning);
+    }
+
+    @ParameterizedTest(name = "{1} {2}")
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '`',
+            textBlock =
+                    """
+            3.0.3 | requestBody: { content: { application/xml: { schema: { type: object } } } }     | application/xml  | <a/> | true  | describes application/xml
+            3.0.3 | requestBody: { content: { application/xml: { schema: { type: object } } } }     | application/json | {}   | false | describes application/xml
+            3.0.3 | requestBody: { content: { "*/*": { schema: { type: object } } } }               | application/json | 1    | false | only for application/json
+            3.0.3 | requestBody: { content: { "application/*+json": { schema: { type: object } } } } | application/a+json | {} | true | ``
+            3.0.3 | requestBody: { $ref: other.yaml }                                               | text/plain       | a    | true  | is an external reference
+            3.0.3 | requestBody: { content: { FORM: { schema: { properties: { a: { type: object } } } } } } | FORM     | a=1  | true  | not supported for form fields
+            3.0.3 | requestBody: { content: { FORM: { schema: { required: [b] }, encoding: { a: {} } } } }  | FORM     | a=1  | true  | with an encoding
+            2.0   | consumes: [FORM], parameters: [{ name: a, in: formData, type: integer }]        | FORM             | a=1  | true  | ``
+            2.0   | consumes: [FORM], parameters: [{ name: a, in: formData, type: integer }]        | FORM             | a=b  | false | ``
+            2.0   | parameters: [{ name: a, in: formData, type: file, required: true }]             | multipart/form-data | -- | true | describes multipart/form-data
+            """)
+    void bodies(String version, String fields, String type, String body, boolean passes, String warning)
+            throws Exception {
+        String form = "application/x-www-form-urlencoded";
+        BodyContent content =
+                operation(version, "{ " + fields.replace("FORM", form) + " }").content();
+        assertThat(passes(content, type.replace("FORM", form), body)).isEqualTo(passes);
+        assertWarning(warning);
+    }
+
+    @ParameterizedTest(name = "{1}")
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '`',
+            textBlock =
+                    """
+            3.0.3 | { name: a, in: query, schema: { type: array, nullable: true, items: { type: integer } } } | ``
+            3.1.0 | { name: a, in: query, schema: { anyOf: [{ type: array, items: { type: integer } }, { type: "null" }] } } | ``
+            3.0.3 | { name: a, in: query, schema: { nullable: true, oneOf: [{ type: integer }] } }  | ``
+            2.0   | { name: a, in: query, type: integer, required: true, description: b }           | ``
+            2.0   | { name: a, in: query, type: array, collectionFormat: pipes, items: { type: integer } } | /style: is not form
+            3.0.3 | { name: a, in: query, content: { application/json: {} } }                       | has no schema
+            3.0.3 | { name: a, in: query, style: deepObject, schema: { type: object } }             | /style: is not form
+            3.0.3 | { name: a, in: query, schema: { type: object } }                                | has the types [object]
+            3.0.3 | { name: a, in: query, schema: {} }                                              | does not declare its type
+            3.0.3 | { name: a, in: path, required: true, schema: { type: integer } }                | of a segment
+            3.0.3 | { $ref: "#/components/parameters/None" }                                        | cannot be resolved
+            """)
+    void parametersAreCheckedOrNamed(String version, String parameter, String warning) throws Exception {
+        List<OpenApiParameter> checked =
+                operation(version, "{ parameters: [" + parameter + "] }").parameters();
+        assertThat(checked).hasSize(warning.isEmpty() ? 1 : 0).allSatisfy(one -> {
+            assertThat(one.check(List.of("1"))).isEmpty();
+            assertThat(one.check(List.of("b"))).isNotEmpty();
+        });
+        assertWarning(warning);
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '`',
+            textBlock =
+                    """
+            servers: [{ url: "{s}://{h}/{v}", variables: { v: { default: v1 } } }], paths: { /a: { get: {} } } | /v1/a | ``
+            servers: [{ url: v1 }], paths: { a: { get: {} } }                        | /v1/a  | ``
+            servers: [{ url: a.example/v1 }], paths: { "/a#b": { get: {} } }         | /v1/a  | ``
+            servers: [{ url: /v1 }, { url: /v2 }], paths: { /a: { get: {} } }        | /v1/a  | have different paths
+            paths: { /a: { servers: [{ url: "https://b" }], get: {} } }              | /a     | ``
+            paths: { /a: { servers: [{ url: /b }], get: {} } }                       | /a     | has a path of its own
+            paths: { "/{a}.{b}": { get: {} } }                                       | /x.y   | ``
+            paths: { "/{a}": { get: {} }, "/{b}": { get: {} } }                      | /x     | same requests as another
+            paths: { /a: { $ref: a.yaml } }                                          | /a     | is an external reference
+            """)
+    void paths(String fields, String path, String warning) throws Exception {
+        ContractPaths paths = ContractReaderTest.read("{ openapi: 3.0.3, " + fields + " }", Optional.empty(), faults);
+        assertThat(Objects.requireNonNull(paths.find(path)).operation(Method.GET))
+                .isNotNull();
+        assertWarning(warning);
+    }
+}
