@@ -2,6 +2,7 @@ package io.weir.config.convert;
 
 import static io.weir.config.convert.Draft.map;
 
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,10 +21,8 @@ final class KongTransformers {
     /** Returns false if an edit is lost: a backend may trust what it sets, and clients must not see what it removes. */
     boolean convert(Statement config, boolean request, Map<String, Object> route) {
         String fixed = request ? "request-headers" : "response-headers";
-        List<String> removed = config.child("remove").taken().texts("headers");
-        if (!removed.isEmpty()) {
-            Draft.set(route, fixed + ".remove", removed);
-        }
+        List<String> removed = new ArrayList<>(config.child("remove").taken().texts("headers"));
+        List<String> removedEarlier = new ArrayList<>();
         for (String verb : List.of("add", "replace", "append")) {
             Statement edits = config.child(verb).taken();
             String kind = verb.equals("append") ? "add" : "set";
@@ -31,13 +30,8 @@ final class KongTransformers {
                 if (request && value.contains("$(")) {
                     Draft.nested(rewrite, "headers." + kind).put(name, template(value, edits));
                     // The route's own edits come after those of the policy.
-                    if (removed.stream().anyMatch(name::equalsIgnoreCase)) {
-                        Draft.set(
-                                route,
-                                fixed + ".remove",
-                                removed.stream()
-                                        .filter(other -> !other.equalsIgnoreCase(name))
-                                        .toList());
+                    if (removed.removeIf(name::equalsIgnoreCase)) {
+                        removedEarlier.add(name);
                     }
                 } else {
                     Draft.nested(route, fixed + "." + kind).put(name, value);
@@ -51,6 +45,12 @@ final class KongTransformers {
                     edits.differs("it applies whether or not the parameter is there");
                 });
             }
+        }
+        if (!removed.isEmpty()) {
+            Draft.set(route, fixed + ".remove", removed);
+        }
+        if (!removedEarlier.isEmpty()) {
+            Draft.set(rewrite, "headers.remove", removedEarlier);
         }
         if (request) {
             requestLine(config);
