@@ -1,10 +1,10 @@
 package io.weir.node.admin;
 
-import io.netty.util.NetUtil;
 import io.weir.config.formation.NodeSettings.AdminClients;
 import io.weir.node.admin.AdminRequest.AdminCaller;
 import io.weir.protocol.admin.ProblemReport;
 import io.weir.protocol.http.Problem;
+import io.weir.protocol.http.value.IpAddress;
 import java.net.InetAddress;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateParsingException;
@@ -150,7 +150,9 @@ final class AdminAuthenticator {
 
     /** The client address, or empty if unknown. */
     static String textOf(HttpRequest request) {
-        return addressOf(request).map(NetUtil::toAddressString).orElse("");
+        return addressOf(request)
+                .map(address -> IpAddress.text(address.getAddress()))
+                .orElse("");
     }
 
     /** Authentication and authorization errors. */
