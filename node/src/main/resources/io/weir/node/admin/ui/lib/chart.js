@@ -92,11 +92,12 @@ function Marks({ marks, from, to, width }) {
     else groups.push([mark]);
   }
   const words = (group) => group.slice(0, 8).map((mark) => `${format.time(mark.at)} ${mark.text}`).join('\n');
+  const lead = (group) => group.find((mark) => mark.label === 'rollout') ?? group[0];
   return html`
     ${marks.filter((mark) => mark.until > from && mark.at < to).map((mark) => html`<a class="firing" href=${mark.href} title=${words([mark])} aria-label=${words([mark])}
       style=${{ left: `${100 * place(mark.at)}%`, right: `${100 - 100 * place(mark.until)}%` }}></a>`)}
-    ${groups.map((group) => html`<a class="mark" href=${group[0].href} title=${words(group)} style=${{ left: `${100 * place(group[0].at)}%` }}>
-      ${group[0].label}${group.length > 1 && '+'}
+    ${groups.map((group) => html`<a class="mark" href=${lead(group).href} title=${words(group)} style=${{ left: `${100 * place(group[0].at)}%` }}>
+      ${lead(group).label}${group.length > 1 && '+'}
     </a>`)}`;
 }
 

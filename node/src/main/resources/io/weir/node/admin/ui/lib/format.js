@@ -9,6 +9,7 @@ export const count = numbers({ maximumFractionDigits: 0 });
 export const compact = numbers({ notation: 'compact', maximumSignificantDigits: 3 });
 export const percent = (value) => (value > 0 && value < 0.0005 ? '<0.1%' : tenths(value));
 export const rate = (value) => (value >= 0.1 && value < 100 ? value.toFixed(1) : compact(value));
+export const finePercent = numbers({ style: 'percent', maximumSignificantDigits: 3 });
 export const signedPercent = numbers({ style: 'percent', signDisplay: 'exceptZero' });
 export const share = (part, whole) => (whole ? percent(part / whole) : NONE);
 export const plural = (number, noun) => `${count(number)} ${noun}${number === 1 ? '' : 's'}`;

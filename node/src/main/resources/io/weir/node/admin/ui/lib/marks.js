@@ -13,7 +13,7 @@ export function useMarks(filters, status) {
   const all = !Object.keys(filters).length;
   return [
     ...rollouts.filter(({ route }) => route === (filters.route ?? route)).map(({ route, to, state, share, since }) => ({
-      at: Date.parse(since) + 1, label: 'rollout', text: `Rollout of ${route} to ${to}: ${state === 'running' ? share : state}`, href: link('routes', {}, route),
+      at: Date.parse(since), label: 'rollout', text: `Rollout of ${route} to ${to}: ${state === 'running' ? share : state}`, href: link('routes', {}, route),
     })),
     ...revisions.filter(({ state }) => state !== 'apart').map(({ id, at, by, message }) => ({
       at: Date.parse(at), label: `r${id}`, text: `Revision ${id} by ${by}${message ? `: ${message}` : ''}`, href: link('history', {}, id),

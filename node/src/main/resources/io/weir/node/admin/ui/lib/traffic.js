@@ -77,7 +77,7 @@ export function TrafficCharts({ report, step, filters = {}, status, latencies })
       before((one) => one.requests),
     ])}
     ${errors
-      ? chart('Error rate (5xx)', [line('5xx', 'red', failures), before(failures)], format.percent)
+      ? chart('Error rate (5xx)', [line('5xx', 'red', failures), before(failures)], format.finePercent)
       : html`<${Card} title="Error rate (5xx)"><${Empty}>No errors in this period.<//><//>`}
     ${latencies
       ? chart('Median latency by endpoint', latencies(times), format.millis)

@@ -14,8 +14,8 @@ function action({ problem, changes = [], resource }) {
 }
 
 const COLUMNS = [
-  { title: 'When', cell: (entry) => html`<${Time} value=${entry.at} />` },
-  { title: 'Who', cell: (entry) => html`${entry.who ?? 'not signed in'}<small class="wide">${entry.address} to ${entry.node}</small>` },
+  { title: 'When', cell: (entry) => html`<${Time} value=${entry.at} /><small class="phone">${entry.who ?? 'not signed in'}</small>` },
+  { title: 'Who', wide: true, cell: (entry) => html`${entry.who ?? 'not signed in'}<small>${entry.address} to ${entry.node}</small>` },
   { title: 'What', cell: (entry) => html`${action(entry)}<small><code>${entry.method} ${entry.resource}</code></small>` },
   { title: 'Revision', wide: true, number: true, cell: ({ before, after }) => after !== before && html`<a href=${link('history', {}, after)}>${before} → ${after}</a>` },
   { title: 'Status', number: true, cell: ({ outcome }) => html`<${Badge} tone=${outcome >= 400 && 'critical'}>${outcome}<//>` },
