@@ -4,7 +4,6 @@ import io.weir.config.formation.NodeSettings.AdminClients;
 import io.weir.node.admin.AdminRequest.AdminCaller;
 import io.weir.protocol.admin.ProblemReport;
 import io.weir.protocol.http.Problem;
-import io.weir.protocol.http.value.IpAddress;
 import java.net.InetAddress;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateParsingException;
@@ -151,7 +150,7 @@ final class AdminAuthenticator {
     /** The client address, or empty if unknown. */
     static String textOf(HttpRequest request) {
         return addressOf(request)
-                .map(address -> IpAddress.text(address.getAddress()))
+                .map(address -> address.getHostAddress().replaceFirst("(^|:)0(:0)+(:|$)", "::"))
                 .orElse("");
     }
 
