@@ -91,6 +91,6 @@ final class Hosts {
             throw Problem.unsupported("a URL is invalid: " + e.getReason());
         }
         throw Problem.unsupported(
-                "a URL names no host, the node itself or a link-local address; expected the name of another server");
+                "a URL names no host, a loopback or a link-local address; expected the name of another server");
     }
 }

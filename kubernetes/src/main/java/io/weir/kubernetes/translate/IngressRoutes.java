@@ -20,6 +20,7 @@ import java.util.regex.Pattern;
  * @param hostClosed whether an unsupported annotation restricts the whole host
  * @param addsSlash whether the path without its trailing slash is redirected to it
  * @param first whether it is the first path of its Ingress at this host
+ * @param ofOwner whether its namespace owns the host
  */
 record IngressRoutes(
         IngressPath path,
@@ -29,7 +30,8 @@ record IngressRoutes(
         boolean regex,
         boolean hostClosed,
         boolean addsSlash,
-        boolean first) {
+        boolean first,
+        boolean ofOwner) {
     /** The ranks of one path: its own, and one for each of the four conditions of a canary. */
     private static final int RANKS = 5;
 
@@ -37,10 +39,15 @@ record IngressRoutes(
     private static final Pattern GROUP =
             Pattern.compile("\\\\.|\\[\\^?]?(?:\\\\.|[^]\\\\])*+]|(\\((?!\\?)|\\(\\?P?<\\w)");
 
-    record Result(Fragment fragment, Set<Event> events) {}
+    /** @param closesNamespace whether a restricted path is left out, so that the namespace's others must be closed */
+    record Result(Fragment fragment, Set<Event> events, boolean closesNamespace) {}
 
     /** The annotations of an Ingress, and the fragment that its routes and what they need go to. */
     private record Work(Inputs inputs, Annotations annotations, Fragment fragment) {}
+
+    IngressRoutes onClosedHost() {
+        return new IngressRoutes(path, canary, sites, tls, regex, true, addsSlash, first, ofOwner);
+    }
 
     Result translate(Inputs inputs) {
         return inputs.derived(this, () -> {
@@ -65,7 +72,7 @@ record IngressRoutes(
                 Json.with(route.getValue().withObjectProperty("match"), "sites", sites);
                 fragment.add(Item.ROUTES, path.itemName(route.getKey()), path.ingress(), route.getValue());
             }
-            return new Result(fragment, annotations.events());
+            return new Result(fragment, annotations.events(), routes.isEmpty() && isRestricted(inputs, annotations));
         });
     }
 
@@ -76,11 +83,15 @@ record IngressRoutes(
         trial.check(inputs);
     }
 
-    /** If the path itself is invalid and restricts access, all paths with its plain start are closed. */
+    private boolean isRestricted(Inputs inputs, Annotations annotations) {
+        return annotations.restrictsAccess()
+                || !WeirPolicy.attachedTo(inputs, path.ingress(), "").isEmpty();
+    }
+
+    /** If a path of the owner is invalid and restricts access, all paths with its plain start are closed. */
     private Map<String, ObjectNode> closed(Inputs inputs, Annotations annotations) {
         List<JsonNode> attempts = new ArrayList<>(List.of(pattern()));
-        if (annotations.restrictsAccess()
-                || !WeirPolicy.attachedTo(inputs, path.ingress(), "").isEmpty()) {
+        if (ofOwner && isRestricted(inputs, annotations)) {
             String start =
                     path.path().replaceFirst("(?s)(.[?*{]|[^\\w/-]).*", "").replaceAll("/+", "/");
             attempts.add(mapping("regex", "(?i)^" + start.substring(0, Math.min(start.length(), 1000))));
@@ -107,7 +118,9 @@ record IngressRoutes(
             return routes;
         }
         if (annotations.closesPaths() || hostClosed) {
-            throw Problem.unsupported("an annotation of this " + (annotations.closesPaths() ? "Ingress" : "host")
+            throw Problem.unsupported((annotations.closesPaths()
+                            ? "an annotation of this Ingress"
+                            : "a rule of this namespace for the host")
                     + " may restrict access and is not supported");
         }
         IngressPolicies policies = new IngressPolicies(work.inputs, path, annotations, work.fragment);
@@ -151,12 +164,15 @@ record IngressRoutes(
                             1,
                             guards.deepCopy().set("redirect", slash)));
         }
+        if (!ofOwner && annotations.text("app-root").isPresent()) {
+            annotations.warn("UnsupportedAnnotation", "app-root has no effect: another namespace owns " + path.host());
+        }
         annotations
                 .value(
                         "app-root",
                         root -> Optional.of(root).filter(one -> one.matches("/[^/$][^$]*")),
                         "a path other than /")
-                .filter(any -> first)
+                .filter(any -> first && ofOwner)
                 .ifPresent(root -> routes.put(
                         "root",
                         route(

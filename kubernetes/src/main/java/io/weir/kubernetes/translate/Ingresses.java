@@ -1,5 +1,7 @@
 package io.weir.kubernetes.translate;
 
+import static io.weir.kubernetes.translate.IngressPorts.HTTPS_PORT;
+import static io.weir.kubernetes.translate.IngressPorts.HTTP_PORT;
 import static io.weir.kubernetes.translate.Json.items;
 import static io.weir.kubernetes.translate.Json.mapping;
 import static io.weir.kubernetes.translate.Json.texts;
@@ -8,6 +10,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -23,12 +26,11 @@ import java.util.stream.Stream;
 
 /**
  * Serves the Ingresses of Weir's class on ports 80 and 443. Each host is a site of its own, as it is a server of its
- * own in nginx. Where Gateways use the same address, they keep their ports and hosts.
+ * own in nginx. The namespace of a host's oldest Ingress owns it: other namespaces can add paths, but their settings do
+ * not change the owner's.
  */
 final class Ingresses {
     private static final String CONTROLLER = "weir.io/ingress-controller";
-    private static final int HTTP_PORT = 80;
-    private static final int HTTPS_PORT = 443;
 
     /**
      * @param byHost the hosts and their paths, those of the oldest Ingress first
@@ -55,6 +57,18 @@ final class Ingresses {
 
     Map<ObjectKey, JsonNode> statuses() {
         return index.statuses;
+    }
+
+    /** The oldest Ingress with the host. */
+    static Optional<Seniority> ownerOf(Inputs inputs, String host) {
+        return inputs.read(() -> index(inputs).byHost.getOrDefault(host, List.of()).stream()
+                .findFirst()
+                .map(path -> Seniority.of(inputs, path.ingress())));
+    }
+
+    static Optional<Seniority> oldest(Inputs inputs) {
+        return inputs.read(
+                () -> index(inputs).byHost.keySet().stream().findFirst().flatMap(host -> ownerOf(inputs, host)));
     }
 
     private static Index index(Inputs inputs) {
@@ -114,52 +128,18 @@ final class Ingresses {
         if (index.byHost.isEmpty()) {
             return;
         }
-        SharedPort http = new SharedPort(HTTP_PORT, Listener.Protocol.HTTP, listeners, routes);
-        SharedPort https = new SharedPort(HTTPS_PORT, Listener.Protocol.TLS, listeners, routes);
+        IngressPorts ports = new IngressPorts(inputs, listeners, routes);
         for (String name : index.byHost.keySet()) {
-            Host host = new Host(name, http.socketFor(name), https.socketFor(name));
+            boolean free = ports.isFree(name);
+            Host host = new Host(
+                    name,
+                    ports.socket(HTTP_PORT).filter(any -> free),
+                    ports.socket(HTTPS_PORT).filter(any -> free));
             Served served = inputs.derived(host, () -> serve(inputs, host));
             part.addAll(served.fragment);
             listeners.addAll(served.listeners);
             relays.addAll(served.relays);
             events.addAll(served.events);
-        }
-    }
-
-    /** What Gateways leave of a port. */
-    private final class SharedPort {
-        private final Addresses.Socket socket;
-        private final Hosts taken = new Hosts();
-        private boolean usable;
-        private boolean hasAnyHost;
-
-        SharedPort(int port, Listener.Protocol protocol, List<Listener> listeners, List<Route> routes) {
-            Addresses addresses = new Addresses(inputs);
-            socket = addresses.socket(addresses.ofIngresses().host().orElseThrow(), port);
-            usable = !inputs.rejected().containsKey(new Item(Item.LISTENERS, Listener.sharedName(port)));
-            for (Listener listener : listeners) {
-                if (listener.refused().isPresent() || !listener.socket().equals(Optional.of(socket))) {
-                    continue;
-                }
-                usable &= listener.port() == port
-                        && listener.protocol().onTheWire() == protocol
-                        && listener.tls().clientTrust().isEmpty();
-                if (listener.hostname().equals(Hosts.ANY)) {
-                    hasAnyHost = true;
-                    String site = listener.site();
-                    routes.stream()
-                            .flatMap(route -> route.attached().getOrDefault(site, List.of()).stream())
-                            .filter(host -> !host.equals(Hosts.ANY))
-                            .forEach(taken::add);
-                } else {
-                    taken.add(listener.hostname());
-                }
-            }
-        }
-
-        Optional<Addresses.Socket> socketFor(String host) {
-            boolean free = host.equals(Hosts.ANY) ? !hasAnyHost : !taken.overlaps(host);
-            return usable && free ? Optional.of(socket) : Optional.empty();
         }
     }
 
@@ -183,7 +163,7 @@ final class Ingresses {
             paths.removeIf(path -> path.type() == IngressPath.Type.WWW);
         }
         if (!paths.isEmpty()) {
-            boolean tls = listen(inputs, host, paths, of, served);
+            Set<String> tls = listen(inputs, host, paths, of, served);
             addRoutes(inputs, tls, paths, canaries, of, served);
         }
         canaries.values().forEach(path -> of.apply(path)
@@ -192,8 +172,8 @@ final class Ingresses {
         return served;
     }
 
-    /** Returns whether the host is meant to have TLS, even if its certificate is missing. */
-    private static boolean listen(
+    /** Returns the namespaces that ask for TLS, even if their certificate is missing. */
+    private static Set<String> listen(
             Inputs inputs, Host host, List<IngressPath> paths, Function<IngressPath, Annotations> of, Served served) {
         IngressPath oldest = paths.get(0);
         host.http.ifPresent(
@@ -205,11 +185,14 @@ final class Ingresses {
                         && path.path().equals("/")
                         && !host.name.isEmpty())
                 .findFirst();
-        boolean tls = passthrough.isPresent();
-        if (tls && host.https.isPresent()) {
+        String owner = oldest.ingress().namespace();
+        Set<String> tls = namespaces(paths, path -> tlsEntry(inputs, path).isPresent());
+        passthrough.ifPresent(any -> tls.add(owner));
+        if (passthrough.isPresent() && host.https.isPresent()) {
             Listener listener = listener(oldest, Listener.Protocol.TLS, host.https.get(), Listener.Tls.NONE);
             served.listeners.add(listener);
             boolean restricted = paths.stream()
+                    .filter(path -> path.ingress().namespace().equals(owner))
                     .anyMatch(path -> of.apply(path).restrictsAccess()
                             || !WeirPolicy.attachedTo(inputs, path.ingress(), "")
                                     .isEmpty());
@@ -225,9 +208,10 @@ final class Ingresses {
                         .warn("PathClosed", "TLS connections for " + host.name + " are rejected: " + e.getMessage());
             }
         } else {
-            for (IngressPath path : paths) {
+            Comparator<IngressPath> ownerFirst =
+                    Comparator.comparing(path -> !path.ingress().namespace().equals(owner));
+            for (IngressPath path : paths.stream().sorted(ownerFirst).toList()) {
                 Optional<JsonNode> entry = tlsEntry(inputs, path);
-                tls |= entry.isPresent();
                 try {
                     if (entry.isPresent() && host.https.isPresent()) {
                         ObjectKey secret = path.ingress()
@@ -248,7 +232,7 @@ final class Ingresses {
                 }
             }
         }
-        if (host.http.isEmpty() || (tls && host.https.isEmpty())) {
+        if (host.http.isEmpty() || (!tls.isEmpty() && host.https.isEmpty())) {
             paths.forEach(path -> of.apply(path)
                     .warn(
                             "HostUnavailable",
@@ -292,7 +276,7 @@ final class Ingresses {
     /** Removes the canaries that it uses. */
     private static void addRoutes(
             Inputs inputs,
-            boolean tls,
+            Set<String> tls,
             List<IngressPath> paths,
             Map<List<Object>, IngressPath> canaries,
             Function<IngressPath, Annotations> of,
@@ -301,38 +285,53 @@ final class Ingresses {
                 .filter(one -> one.protocol().isHttp())
                 .map(Listener::site)
                 .toList();
-        boolean regex = paths.stream()
-                .map(of)
-                .anyMatch(one -> one.flag("use-regex", false)
-                        || one.text("rewrite-target").isPresent());
-        Set<String> closed = paths.stream()
-                .filter(path -> of.apply(path).closesHost())
-                .map(path -> path.ingress().namespace())
-                .collect(Collectors.toSet());
+        String owner = paths.get(0).ingress().namespace();
+        Set<String> regex = namespaces(
+                paths,
+                path -> of.apply(path).flag("use-regex", false)
+                        || of.apply(path).text("rewrite-target").isPresent());
         Set<String> spelt = paths.stream().map(IngressPath::path).collect(Collectors.toSet());
         Set<List<Object>> seen = new HashSet<>();
         Set<ObjectKey> ingresses = new HashSet<>();
+        List<IngressRoutes> routes = new ArrayList<>();
         for (IngressPath path : paths) {
+            String namespace = path.ingress().namespace();
             Optional<IngressPath> canary = Optional.ofNullable(canaries.remove(path.place()));
             if (!seen.add(List.of(path.type(), path.path()))) {
                 of.apply(path).warn("PathConflict", "an earlier rule has " + path.host() + path.path());
             } else if (!sites.isEmpty()) {
-                boolean addsSlash = !regex
+                boolean isRegex = regex.contains(owner) || regex.contains(namespace);
+                boolean addsSlash = !isRegex
                         && path.path().matches(".+/")
                         && !spelt.contains(path.path().substring(0, path.path().length() - 1));
-                IngressRoutes.Result result = new IngressRoutes(
-                                path,
-                                canary,
-                                sites,
-                                tls,
-                                regex,
-                                closed.contains(path.ingress().namespace()),
-                                addsSlash,
-                                ingresses.add(path.ingress()))
-                        .translate(inputs);
-                served.fragment.addAll(result.fragment());
-                served.events.addAll(result.events());
+                routes.add(new IngressRoutes(
+                        path,
+                        canary,
+                        sites,
+                        tls.contains(owner) || tls.contains(namespace),
+                        isRegex,
+                        false,
+                        addsSlash,
+                        ingresses.add(path.ingress()),
+                        namespace.equals(owner)));
             }
         }
+        Set<String> closed = namespaces(paths, path -> of.apply(path).closesHost());
+        routes.stream()
+                .filter(one -> one.translate(inputs).closesNamespace())
+                .forEach(one -> closed.add(one.path().ingress().namespace()));
+        for (IngressRoutes one : routes) {
+            IngressRoutes.Result result =
+                    (closed.contains(one.path().ingress().namespace()) ? one.onClosedHost() : one).translate(inputs);
+            served.fragment.addAll(result.fragment());
+            served.events.addAll(result.events());
+        }
+    }
+
+    private static Set<String> namespaces(List<IngressPath> paths, Predicate<IngressPath> condition) {
+        return paths.stream()
+                .filter(condition)
+                .map(path -> path.ingress().namespace())
+                .collect(Collectors.toCollection(HashSet::new));
     }
 }

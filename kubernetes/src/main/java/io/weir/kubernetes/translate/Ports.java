@@ -37,7 +37,9 @@ final class Ports {
      * conflicting listeners of one object win.
      */
     List<Listener> claim(List<Listener> listeners) {
-        List<Listener> possible = listeners.stream().map(this::afterEarlier).toList();
+        List<Listener> possible = listeners.stream()
+                .map(one -> afterEarlier(IngressPorts.afterIngresses(inputs, one)))
+                .toList();
         // Siblings with different ports can still meet on one socket, so each is checked again.
         return possible.stream()
                 .map(one -> register(afterEarlier(amongSiblings(one, possible))))

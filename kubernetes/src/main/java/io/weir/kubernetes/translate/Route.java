@@ -160,6 +160,15 @@ record Route(
                 .map(one -> new Attachment(parent, one, Hosts.intersection(one.hostname(), hostnames)))
                 .filter(one -> !one.hosts.isEmpty())
                 .toList();
+        if (attachments.isEmpty()
+                && named.stream()
+                        .anyMatch(one -> one.kinds().contains(key.kind())
+                                && !Hosts.intersection(one.hostname(), hostnames)
+                                        .isEmpty())) {
+            throw Problem.failure(
+                    "NotAllowedByListeners",
+                    "the listeners for its hostnames do not allow routes of the namespace " + key.namespace());
+        }
         if (attachments.isEmpty()) {
             throw Problem.failure("NoMatchingListenerHostname", "no listener has one of the route's hostnames");
         }

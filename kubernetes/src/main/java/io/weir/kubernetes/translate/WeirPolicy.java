@@ -67,6 +67,9 @@ record WeirPolicy(ObjectKey key, String kind, Fragment fragment, Optional<Proble
     /** With its own discovery, a namespace could issue sessions in the name of another's provider. */
     private static final String OIDC_DISCOVERY = ".oidc.discovery";
 
+    /** The session's cookie is removed for all routes of the host, so it must not be that of another application. */
+    private static final Pattern SESSION_COOKIE = Pattern.compile("(__Host-|__Secure-)?weir-.*");
+
     private static final int MAX_DEPTH = 50;
 
     static WeirPolicy of(Inputs inputs, ObjectKey key) {
@@ -111,7 +114,7 @@ record WeirPolicy(ObjectKey key, String kind, Fragment fragment, Optional<Proble
 
     /** A copy in which references to Secrets are resolved. */
     private static JsonNode confined(JsonNode value, String path, int depth, Function<Matcher, String> secrets) {
-        if (FORBIDDEN.contains(path) || path.endsWith(OIDC_DISCOVERY)) {
+        if (FORBIDDEN.contains(path) || path.endsWith(OIDC_DISCOVERY) || path.endsWith(".anonymous.consumer")) {
             throw Problem.unsupported(path + " is not available in a WeirPolicy; remove it");
         }
         if (depth > MAX_DEPTH) {
@@ -126,6 +129,12 @@ record WeirPolicy(ObjectKey key, String kind, Fragment fragment, Optional<Proble
             ObjectNode copy = mapping();
             value.forEachEntry((name, item) -> copy.set(name, confined(item, path + "." + name, depth + 1, secrets)));
             return copy;
+        }
+        if (path.endsWith(".oidc.session.cookie")
+                && !SESSION_COOKIE.matcher(value.asText()).matches()) {
+            throw Problem.unsupported(
+                    path
+                            + " may be the cookie of another namespace; expected a name that starts with weir-, __Host-weir- or __Secure-weir-");
         }
         String field = path.substring(path.lastIndexOf('.') + 1);
         Matcher secret = SECRET.matcher(value.asText());
