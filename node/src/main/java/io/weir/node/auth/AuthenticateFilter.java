@@ -91,7 +91,7 @@ public final class AuthenticateFilter implements Filter {
     public static AuthenticateFilter of(
             Policy.Authenticate policy, ConsumerIndex consumers, AuthPorts ports, AuthenticationState state) {
         List<Authenticator> authenticators = new ArrayList<>();
-        FailedLoginLimiter guesses = state.guesses(policy.guessing());
+        FailedLoginLimiter guesses = state.guesses(policy);
         CredentialStripper stripping = new CredentialStripper(policy.forwardCredentials());
         AuthenticatorContext parts = new AuthenticatorContext(consumers, ports, state, stripping, guesses);
         CredentialRequirement need = need(policy.requirement(), parts, authenticators);

@@ -1,6 +1,7 @@
 package io.weir.node.auth;
 
 import io.weir.config.model.Consumer;
+import io.weir.config.model.Policy;
 import io.weir.config.model.Policy.FailedLoginLimit;
 import io.weir.node.auth.BasicAuthenticator.PasswordChecks;
 import io.weir.node.auth.token.SignatureProvider;
@@ -9,7 +10,6 @@ import io.weir.policy.api.BoundedWork;
 import java.lang.ref.WeakReference;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** Authentication state that outlives revisions: compiled consumers, recent password checks and failed logins. Thread-safe. */
@@ -21,7 +21,7 @@ public final class AuthenticationState {
     private final BoundedWork signatures;
     private final Limiters limiters;
     private final Revocations revocations;
-    private final Map<FailedLoginLimit, FailedLoginLimiter> guesses = new ConcurrentHashMap<>();
+    private final Map<Map.Entry<FailedLoginLimit, String>, FailedLoginLimiter> guesses = new ConcurrentHashMap<>();
 
     /** Weak, so that a discarded revision takes no memory. */
     private volatile WeakReference<ConsumerIndex> previous = new WeakReference<>(null);
@@ -50,9 +50,15 @@ public final class AuthenticationState {
         return signatures;
     }
 
-    /** Shared by policies with the same limit, so that failures count against all of them. */
-    FailedLoginLimiter guesses(Optional<FailedLoginLimit> terms) {
-        return terms.map(some -> guesses.computeIfAbsent(some, one -> FailedLoginLimiter.of(one, limiters)))
+    /**
+     * Shared by policies with the same limit, so that failures count against all of them. The policy of an independent
+     * team has its own, as its users are other people with the same names.
+     */
+    FailedLoginLimiter guesses(Policy.Authenticate policy) {
+        String scope = policy.stripsElsewhere() ? "" : " at " + policy.name();
+        return policy.guessing()
+                .map(terms -> guesses.computeIfAbsent(
+                        Map.entry(terms, scope), any -> FailedLoginLimiter.of(terms, scope, limiters)))
                 .orElse(FailedLoginLimiter.NOT_COUNTED);
     }
 }

@@ -59,14 +59,14 @@ final class FailedLoginLimiter {
         this.limiters = limiters;
     }
 
-    static FailedLoginLimiter of(FailedLoginLimit terms, Limiters limiters) {
+    static FailedLoginLimiter of(FailedLoginLimit terms, String scope, Limiters limiters) {
         double rate = terms.failures() / (terms.per().toMillis() / 1e3);
         Limiter[] made = new Limiter[COUNTED.length];
         for (int i = 0; i < made.length; i++) {
             int times = i == made.length - 1 ? 1 : WIDER;
             made[i] = limiters.of(new Policy.RateLimit(
                     // Cannot clash with a configured policy name.
-                    "wrong credentials by " + COUNTED[i] + ", " + terms.failures() + " in " + terms.per(),
+                    "wrong credentials by " + COUNTED[i] + ", " + terms.failures() + " in " + terms.per() + scope,
                     new RequestKey(RequestKey.Kind.ADDRESS, ""),
                     rate * times,
                     (long) terms.failures() * times,

@@ -34,6 +34,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.function.BiFunction;
 import javax.crypto.SecretKeyFactory;
 import javax.crypto.spec.PBEKeySpec;
 import org.junit.jupiter.api.Test;
@@ -72,6 +73,25 @@ final class FailedLoginLimiterTest {
                 .isEqualTo(429);
         assertThat(basic(filter, "bob", "secret")).as("somebody else there").isEqualTo(200);
         assertThat(key(filter, "acme-key")).as("another credential there").isEqualTo(200);
+    }
+
+    @Test
+    void policiesShareTheirFailuresUnlessTheyAreOfIndependentTeams() {
+        CompilerPorts ports = FakePorts.compiler(new EndpointStatuses(), new Buckets(), HostResolver.NONE);
+        AuthenticationState state = new AuthenticationState(ports);
+        Requirement basic = Requirement.anyOf(new Credential.Basic("weir", Optional.empty()));
+        BiFunction<String, Boolean, AuthenticateFilter> policy = (name, strips) -> AuthenticateFilter.of(
+                new Policy.Authenticate(name, basic, false, Map.of(), Optional.of(TERMS), strips),
+                new ConsumerIndex(DECLARED, Revocations.NONE),
+                ports,
+                state);
+        for (int i = 0; i <= FAILURES; i++) {
+            basic(policy.apply("one", true), "alice", "guess-" + i);
+            basic(policy.apply("team-a", false), "bob", "guess-" + i);
+        }
+        assertThat(basic(policy.apply("two", true), "alice", "secret")).isEqualTo(429);
+        assertThat(basic(policy.apply("team-a", false), "bob", "secret")).isEqualTo(429);
+        assertThat(basic(policy.apply("team-b", false), "bob", "secret")).isEqualTo(200);
     }
 
     @Test
