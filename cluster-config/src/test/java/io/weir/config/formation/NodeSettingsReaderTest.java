@@ -62,6 +62,38 @@ class NodeSettingsReaderTest {
     }
 
     @Test
+    void theAdminUrlIsOptionalAndLosesItsTrailingSlashes() throws Exception {
+        assertThat(read(List.of(), Map.of()).admin().url()).isEmpty();
+        assertThat(read(List.of("weir.admin.url=https://weir.example.com:8180/"), Map.of())
+                        .admin()
+                        .url())
+                .contains("https://weir.example.com:8180");
+        assertThat(read(List.of(), Map.of("WEIR_ADMIN_URL", "http://[::1]/weir//"))
+                        .admin()
+                        .url())
+                .contains("http://[::1]/weir");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "weir.example.com",
+                "ftp://a",
+                "https://",
+                "https://a/?b",
+                "https://a/#b",
+                "https://ann@a",
+                "https://a b",
+                "https://a/<b>"
+            })
+    void rejectsAnAdminUrlThatIsNoBaseForLinks(String url) {
+        assertThat(problems(List.of(), Map.of("WEIR_ADMIN_URL", url)))
+                .singleElement()
+                .asString()
+                .contains("weir.admin.url", "a URL without a query");
+    }
+
+    @Test
     void aPodWithoutALabelForItsZoneHasNone() throws Exception {
         assertThat(read(List.of(), Map.of("WEIR_NODE_ZONE", "")).zone()).isEmpty();
         assertThat(read(List.of(), Map.of("WEIR_NODE_ZONE", "eu-1a")).zone()).isEqualTo("eu-1a");

@@ -32,7 +32,8 @@ final class RevisionFindings {
                                             percent >= 5 && count >= 5 ? Findings.CRITICAL : Findings.WARNING,
                                             "revision",
                                             Long.toString(route.revision()),
-                                            "left requests without a route: " + count + " recent ones (" + percent
+                                            "left requests without a route: " + count
+                                                    + (count == 1 ? " recent one (" : " recent ones (") + percent
                                                     + " %) that "
                                                     + route.route() + " served before. To undo: weir revert "
                                                     + route.revision(),
