@@ -28,7 +28,7 @@ final class ExplainCommands {
                         new Option("-d --data BODY", "the body, or @FILE"),
                         new Option("--consumer NAME", "as if this consumer had authenticated"),
                         new Option("--client ADDRESS", "the address that connects"),
-                        new Option("--listener NAME", "default: by the URL's port and scheme"),
+                        new Option("--listener NAME", "default: by the URL's port, address, scheme and host"),
                         Command.OUTPUT),
                 new Command(
                         "what-if",

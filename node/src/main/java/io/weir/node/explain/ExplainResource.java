@@ -19,7 +19,6 @@ import io.weir.protocol.http.value.IpAddress;
 import io.weir.protocol.http.value.Unicode;
 import java.net.URL;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -126,7 +125,7 @@ public final class ExplainResource implements AdminExtension {
         }
         String target = Objects.requireNonNullElse(url.group(4), "");
         return new ExplainService.Request(
-                listener(body, url, document),
+                listener(body, url, authority, document),
                 method,
                 authority,
                 target.startsWith("/") ? target : "/" + target,
@@ -138,8 +137,7 @@ public final class ExplainResource implements AdminExtension {
                         .orElse(""));
     }
 
-    /** By name, or else by port, or else the first that fits the scheme: the port is often that of a load balancer in front. */
-    private String listener(JsonBody body, Matcher url, GatewayConfig document) {
+    private String listener(JsonBody body, Matcher url, String authority, GatewayConfig document) {
         List<Listener> all = document.listeners().stream()
                 .filter(listener -> listener.tcp().isEmpty())
                 .toList();
@@ -149,13 +147,25 @@ public final class ExplainResource implements AdminExtension {
         Optional<String> named = body.optional("listener", 200, names);
         boolean secure = "https".equalsIgnoreCase(url.group(1));
         int port = url.group(3) != null ? Integer.parseInt(url.group(3)) : secure ? 443 : 80;
-        Map<String, Integer> bound = explainer.ports();
-        return all.stream()
+        List<Listener> allowed = all.stream()
                 .filter(listener -> named.map(listener.name()::equals).orElse(true))
-                .min(Comparator.comparing((Listener listener) -> bound.getOrDefault(listener.name(), 0) != port)
-                        .thenComparing(listener -> listener.address().port() != port)
-                        .thenComparing(listener -> listener.tls().isPresent() != secure))
-                .orElseThrow(() -> AdminException.notFound("listener", "There is no such HTTP listener.", names))
-                .name();
+                .toList();
+        if (allowed.isEmpty()) {
+            throw AdminException.notFound("listener", "There is no such HTTP listener.", names);
+        }
+        String host = Objects.requireNonNullElse(url.group(2), "localhost").replaceFirst(":\\d+$", "");
+        List<Listener> fitting =
+                new ListenerChoice(secure, host, port, authority).among(allowed, explainer.ports(), document);
+        if (fitting.size() > 1) {
+            throw AdminException.badRequest(
+                    "listener",
+                    "Several listeners fit the URL: "
+                            + fitting.stream()
+                                    .map(listener -> listener.name() + " (" + listener.address() + ")")
+                                    .collect(Collectors.joining(", "))
+                            + ".",
+                    "one of these names (--listener in weir explain), or its address in the URL and the host in a Host header");
+        }
+        return fitting.get(0).name();
     }
 }

@@ -51,6 +51,7 @@ export function Explain({ query }) {
         <${Input} label="Method" name="method" defaultValue=${query.method} placeholder="GET" />
         <${Input} label="As consumer" name="consumer" defaultValue=${query.consumer} />
         <${Input} label="Client address" name="client" defaultValue=${query.client} placeholder="127.0.0.1" />
+        <${Input} label="Listener" name="listener" defaultValue=${query.listener} placeholder="by the URL" />
       </div>
       <label>Headers, one on each line<textarea name="headers" rows="2" spellcheck=${false}></textarea></label>
     <//></section>
