@@ -107,10 +107,12 @@ final class ApiClient implements AutoCloseable {
         read(request(target, "application/json").method(method, type, body.toString()));
     }
 
-    /** Returns when the server ends the watch, or when {@code limit} is over. */
-    void watch(String target, String accept, Duration limit, Events events) throws IOException, InterruptedException {
+    /** Returns when the server ends the watch, or when {@code limit} is over. Runs {@code opened} once the server has accepted it. */
+    void watch(String target, String accept, Duration limit, Runnable opened, Events events)
+            throws IOException, InterruptedException {
         try (InputStream body = open(request(target, accept).forStreaming(), limit);
                 BufferedReader lines = new BufferedReader(new InputStreamReader(body, StandardCharsets.UTF_8))) {
+            opened.run();
             for (String line = lines.readLine(); line != null; line = lines.readLine()) {
                 events.accept(parse(line));
             }

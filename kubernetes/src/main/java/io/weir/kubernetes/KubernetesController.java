@@ -9,6 +9,7 @@ import io.weir.kubernetes.translate.Kind;
 import io.weir.kubernetes.translate.ObjectKey;
 import io.weir.kubernetes.translate.Settings;
 import java.io.IOException;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -29,15 +30,16 @@ public final class KubernetesController implements Controller {
         ApiClient api = ApiClient.connect(settings.kubeconfig());
         Reconciler reconciler = new Reconciler(api, host, settings(settings));
         Definitions definitions = new Definitions();
+        ReadFailures failures = new ReadFailures(InstantSource.system(), host::setProblem);
         CountDownLatch listed = new CountDownLatch(Kind.values().length);
         List<Thread> threads = new ArrayList<>();
-        threads.add(thread("definitions", new Reflector(api, Definitions.RESOURCE, definitions)::run));
+        threads.add(thread("definitions", new Reflector(api, Definitions.RESOURCE, definitions, failures)::run));
         for (Kind kind : Kind.values()) {
             Reflector.Resource resource =
                     new Reflector.Resource(ApiClient.path(kind, ""), kind == Kind.SECRET ? OWN_SECRETS : "", false);
             threads.add(thread(
                     kind.plural(),
-                    new Reflector(api, resource, new KindSink(kind, reconciler, definitions, listed))::run));
+                    new Reflector(api, resource, new KindSink(kind, reconciler, definitions, listed), failures)::run));
         }
         threads.add(thread("status", reconciler.writer()::run));
         threads.add(thread("controller", () -> {

@@ -22,6 +22,7 @@ final class Reflector {
     private final ApiClient api;
     private final Resource resource;
     private final Sink sink;
+    private final ReadFailures failures;
     private final Backoff backoff = new Backoff();
 
     /** Where the next watch begins; empty if a list is needed. */
@@ -58,10 +59,11 @@ final class Reflector {
         void notFound(boolean lasting) throws InterruptedException;
     }
 
-    Reflector(ApiClient api, Resource resource, Sink sink) {
+    Reflector(ApiClient api, Resource resource, Sink sink, ReadFailures failures) {
         this.api = api;
         this.resource = resource;
         this.sink = sink;
+        this.failures = failures;
     }
 
     void run() throws InterruptedException {
@@ -85,17 +87,22 @@ final class Reflector {
             version = "";
         }
         if (code == 404) {
+            failures.succeeded(resource.path()); // a kind that is not installed is not requested again
+
             boolean lasting = backoff.isAtMaximum();
             sink.notFound(lasting);
             if (lasting) {
                 backoff.reset();
             }
-        } else if (code != 410 && !failing && !Thread.currentThread().isInterrupted()) {
-            failing = true;
-            LOG.warn(
-                    "{} cannot be read from the API server, and the last state stays in use: {}",
-                    resource.path(),
-                    cause instanceof IOException ? cause.getMessage() : cause.toString());
+        } else if (code != 410 && !Thread.currentThread().isInterrupted()) {
+            failures.failed(resource.path(), cause);
+            if (!failing) {
+                failing = true;
+                LOG.warn(
+                        "{} cannot be read from the API server, and the last state stays in use: {}",
+                        resource.path(),
+                        cause instanceof IOException ? cause.getMessage() : cause.toString());
+            }
         }
     }
 
@@ -124,6 +131,7 @@ final class Reflector {
                         + ApiClient.encode(version)),
                 resource.accept(""),
                 Duration.ofSeconds(seconds + WATCH_GRACE_SECONDS),
+                () -> failures.succeeded(resource.path()), // the first event may take a minute
                 this::onEvent);
         if (version.equals(before)) {
             backoff.sleep(); // a server that is shutting down ends each watch at once

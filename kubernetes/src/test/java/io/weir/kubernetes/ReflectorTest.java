@@ -7,12 +7,15 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import io.weir.config.controller.ControllerProblem;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -20,6 +23,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -30,6 +34,10 @@ class ReflectorTest implements Reflector.Sink {
     private final BlockingQueue<String> requests = new LinkedBlockingQueue<>();
     private final BlockingQueue<String> seen = new LinkedBlockingQueue<>();
     private final BlockingQueue<String> script = new LinkedBlockingQueue<>();
+    private final BlockingQueue<String> problems = new LinkedBlockingQueue<>();
+    private final ReadFailures failures = new ReadFailures(
+            InstantSource.system(),
+            problem -> problems.add(problem.map(ControllerProblem::text).orElse("none")));
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     private volatile String validToken = "first";
@@ -48,7 +56,7 @@ class ReflectorTest implements Reflector.Sink {
         ApiClient api = ApiClient.connect(Optional.of(folder.resolve("kubeconfig")));
         threads.submit(() -> {
             try (api) {
-                new Reflector(api, new Reflector.Resource("/things", "", false), this).run();
+                new Reflector(api, new Reflector.Resource("/things", "", false), this, failures).run();
                 return api;
             }
         });
@@ -100,6 +108,33 @@ class ReflectorTest implements Reflector.Sink {
                 "500 no",
                 "200 " + event("MODIFIED", "one", 6));
         assertThat(take(seen, 2)).containsExactly("all [one]", "put one");
+    }
+
+    @Test
+    void aFailureIsReportedUntilAWatchOpensEvenWithoutEvents() throws Exception {
+        play(page("5", "", "one"), "403 {\"message\": \"forbidden\"}", "200 ");
+        assertThat(take(problems, 2))
+                .containsExactly(
+                        "things cannot be read from the Kubernetes API server: their last state stays in use (403 forbidden)",
+                        "none");
+    }
+
+    @Test
+    void aKindThatIsNotInstalledIsNoFailure() throws Exception {
+        play("403 {}", "404 {}");
+        assertThat(take(problems, 2)).endsWith("none");
+    }
+
+    @Test
+    void anOutageKeepsItsStartAndLastsUntilAllResourcesAreRead() {
+        AtomicLong seconds = new AtomicLong();
+        List<Optional<ControllerProblem>> reported = new ArrayList<>();
+        ReadFailures outage = new ReadFailures(() -> Instant.ofEpochSecond(seconds.incrementAndGet()), reported::add);
+        List.of("/a", "/b", "/a").forEach(path -> outage.failed(path, new IOException("refused")));
+        List.of("/a", "/b").forEach(outage::succeeded);
+        assertThat(reported)
+                .map(problem -> problem.map(one -> one.since().getEpochSecond()).orElse(0L))
+                .containsExactly(1L, 1L, 1L, 2L, 0L);
     }
 
     @Test

@@ -4,6 +4,7 @@ import io.weir.config.model.Endpoint;
 import io.weir.config.parse.ParseResult;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /** The cluster, as one run of a {@link Controller} sees it. Thread-safe. */
@@ -27,6 +28,9 @@ public interface ControllerHost {
 
     /** Removes the endpoints of all other names, also those of earlier runs. Does not block. */
     void retainEndpoints(Set<String> names);
+
+    /** Sets what the status reports about the controller; empty when it works again. Does not block. */
+    void setProblem(Optional<ControllerProblem> problem);
 
     sealed interface Result {
         record Applied() implements Result {}

@@ -1,5 +1,6 @@
 package io.weir.node.app;
 
+import io.weir.config.controller.ControllerProblem;
 import io.weir.config.formation.NodeSettings;
 import io.weir.config.formation.NodeSettings.IsolationMode;
 import io.weir.config.model.EnumNames;
@@ -160,6 +161,10 @@ final class ControlWiring {
         return kubernetes == null ? LocalSecrets.NO_CLUSTER : kubernetes.secrets();
     }
 
+    private Optional<ControllerProblem> controllerProblem() {
+        return kubernetes == null ? Optional.empty() : kubernetes.problem();
+    }
+
     /** Completes when this node has the endpoints and secrets that a revision refers to. */
     CompletionStage<Void> whenSourcesCaughtUp() {
         CompletionStage<Void> registered = registrations.whenCaughtUp();
@@ -251,12 +256,14 @@ final class ControlWiring {
                 StatusResource.share(
                         calls,
                         dataPlane::resources,
+                        this::controllerProblem,
                         settings.dataDir(),
                         system.dispatchers().lookup(DispatcherSelector.blocking())),
                 new DiagnosticsResource(
                         calls,
                         health.names(),
                         settings.cluster(),
+                        this::controllerProblem,
                         settings.dataDir(),
                         InstantSource.system(),
                         system.dispatchers().lookup(DispatcherSelector.blocking())),

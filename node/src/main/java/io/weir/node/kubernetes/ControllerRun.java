@@ -2,6 +2,7 @@ package io.weir.node.kubernetes;
 
 import io.weir.config.controller.Controller;
 import io.weir.config.controller.ControllerHost;
+import io.weir.config.controller.ControllerProblem;
 import io.weir.config.model.Endpoint;
 import io.weir.config.parse.Configuration;
 import io.weir.config.parse.ParseResult;
@@ -12,6 +13,7 @@ import io.weir.node.admin.ConfigService.Outcome;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
@@ -24,6 +26,7 @@ final class ControllerRun implements ControllerHost {
     private final ClusterSecrets secrets;
     private final boolean awaitsDocument;
     private volatile Runnable onRevision = () -> {};
+    private volatile Optional<ControllerProblem> problem = Optional.empty();
     private boolean ended;
 
     /** Used only by the thread that calls {@link #apply}. */
@@ -39,6 +42,15 @@ final class ControllerRun implements ControllerHost {
 
     void activated() {
         onRevision.run();
+    }
+
+    Optional<ControllerProblem> problem() {
+        return problem;
+    }
+
+    @Override
+    public void setProblem(Optional<ControllerProblem> problem) {
+        this.problem = problem;
     }
 
     synchronized void end() {

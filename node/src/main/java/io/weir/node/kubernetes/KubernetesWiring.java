@@ -1,6 +1,7 @@
 package io.weir.node.kubernetes;
 
 import io.weir.config.controller.Controller;
+import io.weir.config.controller.ControllerProblem;
 import io.weir.config.formation.NodeSettings;
 import io.weir.config.model.Endpoint;
 import io.weir.node.cluster.Members;
@@ -14,8 +15,10 @@ import io.weir.node.support.Metrics;
 import io.weir.node.support.OnDemandTask;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.ServiceLoader;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
@@ -34,12 +37,16 @@ public final class KubernetesWiring {
     private static final int POD_SHARDS = 256;
     private static final Duration RETRY = Duration.ofMillis(250);
 
+    /** A watch that breaks is usually open again within this time. */
+    private static final Duration MIN_PROBLEM_AGE = Duration.ofSeconds(5);
+
     private final Map<String, List<Endpoint>> byService = new ConcurrentHashMap<>();
     private final ActorSystem<?> system;
     private final NodeSettings settings;
     private final ChunkedEntries pods;
     private final ClusterSecrets secrets;
     private volatile @Nullable ControllerRun run;
+    private volatile Optional<ControllerProblem> startProblem = Optional.empty();
     private Runnable stop = () -> {};
     private boolean terminated;
     private String failure = "";
@@ -82,6 +89,13 @@ public final class KubernetesWiring {
     public void wasAway() {
         pods.entries().wasAway();
         secrets.chunks().entries().wasAway();
+    }
+
+    /** Empty unless this node is elected to run the controller. */
+    public Optional<ControllerProblem> problem() {
+        ControllerRun current = run;
+        return (current == null ? startProblem : current.problem())
+                .filter(problem -> problem.since().plus(MIN_PROBLEM_AGE).isBefore(Instant.now()));
     }
 
     public void registerMetrics(Metrics metrics) {
@@ -132,6 +146,9 @@ public final class KubernetesWiring {
                     LOG.error("the Kubernetes controller cannot start: {}", e.getMessage());
                 }
                 failure = e.toString();
+                startProblem = Optional.of(new ControllerProblem(
+                        "the Kubernetes controller cannot start: " + e.getMessage(),
+                        startProblem.map(ControllerProblem::since).orElseGet(Instant::now)));
                 return true;
             }
         }
@@ -150,6 +167,7 @@ public final class KubernetesWiring {
     }
 
     private void resign() {
+        startProblem = Optional.empty();
         ControllerRun current = run;
         if (current != null) {
             run = null;

@@ -3,6 +3,7 @@ package io.weir.node.status;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.sun.management.UnixOperatingSystemMXBean;
+import io.weir.config.controller.ControllerProblem;
 import io.weir.config.formation.NodeSettings;
 import io.weir.node.admin.AdminExtension;
 import io.weir.node.admin.AdminResponses;
@@ -40,6 +41,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
 
@@ -56,6 +58,7 @@ public final class DiagnosticsResource implements AdminExtension {
     private final NodeCalls calls;
     private final HostResolver resolver;
     private final NodeSettings.Cluster cluster;
+    private final Supplier<Optional<ControllerProblem>> controller;
     private final Path dataDir;
     private final InstantSource clock;
     private final Executor blocking;
@@ -65,12 +68,14 @@ public final class DiagnosticsResource implements AdminExtension {
             NodeCalls calls,
             HostResolver resolver,
             NodeSettings.Cluster cluster,
+            Supplier<Optional<ControllerProblem>> controller,
             Path dataDir,
             InstantSource clock,
             Executor blocking) {
         this.calls = calls;
         this.resolver = resolver;
         this.cluster = cluster;
+        this.controller = controller;
         this.dataDir = dataDir;
         this.clock = clock;
         this.blocking = blocking;
@@ -178,6 +183,7 @@ public final class DiagnosticsResource implements AdminExtension {
             checks.add(judge.files(OpenFiles.count(unix), unix.getMaxFileDescriptorCount()));
         }
         checks.add(judge.disk(dataDir.toFile().getUsableSpace(), Files.isWritable(dataDir)));
+        controller.get().map(judge::controller).ifPresent(checks::add);
         List<Task> periodic = new ArrayList<>();
         PeriodicWork.all()
                 .forEach((name, interval) -> periodic.add(new Task(name, interval.toMillis(), List.of(calls.self()))));

@@ -13,6 +13,7 @@ import io.weir.protocol.admin.RolloutsReport;
 import io.weir.protocol.admin.StatusReport.Finding;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -137,6 +138,14 @@ final class Findings {
         byNode.forEach((node, figures) -> {
             ofDisk(node, figures).ifPresent(found::add);
             figures.blockingPlugins().forEach(plugin -> found.add(ofNode(WARNING, node, plugin)));
+            figures.controller()
+                    .ifPresent(problem -> found.add(new Finding(
+                            WARNING,
+                            "node",
+                            node,
+                            problem.text(),
+                            problem.since().truncatedTo(ChronoUnit.SECONDS).toString(),
+                            "")));
             NodeResources has = figures.dataPlane();
             ofShare(
                             node,

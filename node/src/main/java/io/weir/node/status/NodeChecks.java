@@ -1,8 +1,10 @@
 package io.weir.node.status;
 
+import io.weir.config.controller.ControllerProblem;
 import io.weir.protocol.admin.DiagnosticsReport.Check;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
 
@@ -89,6 +91,15 @@ record NodeChecks(String node) {
                 soon,
                 "the certificate is valid from " + notBefore + " to " + notAfter,
                 "replace it");
+    }
+
+    Check controller(ControllerProblem problem) {
+        return check(
+                "kubernetes",
+                false,
+                true,
+                "since " + problem.since().truncatedTo(ChronoUnit.SECONDS) + ", " + problem.text(),
+                "check the API server, and the node's credentials and role");
     }
 
     Check files(long open, long limit) {

@@ -1,24 +1,33 @@
 package io.weir.node.status;
 
+import io.weir.config.controller.ControllerProblem;
 import io.weir.node.plugins.Plugins;
 import io.weir.node.state.NodeResources;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * What one node reports for the status.
  *
  * @param diskBytes the size of the data directory's file system; 0 if unknown
+ * @param controller the problem of the Kubernetes controller, if this node runs it
  */
 public record NodeFigures(
-        NodeResources dataPlane, String dataDir, long freeDiskBytes, long diskBytes, List<String> blockingPlugins) {
+        NodeResources dataPlane,
+        String dataDir,
+        long freeDiskBytes,
+        long diskBytes,
+        List<String> blockingPlugins,
+        Optional<ControllerProblem> controller) {
     /** Blocks on the disk, but needs no file descriptor. */
-    static NodeFigures read(NodeResources dataPlane, Path dataDir) {
+    static NodeFigures read(NodeResources dataPlane, Path dataDir, Optional<ControllerProblem> controller) {
         return new NodeFigures(
                 dataPlane,
                 dataDir.toAbsolutePath().toString(),
                 dataDir.toFile().getUsableSpace(),
                 dataDir.toFile().getTotalSpace(),
-                Plugins.blocking());
+                Plugins.blocking(),
+                controller);
     }
 }

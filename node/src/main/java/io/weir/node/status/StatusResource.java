@@ -1,5 +1,6 @@
 package io.weir.node.status;
 
+import io.weir.config.controller.ControllerProblem;
 import io.weir.config.parse.Parts;
 import io.weir.node.admin.AdminExtension;
 import io.weir.node.admin.AdminResponses;
@@ -141,10 +142,15 @@ public final class StatusResource implements AdminExtension {
 
     /** Serves this node's figures, and returns a reader for those of all nodes that reply, by name. */
     public static Supplier<CompletionStage<Map<String, NodeFigures>>> share(
-            NodeCalls calls, Supplier<NodeResources> own, Path dataDir, Executor blocking) {
+            NodeCalls calls,
+            Supplier<NodeResources> own,
+            Supplier<Optional<ControllerProblem>> controller,
+            Path dataDir,
+            Executor blocking) {
         calls.serve(
                 RESOURCES,
-                request -> CompletableFuture.supplyAsync(() -> NodeFigures.read(own.get(), dataDir), blocking));
+                request -> CompletableFuture.supplyAsync(
+                        () -> NodeFigures.read(own.get(), dataDir, controller.get()), blocking));
         return () -> calls.callAll(RESOURCES, 0, RESOURCES_TIMEOUT).thenApply(NodeCalls.Replies::byNode);
     }
 

@@ -338,12 +338,23 @@ class ProcessKubernetesTest {
 
             // The controller has read a token that the API server no longer accepts.
             Await.until(() -> "a controller", () -> controller().isPresent());
+            awaitReports(text -> text.contains("the Kubernetes API server is unreachable"));
             Hammer load = load(List.of(0, EDGE));
             api.startAgain();
             api.issueToken();
             route("afterwards");
             awaitOnAll("/afterwards", answer -> answer.status() == 200);
             assertNoneLost(load);
+            awaitReports(text -> !text.contains("Kubernetes API server"));
+        }
+
+        private void awaitReports(Predicate<String> expected) {
+            for (String report : List.of("/v1/status", "/v1/diagnostics")) {
+                IntStream.range(0, NODES)
+                        .forEach(node -> Await.until(
+                                () -> report + " of node " + node + ": " + cluster.get(node, report),
+                                () -> expected.test(cluster.get(node, report))));
+            }
         }
 
         private Optional<Integer> controller() {

@@ -37,6 +37,7 @@ public class DiagnosticsTest {
                         Duration.ZERO,
                         Optional.empty(),
                         Optional.empty()),
+                Optional::empty,
                 Path.of("."),
                 InstantSource.system(),
                 Runnable::run);

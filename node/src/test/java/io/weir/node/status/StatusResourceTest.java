@@ -3,6 +3,7 @@ package io.weir.node.status;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.weir.config.controller.ControllerProblem;
 import io.weir.node.admin.AdminClient;
 import io.weir.node.admin.AdminRole;
 import io.weir.node.admin.FakeCertificates;
@@ -60,7 +61,8 @@ class StatusResourceTest {
                 "/data",
                 freeMib << 20,
                 totalMib << 20,
-                List.of());
+                List.of(),
+                Optional.empty());
         assertThat(Findings.ofResources(Map.of("a", figures)))
                 .map(finding -> finding.severity() + " " + finding.name() + ": " + finding.text())
                 .isEqualTo(expected.isEmpty() ? List.of() : List.of(expected));
@@ -76,23 +78,40 @@ class StatusResourceTest {
                                 "/data",
                                 0,
                                 0,
-                                List.of()),
+                                List.of(),
+                                Optional.empty()),
                 "crowded",
                         new NodeFigures(
-                                new NodeResources(0, 128 * mib, 800, 1000, 900, 1000, false), "/data", 0, 0, List.of()),
+                                new NodeResources(0, 128 * mib, 800, 1000, 900, 1000, false),
+                                "/data",
+                                0,
+                                0,
+                                List.of(),
+                                Optional.empty()),
                 "full",
                         new NodeFigures(
                                 new NodeResources(120 * mib, 128 * mib, 10, 1000, 10, 1000, false),
                                 "/data",
                                 0,
                                 0,
-                                List.of())));
+                                List.of(),
+                                Optional.empty())));
         assertThat(Findings.ofResources(nodes))
                 .map(finding -> finding.severity() + " " + finding.name() + ": " + finding.text())
                 .containsExactly(
                         "critical crowded: low on memory: 900 of the 1000 requests that its heap holds are in progress",
                         "warning crowded: low on sockets: 800 of 1000 are open",
                         "critical full: low on memory: 120 of 128 MiB of network buffers in use");
+    }
+
+    @Test
+    void reportsTheProblemOfTheControllerWithItsStart() {
+        ControllerProblem problem = new ControllerProblem("unreachable", Instant.parse("2026-01-02T03:04:05.678Z"));
+        NodeFigures figures = new NodeFigures(
+                new NodeResources(0, 1L << 30, 0, 100, 0, 100, false), "/data", 0, 0, List.of(), Optional.of(problem));
+        assertThat(Findings.ofResources(Map.of("a", figures)))
+                .map(finding -> finding.name() + ": " + finding.text() + " since " + finding.since())
+                .containsExactly("a: unreachable since 2026-01-02T03:04:05Z");
     }
 
     @Test

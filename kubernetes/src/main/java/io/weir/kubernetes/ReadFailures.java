@@ -1,0 +1,44 @@
+package io.weir.kubernetes;
+
+import io.weir.config.controller.ControllerProblem;
+import java.io.IOException;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** The resources that cannot be read now. Reports the one that has failed for longest. Thread-safe. */
+final class ReadFailures {
+    private final Map<String, ControllerProblem> oldestFirst = new LinkedHashMap<>();
+    private final InstantSource clock;
+    private final Consumer<Optional<ControllerProblem>> report;
+
+    ReadFailures(InstantSource clock, Consumer<Optional<ControllerProblem>> report) {
+        this.clock = clock;
+        this.report = report;
+    }
+
+    synchronized void failed(String path, Exception cause) {
+        ControllerProblem before = oldestFirst.get(path);
+        Instant since = before == null ? clock.instant() : before.since();
+        oldestFirst.put(path, new ControllerProblem(describe(path, cause), since));
+        report.accept(oldestFirst.values().stream().findFirst());
+    }
+
+    synchronized void succeeded(String path) {
+        if (oldestFirst.remove(path) != null) {
+            report.accept(oldestFirst.values().stream().findFirst());
+        }
+    }
+
+    private static String describe(String path, Exception cause) {
+        String reason = cause instanceof IOException ? cause.getMessage() : cause.toString();
+        return cause instanceof IOException && !(cause instanceof ApiClient.StatusException)
+                ? "the Kubernetes API server is unreachable: routes and endpoints stay as they are (" + reason + ")"
+                : path.substring(path.lastIndexOf('/') + 1)
+                        + " cannot be read from the Kubernetes API server: their last state stays in use (" + reason
+                        + ")";
+    }
+}
