@@ -12,12 +12,13 @@ final class IngressPorts {
     static final int HTTPS_PORT = 443;
 
     /** A host that a listener names, or a route of a listener without one. */
-    private record Claim(String host, ObjectKey by) {
-        boolean includes(String other) {
+    private record Claim(String host, int port, ObjectKey by) {
+        /** A name is claimed on both ports, and the rest of the hosts only on the listener's. */
+        boolean includes(String other, int otherPort) {
             // A listener with a more specific name gets its requests beside an Ingress with a wildcard.
             boolean ofListener = by.kind() == Kind.GATEWAY || by.kind() == Kind.LISTENER_SET;
             return host.equals(Hosts.ANY) || other.equals(Hosts.ANY)
-                    ? host.equals(other)
+                    ? host.equals(other) && port == otherPort
                     : Hosts.covers(host, other) || (!ofListener && Hosts.covers(other, host));
         }
     }
@@ -44,30 +45,29 @@ final class IngressPorts {
     }
 
     private void addClaims(Listener listener, List<Route> routes) {
-        claims.add(new Claim(listener.hostname(), listener.owner()));
+        claims.add(new Claim(listener.hostname(), listener.port(), listener.owner()));
         if (listener.hostname().equals(Hosts.ANY)) {
             String site = listener.site();
             for (Route route : routes) {
                 route.attached().getOrDefault(site, List.of()).stream()
                         .filter(host -> !host.equals(Hosts.ANY))
-                        .forEach(host -> claims.add(new Claim(host, route.key())));
+                        .forEach(host -> claims.add(new Claim(host, listener.port(), route.key())));
             }
         }
     }
 
-    /** Empty if Ingresses cannot use the port. */
-    Optional<Addresses.Socket> socket(int port) {
-        return Optional.ofNullable(usable.get(port));
+    /** Empty if Gateways have the port, or this host of an Ingress. */
+    Optional<Addresses.Socket> socketFor(String host, int port) {
+        return Optional.ofNullable(usable.get(port)).filter(any -> isFree(host, port));
     }
 
-    /** Whether Gateways leave this host of an Ingress to it. */
-    boolean isFree(String host) {
+    private boolean isFree(String host, int port) {
         if (!host.equals(Hosts.ANY) && !claimed.overlaps(host)) {
             return true;
         }
         Seniority ingress = Ingresses.ownerOf(inputs, host).orElseThrow();
         return claims.stream()
-                .noneMatch(claim -> claim.includes(host) && ingress.yieldsTo(Seniority.of(inputs, claim.by)));
+                .noneMatch(claim -> claim.includes(host, port) && ingress.yieldsTo(Seniority.of(inputs, claim.by)));
     }
 
     /** Refuses a listener that would take the port or the very host from an Ingress that does not yield to it. */

@@ -130,11 +130,7 @@ final class Ingresses {
         }
         IngressPorts ports = new IngressPorts(inputs, listeners, routes);
         for (String name : index.byHost.keySet()) {
-            boolean free = ports.isFree(name);
-            Host host = new Host(
-                    name,
-                    ports.socket(HTTP_PORT).filter(any -> free),
-                    ports.socket(HTTPS_PORT).filter(any -> free));
+            Host host = new Host(name, ports.socketFor(name, HTTP_PORT), ports.socketFor(name, HTTPS_PORT));
             Served served = inputs.derived(host, () -> serve(inputs, host));
             part.addAll(served.fragment);
             listeners.addAll(served.listeners);

@@ -104,7 +104,7 @@ final class UsageStore {
                 Files.delete(file);
             }
         } else if (file.toString().endsWith(".new")) {
-            Files.delete(file);
+            Files.deleteIfExists(file);
         }
     }
 

@@ -110,6 +110,7 @@ final class TrafficScenario {
         assertThat(sessions(ports.get(1))).isEqualTo(before);
         // Also those whose partition has moved to a new owner by now.
         Await.until(() -> "the dead node removed", () -> !cluster.get(0, "/v1/cluster")
+                .replaceFirst("\"lost\"\\s*:\\s*\\[[^]]*]", "")
                 .contains("\"node-2\""));
         assertThat(sessions(ports.get(0))).isEqualTo(before);
     }

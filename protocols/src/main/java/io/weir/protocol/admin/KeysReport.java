@@ -8,7 +8,7 @@ public record KeysReport(String consumer, List<Key> keys, List<String> missing) 
      * Times and texts that are absent are empty.
      *
      * @param name as in logs and usage: the key's name, or else the start of its hash
-     * @param state {@code valid}, {@code revoked}, {@code expired}, {@code not-yet-valid}, or {@code removed} for one that only
+     * @param state "valid", "revoked", "expired", "not-yet-valid", or "removed" for one that only
      *     usage still knows
      * @param lastUsed the last request with it that was not denied, within 31 days
      * @param requests in the last 24 hours, of which {@code denied} were rejected for any reason
