@@ -39,7 +39,7 @@ record CheckResponse(
             return Optional.of(
                     response.message(1).number(1) == 0 && !response.has(2)
                             ? allowed(response.message(3))
-                            : denied(response.message(2)));
+                            : denied(response));
         } catch (InvalidProtocolBufferException e) {
             return Optional.empty();
         }
@@ -55,7 +55,16 @@ record CheckResponse(
         return new CheckResponse(0, headers(ok, 2), new byte[0], removed, headers(ok, 6), parameters, texts(ok, 8));
     }
 
-    private static CheckResponse denied(Message denied) throws InvalidProtocolBufferException {
+    /** A denial stays one if its details are malformed, or {@code when-down: allow} would let the request pass. */
+    private static CheckResponse denied(Message response) {
+        try {
+            return deniedWith(response.message(2));
+        } catch (InvalidProtocolBufferException e) {
+            return new CheckResponse(FORBIDDEN, List.of(), new byte[0], List.of(), List.of(), Map.of(), List.of());
+        }
+    }
+
+    private static CheckResponse deniedWith(Message denied) throws InvalidProtocolBufferException {
         long status = denied.message(1).number(1);
         return new CheckResponse(
                 status >= 200 && status <= 599 ? (int) status : FORBIDDEN,

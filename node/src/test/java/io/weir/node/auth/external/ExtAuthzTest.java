@@ -213,6 +213,12 @@ class ExtAuthzTest {
         WireMessage got = send("/", "");
         assertThat(got.status() + " " + got.field("Location").orElse("") + " " + got.body())
                 .isEqualTo("302 /login log in");
+        replyWith(CheckResponse.newBuilder()
+                .setStatus(denied)
+                .setDeniedResponse(DeniedHttpResponse.newBuilder().addHeaders(header("X-Why", "a\nb"))));
+        assertThat(send("/", "").status())
+                .as("a denial with a malformed header")
+                .isEqualTo(403);
         assertThat(backend.requests()).hasSize(before);
     }
 
