@@ -215,8 +215,7 @@ final class HaproxyCondition {
                                         fetch.group(1).equals("hdr") ? Kind.ANY : Kind.REGEX,
                                         patterns);
             case "cook" -> isEdited("Cookie") || field.isEmpty() ? Condition.UNKNOWN : cookie(field, patterns, origin);
-            case "url_param", "urlp" ->
-                field.isEmpty() ? Condition.UNKNOWN : field("query:" + field, Kind.ANY, patterns);
+            case "url_param", "urlp" -> field.isEmpty() ? Condition.UNKNOWN : parameter(field, patterns, origin);
             case "env" -> environment(field, patterns, origin);
             default -> Condition.UNKNOWN;
         };
@@ -247,6 +246,13 @@ final class HaproxyCondition {
                         : count.matches("gt 0|ge 1") ? present : Condition.UNKNOWN;
             default -> patterns.test(subject, kind);
         };
+    }
+
+    private static Condition parameter(String name, Patterns patterns, Statement origin) {
+        if (patterns.method.matches("found|cnt")) {
+            origin.differs("a parameter after a semicolon does not count, and one without an equals sign does");
+        }
+        return field("query:" + name, Kind.ANY, patterns);
     }
 
     /** HAProxy also reads cookies with spaces around the equals sign, and after commas. */

@@ -82,6 +82,11 @@ final class NginxFiles {
             }
             return List.of(Leaf.responding(state.requests, 404, scope.own()));
         }
+        Optional<Statement> links =
+                scope.first("disable_symlinks").filter(line -> !line.argument(0).equals("off"));
+        if (links.isPresent()) {
+            return List.of(route.blocked(links.get(), "Weir follows links that stay within the root"));
+        }
         if (!ownPath && !items.isEmpty()) {
             state.path = new PathTemplate(state.expand(items.get(0)));
         }
@@ -101,6 +106,7 @@ final class NginxFiles {
                                 .isPresent()
                         ? (Object) true
                         : ""));
+        files.putAll(map("types", NginxTypes.of(scope)));
         scope.enabled("autoindex").ifPresent(line -> line.impossible("Weir lists no folders"));
         root.get()
                 .differs(

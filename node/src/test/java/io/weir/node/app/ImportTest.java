@@ -159,6 +159,14 @@ class ImportTest {
         assertThat(result.toString()).doesNotContain("secret-of");
     }
 
+    @Test
+    void theTypesOfALocationKeepUploadsFromRunningInBrowsers() throws IOException {
+        String yaml = convert(Format.NGINX, source(Format.NGINX, "-site")).yaml();
+        assertThat(yaml.replace("\"", ""))
+                .contains("html: application/x-upload")
+                .contains("svg: application/x-upload", "css: text/plain");
+    }
+
     @ParameterizedTest
     @EnumSource(Format.class)
     void readsFilesAsWindowsSavesThem(Format format) throws IOException {
