@@ -30,6 +30,9 @@ public sealed interface LeaseMessage extends MemberMessage {
      * @param urgent false if it can wait for the next message to that owner
      */
     record Return(BucketKey key, String node, long leaseId, long tokens, boolean urgent) implements LeaseMessage {
+        /** The tokens of a lease whose grant has not arrived. */
+        static final long ALL = Long.MAX_VALUE;
+
         public Return(BucketKey key, String node, long leaseId, long tokens) {
             this(key, node, leaseId, tokens, true);
         }

@@ -347,6 +347,11 @@ public final class LimitCell {
     static final class LeaseDemand {
         static final long HORIZON_NANOS = 100_000_000;
 
+        final long createdNanos;
+
+        /** When an expiring lease last returned tokens. */
+        long expiredNanos;
+
         /** Client requests waiting for a grant. */
         long waiting;
 
@@ -378,6 +383,8 @@ public final class LimitCell {
         private long deniedSeen;
 
         LeaseDemand(long nowNanos) {
+            createdNanos = nowNanos;
+            expiredNanos = nowNanos;
             decayedNanos = nowNanos;
             askedNanos = nowNanos;
             firstAskedNanos = nowNanos;

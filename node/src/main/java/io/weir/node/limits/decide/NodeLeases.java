@@ -152,7 +152,9 @@ public final class NodeLeases {
         Lease lease = cell.lease;
         boolean live = lease != null && lease.isLive(nowNanos);
         long left = lease != null && live ? lease.left() : 0;
-        if (lease != null) {
+        if (lease != null && !live) {
+            expire(cell, lease, nowNanos);
+        } else if (lease != null) {
             demand.spent(lease.left());
         }
         demand.denied(cell.denied());
@@ -237,7 +239,8 @@ public final class NodeLeases {
             recalled(cell, grant.leaseId());
             return null;
         }
-        if (cell != null && !outdated) {
+        // A grant for an evicted cell may be a duplicate of one that was spent.
+        if (cell != null && !outdated && grant.askSent() - cell.demand.createdNanos >= 0) {
             boolean news = remember(cell, grant, nowNanos);
             if (install(cell, grant, nowNanos) || news) {
                 return cell;
@@ -254,7 +257,7 @@ public final class NodeLeases {
         long rest;
         if (leaseId > demand.lastLease) {
             demand.lastLease = leaseId;
-            rest = Long.MAX_VALUE;
+            rest = Return.ALL;
         } else if (lease != null && lease.id == leaseId) {
             long drained = lease.drain();
             demand.ended(drained);
@@ -281,7 +284,7 @@ public final class NodeLeases {
         }
         if (grant.pauseNanos() < 0) {
             demand.askAfterNanos = nowNanos - grant.pauseNanos();
-        } else if (grant.pauseNanos() > 0) {
+        } else if (grant.pauseNanos() > 0 && grant.askSent() - demand.expiredNanos >= 0) {
             counts.refusals.increment();
             cell.tokenAtNanos = nowNanos + grant.pauseNanos();
             cell.denyUntilNanos = nowNanos + Math.min(grant.pauseNanos(), MAX_DENIAL_NANOS);
@@ -305,6 +308,9 @@ public final class NodeLeases {
         held = null;
         counts.grants.increment();
         counts.tokens.add(fresh.tokens);
+        if (!fresh.isLive(nowNanos)) {
+            expire(cell, fresh, nowNanos);
+        }
         return true;
     }
 
@@ -314,10 +320,18 @@ public final class NodeLeases {
         if (lease.id == cell.demand.lastLease) {
             cell.demand.ended(rest);
         }
-        if (lease.isLive(nowNanos)) {
+        if (rest > 0 || lease.isLive(nowNanos)) {
             sendReturn(cell, lease, rest);
         }
         return rest;
+    }
+
+    /** Ends a lease whose time is over. The returned tokens override the denials of earlier requests. */
+    private void expire(LimitCell cell, Lease lease, long nowNanos) {
+        if (end(cell, lease, nowNanos) > 0) {
+            cell.denyUntilNanos = nowNanos;
+            cell.demand.expiredNanos = nowNanos;
+        }
     }
 
     /** Resends requests and returns expiring leases. Call every few dozen milliseconds, then call {@link #process}. */
@@ -382,8 +396,8 @@ public final class NodeLeases {
         if (nowNanos - (one.lease().expiresNanos - times.lease() / 5) < 0) {
             return one.cell().lease == one.lease();
         }
-        if (one.cell().lease == one.lease() && end(one.cell(), one.lease(), nowNanos) > 0) {
-            one.cell().denyUntilNanos = nowNanos; // the returned tokens override an earlier denial
+        if (one.cell().lease == one.lease()) {
+            expire(one.cell(), one.lease(), nowNanos);
         }
         return false;
     }

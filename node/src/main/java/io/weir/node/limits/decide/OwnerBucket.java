@@ -1,6 +1,7 @@
 package io.weir.node.limits.decide;
 
 import io.weir.node.limits.decide.LeaseMessage.Ask;
+import io.weir.node.limits.decide.LeaseMessage.Return;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -14,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * {@code burst + rate * w}.
  *
  * <p>The shares of silent members are deducted from capacity and rate. A lease counts in full until its node reports
- * the remainder or returns it; on expiry it counts as spent.
+ * the remainder or returns it; on expiry it counts as spent. A later return still refunds the part that refill has not replaced.
  */
 final class OwnerBucket {
     /** How long a lease request counts as demand. */
@@ -37,10 +38,16 @@ final class OwnerBucket {
     /** How long a full bucket is kept to recognize a resent charge. */
     private static final long CHARGE_NANOS = 5_000_000_000L;
 
+    /** The expired leases that are remembered. Those of a crashed node are never returned. */
+    private static final int MAX_EXPIRED = 16;
+
     private final BucketKey key;
     private final List<GrantedLease> loans = new ArrayList<>(2);
     private final Map<String, Demand> demands = new HashMap<>(4);
     private final List<Parked> parked = new ArrayList<>(0);
+
+    /** Oldest first. Together with the tokens and the live leases, they never exceed the capacity. */
+    private final List<ExpiredLease> expired = new ArrayList<>(0);
 
     /** The send time of each node's last charge. */
     private Map<String, Long> charges = Map.of();
@@ -89,6 +96,9 @@ final class OwnerBucket {
         }
     }
 
+    /** @param tokens the most that a return refunds */
+    private record ExpiredLease(long id, double tokens) {}
+
     private record Demand(long wanted, long atNanos) {}
 
     private record Parked(Ask ask, long sinceNanos) {}
@@ -124,9 +134,18 @@ final class OwnerBucket {
         leased += loan.tokens();
     }
 
-    /** Fills it, on an operator's request. Call {@link #settle} first. */
-    void reset() {
-        tokens = Math.max(0, capacity - leased);
+    /**
+     * Fills it, on an operator's request. Its leases no longer count, because they may have been spent already. Call
+     * {@link #settle} first.
+     *
+     * @param recall receives each lease
+     */
+    void reset(Consumer<GrantedLease> recall) {
+        loans.forEach(recall);
+        loans.clear();
+        expired.clear();
+        leased = 0;
+        tokens = capacity;
         wasReset = true;
     }
 
@@ -153,6 +172,10 @@ final class OwnerBucket {
             fill(timeline, segment, ending.endNanos());
             loans.remove(ending);
             leased -= ending.tokens();
+            // A former owner may have replaced the tokens of its leases.
+            if (ending.askSent() != GrantedLease.UNKNOWN) {
+                expired.add(new ExpiredLease(ending.id(), (double) ending.tokens()));
+            }
         }
         fill(timeline, segment, untilNanos);
     }
@@ -175,6 +198,21 @@ final class OwnerBucket {
             double room = Math.max(0, capacity - leased - tokens);
             tokens += Math.min(room, rate() * passed);
             settledNanos = untilNanos;
+        }
+        trimExpired();
+    }
+
+    /** Refill takes the place of expired leases, the oldest first. */
+    private void trimExpired() {
+        double room = capacity - leased - tokens;
+        for (int i = expired.size() - 1; i >= 0; i--) {
+            ExpiredLease lease = expired.get(i);
+            if (room <= 0 || expired.size() - i > MAX_EXPIRED) {
+                expired.remove(i);
+            } else if (lease.tokens() > room) {
+                expired.set(i, new ExpiredLease(lease.id(), room));
+            }
+            room -= lease.tokens();
         }
     }
 
@@ -251,6 +289,16 @@ final class OwnerBucket {
         return false;
     }
 
+    /** Whether the node has a lease that its request does not mention, as when it has asked anew before the grant arrived. */
+    boolean hasUnseenLease(Ask ask) {
+        for (GrantedLease loan : loans) {
+            if (loan.id() > ask.leaseId() && loan.node().equals(ask.node())) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /** Lowers a lease's remainder to {@code left} and returns whether it changed. Call {@link #settle} first. */
     boolean lower(long leaseId, long left) {
         for (int i = 0; i < loans.size(); i++) {
@@ -268,7 +316,7 @@ final class OwnerBucket {
         return false;
     }
 
-    /** Ends a returned lease. Only a live one refunds tokens. Call {@link #settle} first. */
+    /** Ends a returned lease, and refunds its tokens once. Call {@link #settle} first. */
     void giveBack(long leaseId, long returned) {
         for (int i = 0; i < loans.size(); i++) {
             GrantedLease loan = loans.get(i);
@@ -277,6 +325,13 @@ final class OwnerBucket {
                 leased -= loan.tokens();
                 double room = Math.max(0, capacity - leased - tokens);
                 tokens += Math.min(room, (double) Math.min(returned, loan.tokens()));
+                return;
+            }
+        }
+        // A node also returns a lease in full when it has forgotten it, which takes longer than a lease lives.
+        for (int i = 0; i < expired.size() && returned != Return.ALL; i++) {
+            if (expired.get(i).id() == leaseId) {
+                tokens += Math.min((double) returned, expired.remove(i).tokens());
                 return;
             }
         }

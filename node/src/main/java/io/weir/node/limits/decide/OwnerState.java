@@ -357,7 +357,7 @@ public final class OwnerState {
                 decision.tokens(),
                 nowNanos + LimitTimes.longer(life),
                 ask.askSent(),
-                decision.tokens() > ask.waiting()));
+                decision.tokens() > ask.waiting() || bucket.hasUnseenLease(ask)));
         credit.check(bucket);
         Grant grant = grant(ask, id, decision, life, (long) bucket.tokens());
         boolean held =
@@ -658,7 +658,7 @@ public final class OwnerState {
         }
         OwnerBucket bucket = bucket(key);
         bucket.settle(timeline(key), nowNanos);
-        bucket.reset();
+        bucket.reset(loan -> recall(key, loan));
         copies.changed(key);
         return true;
     }

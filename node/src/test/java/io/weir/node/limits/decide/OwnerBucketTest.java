@@ -50,7 +50,7 @@ class OwnerBucketTest {
     }
 
     @Test
-    void returnedTokensComeBackWhileTheLeaseIsLiveAndOnlyOnce() {
+    void returnedTokensComeBackOnlyOnce() {
         OwnerBucket bucket = settled(full, 0);
         lease(bucket, 1, 30, 0);
         bucket.giveBack(1, 12);
@@ -60,8 +60,20 @@ class OwnerBucketTest {
         OwnerBucket late = settled(full, 0);
         lease(late, 1, 30, 0);
         late.settle(full, LEASE);
+        late.giveBack(1, LeaseMessage.Return.ALL);
         late.giveBack(1, 12);
-        assertThat(late.tokens()).isZero();
+        late.giveBack(1, 12);
+        assertThat(late.tokens()).isEqualTo(12);
+    }
+
+    @Test
+    void aLateReturnRefundsOnlyWhatRefillHasNotReplaced() {
+        OwnerBucket bucket = settled(full, 0);
+        lease(bucket, 1, 30, 0);
+        bucket.settle(full, LEASE + ms(200));
+        assertThat(bucket.take("b", 30, 0, LEASE + ms(200)).tokens()).isEqualTo(20);
+        bucket.giveBack(1, 30);
+        assertThat(bucket.tokens()).isCloseTo(10, within());
     }
 
     @Test

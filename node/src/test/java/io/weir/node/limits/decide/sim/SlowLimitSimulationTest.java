@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.weir.config.model.Policy;
 import io.weir.node.limits.decide.BucketKey;
 import io.weir.node.limits.decide.LimitSpec;
+import io.weir.node.limits.decide.OwnerState;
 import io.weir.node.limits.decide.sim.Setting.Planned;
 import io.weir.node.limits.decide.sim.Setting.WireSetting;
 import io.weir.policy.api.testkit.Scale;
@@ -132,6 +133,39 @@ final class SlowLimitSimulationTest {
         run.pass(2 * SECOND);
         run.send(0, 6, SECOND / 10);
         assertThat(List.of(run.admitted, run.denied)).containsExactly(5, 2);
+    }
+
+    /** The pause begins before the grant, while it is under way, or after it. */
+    @Test
+    void aNodeThatStallsLosesNoTokenAndDeniesNobody() {
+        for (long seed = 0; seed < Scale.of(60, 2_000); seed++) {
+            SplittableRandom random = new SplittableRandom(seed);
+            Run run = new Run(seed, 2 + (int) (seed % 2), daily(3), WireSetting.QUIET, List.of());
+            for (int i = 0; i < 3; i++) {
+                SimNode asking = run.others().get(0);
+                SimNode stalling = random.nextBoolean() ? asking : run.owner();
+                asking.request(run.keys.get(0));
+                run.pass(random.nextLong(3 * Setting.MS));
+                stalling.pause(random.nextLong(2 * SECOND));
+                run.pass(4 * SECOND);
+            }
+            assertThat(List.of(run.admitted, run.denied)).as("seed %s", seed).containsExactly(3, 0);
+            run.send(0, 2, SECOND / 10);
+            assertThat(List.of(run.admitted, run.denied)).as("seed %s", seed).containsExactly(3, 2);
+        }
+    }
+
+    @Test
+    void aResetGivesTheWholeBurstAlthoughASpentLeaseIsNotReportedYet() {
+        Run run = new Run(1, 2, daily(3), WireSetting.QUIET, List.of());
+        SimNode other = run.others().get(0);
+        run.send(0, 2, SECOND / 10);
+        run.world.onAdmission(() -> run.world.wire().breakLink(other, run.owner(), SECOND / 10));
+        other.request(run.keys.get(0));
+        run.pass(SECOND / 20);
+        List<OwnerState.View> views = new ArrayList<>();
+        run.owner().step(now -> run.owner().limits().inspect(run.keys.get(0), true, views::add, now));
+        assertThat(views).containsExactly(new OwnerState.View(3, 0, List.of()));
     }
 
     @Test
