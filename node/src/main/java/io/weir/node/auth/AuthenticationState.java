@@ -1,5 +1,7 @@
 package io.weir.node.auth;
 
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
 import io.weir.config.model.Consumer;
 import io.weir.config.model.Policy;
 import io.weir.config.model.Policy.FailedLoginLimit;
@@ -10,7 +12,6 @@ import io.weir.policy.api.BoundedWork;
 import java.lang.ref.WeakReference;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 
 /** Authentication state that outlives revisions: compiled consumers, recent password checks and failed logins. Thread-safe. */
 public final class AuthenticationState {
@@ -21,7 +22,10 @@ public final class AuthenticationState {
     private final BoundedWork signatures;
     private final Limiters limiters;
     private final Revocations revocations;
-    private final Map<Map.Entry<FailedLoginLimit, String>, FailedLoginLimiter> guesses = new ConcurrentHashMap<>();
+
+    /** An entry exists while the filter of a revision refers to it. */
+    private final Cache<Map.Entry<FailedLoginLimit, String>, FailedLoginLimiter> guesses =
+            Caffeine.newBuilder().weakValues().build();
 
     /** Weak, so that a discarded revision takes no memory. */
     private volatile WeakReference<ConsumerIndex> previous = new WeakReference<>(null);
@@ -57,8 +61,8 @@ public final class AuthenticationState {
     FailedLoginLimiter guesses(Policy.Authenticate policy) {
         String scope = policy.stripsElsewhere() ? "" : " at " + policy.name();
         return policy.guessing()
-                .map(terms -> guesses.computeIfAbsent(
-                        Map.entry(terms, scope), any -> FailedLoginLimiter.of(terms, scope, limiters)))
+                .map(terms ->
+                        guesses.get(Map.entry(terms, scope), any -> FailedLoginLimiter.of(terms, scope, limiters)))
                 .orElse(FailedLoginLimiter.NOT_COUNTED);
     }
 }

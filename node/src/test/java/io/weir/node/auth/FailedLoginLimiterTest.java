@@ -20,6 +20,8 @@ import io.weir.node.testkit.InProcessCluster;
 import io.weir.node.testkit.TestExchange;
 import io.weir.policy.api.Filter.Outcome;
 import io.weir.policy.api.testkit.Await;
+import java.lang.ref.Reference;
+import java.lang.ref.WeakReference;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -85,13 +87,33 @@ final class FailedLoginLimiterTest {
                 new ConsumerIndex(DECLARED, Revocations.NONE),
                 ports,
                 state);
+        AuthenticateFilter one = policy.apply("one", true);
+        AuthenticateFilter teamA = policy.apply("team-a", false);
+        AuthenticateFilter two = policy.apply("two", true);
         for (int i = 0; i <= FAILURES; i++) {
-            basic(policy.apply("one", true), "alice", "guess-" + i);
-            basic(policy.apply("team-a", false), "bob", "guess-" + i);
+            basic(one, "alice", "guess-" + i);
+            basic(teamA, "bob", "guess-" + i);
         }
-        assertThat(basic(policy.apply("two", true), "alice", "secret")).isEqualTo(429);
+        System.gc();
+        assertThat(basic(two, "alice", "secret")).isEqualTo(429);
         assertThat(basic(policy.apply("team-a", false), "bob", "secret")).isEqualTo(429);
         assertThat(basic(policy.apply("team-b", false), "bob", "secret")).isEqualTo(200);
+        assertThat(basic(teamA, "bob", "secret")).isEqualTo(429);
+    }
+
+    @Test
+    void theFailuresOfARemovedPolicyTakeNoMemory() {
+        AuthenticationState state =
+                new AuthenticationState(FakePorts.compiler(new EndpointStatuses(), new Buckets(), HostResolver.NONE));
+        Requirement basic = Requirement.anyOf(new Credential.Basic("weir", Optional.empty()));
+        Policy.Authenticate policy = new Policy.Authenticate("team", basic, false, Map.of(), Optional.of(TERMS), false);
+        Reference<FailedLoginLimiter> removed = new WeakReference<>(state.guesses(policy));
+
+        Await.until(() -> "the limiter is collected", () -> {
+            System.gc();
+            return removed.refersTo(null);
+        });
+        assertThat(state.guesses(policy)).as("the state is still in use").isNotSameAs(FailedLoginLimiter.NOT_COUNTED);
     }
 
     @Test
@@ -150,14 +172,14 @@ final class FailedLoginLimiterTest {
     }
 
     /** How many of 30 wrong passwords, sent to the nodes in turn, are called wrong; all others are refused unseen. */
-    private static int told(List<AuthenticateFilter> nodes, String user) {
-        int told = 0;
+    private static int reported(List<AuthenticateFilter> nodes, String user) {
+        int reported = 0;
         for (int i = 0; i < 30; i++) {
             int status = basic(nodes.get(i % nodes.size()), user, "guess-" + i);
             assertThat(status).isIn(401, 429);
-            told += status == 401 ? 1 : 0;
+            reported += status == 401 ? 1 : 0;
         }
-        return told;
+        return reported;
     }
 
     @Test
@@ -171,7 +193,7 @@ final class FailedLoginLimiterTest {
                 // The owner of her bucket may have to start first; who cannot be counted meanwhile is refused.
                 Await.until(() -> "alice is let in", () -> basic(node, "alice", "secret") == 200);
             }
-            assertThat(told(nodes, "alice")).isEqualTo(FAILURES);
+            assertThat(reported(nodes, "alice")).isEqualTo(FAILURES);
             for (AuthenticateFilter node : nodes) {
                 assertThat(basic(node, "alice", "secret")).isEqualTo(429);
                 Await.until(() -> "bob is let in", () -> basic(node, "bob", "secret") == 200);
