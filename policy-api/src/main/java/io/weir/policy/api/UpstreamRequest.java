@@ -40,6 +40,7 @@ public interface UpstreamRequest {
     /** Removes a header of the client, such as a credential. Lines of {@link #addLines} and of the gateway stay. */
     void removeClientHeader(HeaderName name);
 
+    /** Removes all parameters with that name, also after {@link #setTarget}. A second call for a name has no effect, so a filter protects a parameter of its own by removing the client's first. */
     void removeQueryParameter(String name);
 
     /** Removes all cookies with that name. */

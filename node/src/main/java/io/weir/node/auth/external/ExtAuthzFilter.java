@@ -83,6 +83,8 @@ public final class ExtAuthzFilter implements Filter {
         decision.removedHeaders().forEach(name -> request.removeHeader(HeaderName.loose(name)));
         decision.responseHeaders().forEach(header -> exchange.response().addHeader(header.name(), header.value()));
         if (!decision.setParameters().isEmpty() || !decision.removedParameters().isEmpty()) {
+            // Otherwise a client could have the cache remove one of these, by sending a parameter of the same name.
+            decision.setParameters().keySet().forEach(request::removeQueryParameter);
             StringBuilder query = new QueryEdits(
                             Set.copyOf(decision.removedParameters()),
                             Map.of(),

@@ -12,9 +12,11 @@ import io.weir.protocol.http.Method;
 import io.weir.protocol.http.Octets;
 import io.weir.protocol.http.ParsedRequest;
 import io.weir.protocol.http.Problem;
+import io.weir.protocol.http.value.QueryParameter;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 
 /** The changes that filters make to a request head; {@link RequestHeadWriter} applies them. Reused; only on its event loop. */
@@ -183,6 +185,17 @@ final class RequestChanges implements UpstreamRequest {
 
     @Override
     public void removeQueryParameter(String name) {
+        // If the client's parameter is gone already, one of that name is a filter's, which the client must not be able
+        // to remove.
+        if (ownTarget != null && !RequestHeadWriter.isDropped(name, droppedParameters)) {
+            StringJoiner kept = new StringJoiner("&");
+            for (QueryParameter parameter : QueryParameter.in(query())) {
+                if (!RequestHeadWriter.isDropped(parameter.name(), List.of(name))) {
+                    kept.add(parameter.raw());
+                }
+            }
+            setTarget(ownMethod, path(), kept.toString());
+        }
         droppedParameters.add(name);
     }
 

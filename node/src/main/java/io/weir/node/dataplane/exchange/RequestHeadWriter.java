@@ -168,7 +168,11 @@ final class RequestHeadWriter {
     private static boolean isDropped(ParsedRequest request, int from, int to, List<String> dropped) {
         String parameter = request.text(from, to);
         int equals = parameter.indexOf('=');
-        String name = equals < 0 ? parameter : parameter.substring(0, equals);
+        return isDropped(equals < 0 ? parameter : parameter.substring(0, equals), dropped);
+    }
+
+    /** @param name of a query parameter, still encoded */
+    static boolean isDropped(String name, List<String> dropped) {
         return dropped.contains(name) || dropped.contains(decoded(name));
     }
 

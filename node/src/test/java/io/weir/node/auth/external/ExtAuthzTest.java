@@ -57,11 +57,13 @@ class ExtAuthzTest {
               - { name: ask, ext-authz: { upstream: authz, body: 100KiB, timeout: 1m, context: { team: shop } } }
               - { name: hasty, ext-authz: { upstream: authz, timeout: 10ms } }
               - { name: lenient, ext-authz: { upstream: nobody, when-down: allow } }
+              - { name: by-id, cache: { key: { query: [id] } } }
               - { name: keys, authenticate: { any-of: [{ api-key: { header: X-Key } }] } }
             routes:
               - { name: all, policies: [ask], to: app }
               - { name: hasty, match: { path: /hasty }, policies: [hasty], to: app }
               - { name: lenient, match: { path: /lenient }, policies: [lenient], to: app }
+              - { name: cached, match: { path: /cached }, policies: [ask, by-id], to: app }
               - { name: keys, match: { path: /keys }, policies: [ask, keys], to: app }
             """;
 
@@ -160,6 +162,21 @@ class ExtAuthzTest {
         assertThat(send("/", "\u00ff").status()).isEqualTo(200);
         assertThat(asked.getRequest().getHttp().getRawBody().toByteArray()).containsExactly(0xff);
         assertThat(send("/", "x".repeat(103_000)).status()).isEqualTo(413);
+    }
+
+    @Test
+    void theCacheRemovesTheClientsUnkeyedParametersFromAnEditedQuery() {
+        replyWith(CheckResponse.newBuilder()
+                .setOkResponse(OkHttpResponse.newBuilder()
+                        .addQueryParametersToSet(
+                                QueryParameter.newBuilder().setKey("team").setValue("a"))));
+
+        try (WireClient client = gateway.client()) {
+            client.send("GET /cached?lang=de&id=7&team=b&te%61m=c&l%61ng=fr HTTP/1.1\r\nHost: shop.test\r\n\r\n")
+                    .answer();
+        }
+
+        assertThat(forwarded().target()).isEqualTo("/cached?id=7&team=a");
     }
 
     @Test

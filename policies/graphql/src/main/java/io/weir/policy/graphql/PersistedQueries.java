@@ -104,6 +104,8 @@ final class PersistedQueries {
             byte[] body = exchange.body().bytes();
             String first = texts.get(0);
             if (exchange.head().method() == Method.GET && first != null) {
+                // Otherwise a client could have the cache remove the text, by sending a parameter of the same name.
+                exchange.request().removeQueryParameter("query");
                 exchange.request()
                         .setTarget(
                                 "GET",
