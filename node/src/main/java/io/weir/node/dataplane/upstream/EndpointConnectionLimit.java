@@ -14,6 +14,19 @@ final class EndpointConnectionLimit {
     private final AtomicInteger starving = new AtomicInteger();
     private final List<EndpointPool> pools = new CopyOnWriteArrayList<>();
 
+    /** The loops that use it. Guarded by its entry in {@link UpstreamPools.ConnectionLimits}. */
+    private int users;
+
+    EndpointConnectionLimit retain() {
+        users++;
+        return this;
+    }
+
+    /** Returns whether that was the last user. */
+    boolean release() {
+        return --users == 0;
+    }
+
     void join(EndpointPool pool) {
         pools.add(pool);
     }

@@ -45,6 +45,9 @@ final class EndpointPool {
     private @Nullable SslContext madeWith;
     private boolean sharing;
     private int open;
+    /** Connections of TCP listeners, which only count against the limit. */
+    private int unpooled;
+
     /** Rises when the endpoint is reached in another way. */
     private int generation;
 
@@ -407,9 +410,20 @@ final class EndpointPool {
         return handshakes;
     }
 
+    boolean tryOpenUnpooled(int max) {
+        boolean opened = gate.tryOpen(max);
+        unpooled += opened ? 1 : 0;
+        return opened;
+    }
+
+    void closedUnpooled() {
+        unpooled--;
+        gate.closed();
+    }
+
     /** Ends this pool unless it has connections or waiting requests. */
     boolean endIfUnused() {
-        boolean unused = open == 0 && waiting.isEmpty();
+        boolean unused = open == 0 && unpooled == 0 && waiting.isEmpty();
         if (unused) {
             gate.leave(this);
         }

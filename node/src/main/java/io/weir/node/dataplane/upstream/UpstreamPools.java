@@ -32,8 +32,18 @@ public final class UpstreamPools {
 
         private final ConcurrentHashMap<String, AtomicInteger> mirrored = new ConcurrentHashMap<>();
 
-        EndpointConnectionLimit of(int slot) {
-            return bySlot.computeIfAbsent(slot, any -> new EndpointConnectionLimit());
+        /** An endpoint's limit exists while some loop has a pool for it. */
+        EndpointConnectionLimit join(int slot) {
+            return bySlot.compute(
+                    slot, (any, known) -> (known == null ? new EndpointConnectionLimit() : known).retain());
+        }
+
+        void leave(int slot) {
+            bySlot.computeIfPresent(slot, (any, limit) -> limit.release() ? null : limit);
+        }
+
+        int size() {
+            return bySlot.size();
         }
     }
 
@@ -54,13 +64,13 @@ public final class UpstreamPools {
 
     /** Reserves a slot for an unpooled connection if the limit allows. Release it with {@link #closed}. */
     public boolean tryOpen(UpstreamPlan upstream, EndpointPlan endpoint) {
-        return gates.of(endpoint.status().slot())
-                .tryOpen(upstream.model().limits().connections());
+        return pool(endpoint.status().slot())
+                .tryOpenUnpooled(upstream.model().limits().connections());
     }
 
     /** Releases a slot reserved by {@link #tryOpen}. */
     public void closed(EndpointPlan endpoint) {
-        gates.of(endpoint.status().slot()).closed();
+        pool(endpoint.status().slot()).closedUnpooled();
     }
 
     /** The copies of requests that all loops have at this upstream. Outlives revisions. */
@@ -119,7 +129,7 @@ public final class UpstreamPools {
         }
         EndpointPool pool = bySlot[slot];
         if (pool == null) {
-            pool = new EndpointPool(loop, scratch, gates.of(slot));
+            pool = new EndpointPool(loop, scratch, gates.join(slot));
             bySlot[slot] = pool;
             if (slot >= sweepAtSlot) {
                 sweepAtSlot = slot + NEW_ENDPOINTS_PER_SWEEP;
@@ -135,6 +145,7 @@ public final class UpstreamPools {
             EndpointPool pool = bySlot[slot];
             if (pool != null && pool.endIfUnused()) {
                 bySlot[slot] = null;
+                gates.leave(slot);
             }
         }
     }
