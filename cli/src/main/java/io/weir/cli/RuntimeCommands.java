@@ -187,6 +187,13 @@ final class RuntimeCommands {
     private static int release(Invocation call) {
         JsonNode result =
                 call.api().send("POST", call.withQuery(Api.path("upstreams", call.operand(0), "release"), "rate"));
+        if (!result.path("wasHeld").asBoolean(true)) {
+            // No error: a script also releases a hold that has ended by itself.
+            return call.show(
+                    result,
+                    call.operand(0) + " was not on hold"
+                            + (call.has("rate") ? "; requests that still wait go on at the new rate" : ""));
+        }
         return applied(call, result, call.operand(0) + " is released");
     }
 

@@ -107,6 +107,14 @@ class CliTest {
         assertThat(run("get nodes").out()).containsPattern("(?m)^a .* up ").containsPattern("(?m)^b .* lost ");
     }
 
+    @Test
+    void releaseSaysIfThereWasNoHold() {
+        responses = target -> "{'wasHeld': true, 'applied': ['a'], 'missing': []}";
+        assertThat(run("release shop")).isEqualTo(new Result(0, "shop is released on a\n", ""));
+        responses = target -> "{'wasHeld': false, 'applied': ['a'], 'missing': []}";
+        assertThat(run("release shop")).isEqualTo(new Result(0, "shop was not on hold\n", ""));
+    }
+
     private Result run(String line) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         ByteArrayOutputStream err = new ByteArrayOutputStream();

@@ -187,6 +187,7 @@ public final class ConcurrencyResource implements AdminExtension {
 
     private CompletionStage<HttpResponse> set(String upstream, Hold hold) {
         Instant now = now();
+        boolean wasHeld = current(upstream).isPresent();
         return service.set(upstream, hold).thenApply(result -> {
             if (!result.stored()) {
                 throw AdminException.notStored();
@@ -194,7 +195,7 @@ public final class ConcurrencyResource implements AdminExtension {
             String until = (hold.until().isAfter(now) ? hold.until() : now).toString();
             return AdminResponses.json(
                     result.everywhere() ? 200 : 202,
-                    new ConcurrencyReport.HoldChanged(upstream, until, result.applied(), result.missing()));
+                    new ConcurrencyReport.HoldChanged(upstream, until, wasHeld, result.applied(), result.missing()));
         });
     }
 }

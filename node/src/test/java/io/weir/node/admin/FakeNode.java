@@ -135,7 +135,7 @@ public final class FakeNode implements LimitQuery, ClusterView, ConfigService, H
                 errors,
                 TestErrors.NO_ALERTS,
                 maintenance,
-                new NoHolds(),
+                new FakeHolds(),
                 new NoRegistrations(),
                 rollouts.orElseGet(() -> new ClusterRollouts(
                         logCalls, config, new RolloutCounters(upstream -> 0), InstantSource.system())),
@@ -235,7 +235,7 @@ public final class FakeNode implements LimitQuery, ClusterView, ConfigService, H
     @Override
     public List<EndpointHealth> endpoints() {
         return List.of(
-                new EndpointHealth("orders", "127.0.0.1:9001", 1, true, false, 3, List.of(), List.of("node-1")),
+                new EndpointHealth("orders", "127.0.0.1:9001", 1, true, false, 3, List.of(), List.of("node-1"), false),
                 new EndpointHealth(
                         "orders",
                         "127.0.0.1:9002",
@@ -244,7 +244,8 @@ public final class FakeNode implements LimitQuery, ClusterView, ConfigService, H
                         false,
                         0,
                         List.of("down for node-1: connection refused"),
-                        List.of("node-1")));
+                        List.of("node-1"),
+                        false));
     }
 
     @Override
@@ -277,14 +278,17 @@ public final class FakeNode implements LimitQuery, ClusterView, ConfigService, H
     }
 
     /** Switches reach this node, but not node-2. */
-    private static final class NoHolds implements HoldService {
+    private static final class FakeHolds implements HoldService {
+        private final Map<String, Hold> holds = new ConcurrentHashMap<>();
+
         @Override
         public Map<String, Hold> holds() {
-            return Map.of();
+            return holds;
         }
 
         @Override
         public CompletionStage<ReplicationResult> set(String upstream, Hold hold) {
+            holds.put(upstream, hold);
             return CompletableFuture.completedFuture(new ReplicationResult(List.of("node-1"), List.of(), true));
         }
 

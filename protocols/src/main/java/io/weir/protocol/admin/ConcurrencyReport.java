@@ -27,6 +27,10 @@ public record ConcurrencyReport(List<Limit> limits, List<String> missing) {
             long rejected,
             @Nullable String heldUntil) {}
 
-    /** @param until when the hold ends, or has ended */
-    public record HoldChanged(String upstream, String until, List<String> applied, List<String> missing) {}
+    /**
+     * @param until when the hold ends, or has ended
+     * @param wasHeld whether the upstream was on hold before the change
+     */
+    public record HoldChanged(
+            String upstream, String until, boolean wasHeld, List<String> applied, List<String> missing) {}
 }
