@@ -37,7 +37,7 @@ final class Hosts {
     }
 
     /** The host and the patterns that cover it, the most specific first. */
-    private static List<String> patternsFor(String host) {
+    static List<String> patternsFor(String host) {
         List<String> patterns = new ArrayList<>(List.of(host));
         for (int dot = host.indexOf('.'); dot >= 0; dot = host.indexOf('.', dot + 1)) {
             patterns.add("*" + host.substring(dot));

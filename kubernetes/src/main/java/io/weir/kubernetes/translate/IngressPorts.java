@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Divides ports 80 and 443, and their hosts, between Ingresses and the Gateways on the same address. */
 final class IngressPorts {
@@ -12,21 +13,14 @@ final class IngressPorts {
     static final int HTTPS_PORT = 443;
 
     /** A host that a listener names, or a route of a listener without one. */
-    private record Claim(String host, int port, ObjectKey by) {
-        /** A name is claimed on both ports, and the rest of the hosts only on the listener's. */
-        boolean includes(String other, int otherPort) {
-            // A listener with a more specific name gets its requests beside an Ingress with a wildcard.
-            boolean ofListener = by.kind() == Kind.GATEWAY || by.kind() == Kind.LISTENER_SET;
-            return host.equals(Hosts.ANY) || other.equals(Hosts.ANY)
-                    ? host.equals(other) && port == otherPort
-                    : Hosts.covers(host, other) || (!ofListener && Hosts.covers(other, host));
-        }
-    }
+    private record Claim(int port, ObjectKey by) {}
 
     private final Inputs inputs;
     private final Map<Integer, Addresses.Socket> usable = new HashMap<>();
-    private final List<Claim> claims = new ArrayList<>();
-    private final Hosts claimed = new Hosts();
+    /** By host. */
+    private final Map<String, List<Claim>> claims = new HashMap<>();
+    /** The claims of routes, by each wildcard that covers their host. A listener with a more specific name gets its requests beside an Ingress with a wildcard. */
+    private final Map<String, List<Claim>> covered = new HashMap<>();
 
     IngressPorts(Inputs inputs, List<Listener> listeners, List<Route> routes) {
         this.inputs = inputs;
@@ -41,19 +35,28 @@ final class IngressPorts {
             }
             sharing.forEach(listener -> addClaims(listener, routes));
         }
-        claims.stream().map(Claim::host).filter(host -> !host.equals(Hosts.ANY)).forEach(claimed::add);
     }
 
     private void addClaims(Listener listener, List<Route> routes) {
-        claims.add(new Claim(listener.hostname(), listener.port(), listener.owner()));
+        add(claims, listener.hostname(), new Claim(listener.port(), listener.owner()));
         if (listener.hostname().equals(Hosts.ANY)) {
             String site = listener.site();
             for (Route route : routes) {
-                route.attached().getOrDefault(site, List.of()).stream()
-                        .filter(host -> !host.equals(Hosts.ANY))
-                        .forEach(host -> claims.add(new Claim(host, listener.port(), route.key())));
+                Claim claim = new Claim(listener.port(), route.key());
+                for (String host : route.attached().getOrDefault(site, List.of())) {
+                    if (!host.equals(Hosts.ANY)) {
+                        add(claims, host, claim);
+                        Hosts.patternsFor(host).stream()
+                                .filter(pattern -> pattern.startsWith("*."))
+                                .forEach(wildcard -> add(covered, wildcard, claim));
+                    }
+                }
             }
         }
+    }
+
+    private static void add(Map<String, List<Claim>> index, String host, Claim claim) {
+        index.computeIfAbsent(host, any -> new ArrayList<>()).add(claim);
     }
 
     /** Empty if Gateways have the port, or this host of an Ingress. */
@@ -62,12 +65,20 @@ final class IngressPorts {
     }
 
     private boolean isFree(String host, int port) {
-        if (!host.equals(Hosts.ANY) && !claimed.overlaps(host)) {
-            return true;
+        return claimsOn(host, port)
+                .noneMatch(claim ->
+                        Ingresses.ownerOf(inputs, host).orElseThrow().yieldsTo(Seniority.of(inputs, claim.by)));
+    }
+
+    /** A name is claimed on both ports, and the rest of the hosts only on the listener's. */
+    private Stream<Claim> claimsOn(String host, int port) {
+        if (host.equals(Hosts.ANY)) {
+            return claims.getOrDefault(host, List.of()).stream().filter(claim -> claim.port == port);
         }
-        Seniority ingress = Ingresses.ownerOf(inputs, host).orElseThrow();
-        return claims.stream()
-                .noneMatch(claim -> claim.includes(host, port) && ingress.yieldsTo(Seniority.of(inputs, claim.by)));
+        Stream<Claim> covering = Hosts.patternsFor(host).stream()
+                .filter(pattern -> !pattern.equals(Hosts.ANY))
+                .flatMap(pattern -> claims.getOrDefault(pattern, List.of()).stream());
+        return Stream.concat(covering, covered.getOrDefault(host, List.of()).stream());
     }
 
     /** Refuses a listener that would take the port or the very host from an Ingress that does not yield to it. */

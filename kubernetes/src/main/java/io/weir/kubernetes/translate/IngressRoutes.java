@@ -17,7 +17,6 @@ import java.util.regex.Pattern;
  *
  * @param tls whether the host has TLS
  * @param regex whether all paths of the host are regular expressions
- * @param hostClosed whether an unsupported annotation restricts the whole host
  * @param addsSlash whether the path without its trailing slash is redirected to it
  * @param first whether it is the first path of its Ingress at this host
  * @param ofOwner whether its namespace owns the host
@@ -28,7 +27,6 @@ record IngressRoutes(
         List<String> sites,
         boolean tls,
         boolean regex,
-        boolean hostClosed,
         boolean addsSlash,
         boolean first,
         boolean ofOwner) {
@@ -45,18 +43,18 @@ record IngressRoutes(
     /** The annotations of an Ingress, and the fragment that its routes and what they need go to. */
     private record Work(Inputs inputs, Annotations annotations, Fragment fragment) {}
 
-    IngressRoutes onClosedHost() {
-        return new IngressRoutes(path, canary, sites, tls, regex, true, addsSlash, first, ofOwner);
-    }
+    /** Identifies a translation. */
+    private record Key(IngressRoutes routes, boolean hostClosed) {}
 
-    Result translate(Inputs inputs) {
-        return inputs.derived(this, () -> {
+    /** @param hostClosed whether an unsupported annotation restricts the whole host */
+    Result translate(Inputs inputs, boolean hostClosed) {
+        return inputs.derived(new Key(this, hostClosed), () -> {
             Annotations annotations =
                     new Annotations(inputs.find(path.ingress()).orElseThrow());
             Fragment fragment = new Fragment();
             Map<String, ObjectNode> routes;
             try {
-                routes = routes(new Work(inputs, annotations, fragment));
+                routes = routes(new Work(inputs, annotations, fragment), hostClosed);
                 check(inputs, fragment, routes);
             } catch (Problem.Failure e) {
                 fragment = new Fragment();
@@ -110,7 +108,7 @@ record IngressRoutes(
     }
 
     /** By the suffix of their names. */
-    private Map<String, ObjectNode> routes(Work work) {
+    private Map<String, ObjectNode> routes(Work work, boolean hostClosed) {
         Annotations annotations = work.annotations;
         Map<String, ObjectNode> routes = new LinkedHashMap<>();
         if (path.type() == IngressPath.Type.WWW) {

@@ -306,19 +306,24 @@ final class Ingresses {
                         sites,
                         tls.contains(owner) || tls.contains(namespace),
                         isRegex,
-                        false,
                         addsSlash,
                         ingresses.add(path.ingress()),
                         namespace.equals(owner)));
             }
         }
         Set<String> closed = namespaces(paths, path -> of.apply(path).closesHost());
-        routes.stream()
-                .filter(one -> one.translate(inputs).closesNamespace())
-                .forEach(one -> closed.add(one.path().ingress().namespace()));
+        List<IngressRoutes.Result> open = new ArrayList<>();
         for (IngressRoutes one : routes) {
+            IngressRoutes.Result result = one.translate(inputs, false);
+            open.add(result);
+            if (result.closesNamespace()) {
+                closed.add(one.path().ingress().namespace());
+            }
+        }
+        for (int i = 0; i < routes.size(); i++) {
+            IngressRoutes one = routes.get(i);
             IngressRoutes.Result result =
-                    (closed.contains(one.path().ingress().namespace()) ? one.onClosedHost() : one).translate(inputs);
+                    closed.contains(one.path().ingress().namespace()) ? one.translate(inputs, true) : open.get(i);
             served.fragment.addAll(result.fragment());
             served.events.addAll(result.events());
         }
