@@ -116,7 +116,8 @@ public final class ConfigReader {
         for (MappingReader fields : roots) {
             alerts.addAll(AlertReader.readAll(fields, lists, alerts.size()));
             fields.elsewhere("caches", "a policy with cache in policies")
-                    .reserved("clusters", "plugins", "secrets")
+                    .reserved("clusters", "secrets")
+                    .elsewhere("plugins", "the node setting weir.plugins.dir, and the plugin's kind in policies")
                     .end();
         }
         lists.checkReused();

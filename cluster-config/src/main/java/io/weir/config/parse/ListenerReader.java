@@ -66,7 +66,9 @@ final class ListenerReader {
                     "cannot be combined with h3, because QUIC packets have no PROXY header",
                     "h3 on a listener that clients reach directly");
         }
-        fields.reserved("http2", "roles").end();
+        fields.reserved("roles")
+                .elsewhere("http2", "protocols, tls.protocols and limits.streams")
+                .end();
         reading.checks().listener(listener, fields.place("address"));
         reading.checks().tcp().listener(listener, fields.place(tcp.isPresent() ? "tcp" : "passthrough"));
         reading.checks().listenerPolicies(listener, fields.place("policies"));

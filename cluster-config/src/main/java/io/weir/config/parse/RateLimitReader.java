@@ -36,7 +36,7 @@ final class RateLimitReader {
         Map<String, Policy.Allowance> plans = plans(fields, allowance, cost);
         boolean shadow = fields.value("mode", ValueParsers.either("shadow", "enforce"), "enforce or shadow")
                 .orElse(false);
-        fields.reserved("window", "calendar", "algorithm").end();
+        fields.reserved("window", "algorithm").elsewhere("calendar", "quota").end();
         return new Policy.RateLimit(name, keys, allowance, lost, plans, cost, shadow);
     }
 

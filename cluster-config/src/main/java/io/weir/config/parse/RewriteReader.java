@@ -58,7 +58,7 @@ public final class RewriteReader {
         secrets.forEach((name, secret) -> placeholders.put(name, secret.placeholder()));
         RequestEdits edits = new RequestEdits(
                 method, path, query, headers, new FieldEdits(placeholders, Map.of(), List.of(), secrets));
-        fields.reserved("body", "when").end();
+        fields.reserved("when").elsewhere("body", "a policy with transform").end();
         if (fields.isEmpty()) {
             fields.mistakes().add(fields.place(), "rewrites nothing", "method, path, query or headers");
         }
@@ -123,7 +123,7 @@ public final class RewriteReader {
                 fields.child("when", WHEN).map(RewriteReader::when).orElse(List.of());
         Optional<Integer> status = fields.value("status", RewriteReader::status, STATUS);
         TemplateEdits headers = TemplateEditsReader.responseFields(fields, maps);
-        fields.reserved("body").end();
+        fields.elsewhere("body", "a policy with transform").end();
         if (!fields.has("status") && !fields.has("headers")) {
             fields.mistakes().add(fields.place(), "rewrites nothing", "status or headers");
         }

@@ -420,7 +420,9 @@ final class RouteReader {
             String body = fields.value("body", ValueParsers::any, "text").orElse("");
             String type = fields.value("content-type", ValueParsers::headerValue, "a media type, e.g. text/plain")
                     .orElse(TEXT);
-            fields.reserved("file", "headers").end();
+            fields.elsewhere("file", "files of the route, in place of respond")
+                    .elsewhere("headers", "response-headers of the route")
+                    .end();
             if (body.length() > MAX_BODY_LENGTH) {
                 fields.mistake("body", "has " + body.length() + " characters", "at most " + MAX_BODY_LENGTH);
             }
@@ -451,7 +453,9 @@ final class RouteReader {
             if (redirects.isPresent() && redirects.get() != maps) {
                 fields.mistake("map-location", "contradicts redirects", "only redirects");
             }
-            fields.reserved("regex", "path").end();
+            fields.reserved("regex")
+                    .elsewhere("path", "a policy with rewrite, named in policies")
+                    .end();
             if (fields.has("strip-prefix") == fields.has("prefix")) {
                 fields.mistakes().add(fields.place(), "needs one of strip-prefix and prefix", "exactly one");
             }

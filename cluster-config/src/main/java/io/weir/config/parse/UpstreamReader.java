@@ -87,11 +87,15 @@ final class UpstreamReader {
                 ProxyProtocolReader.sends(fields, health),
                 PathHandlingReader.read(fields, true),
                 fields.value("host", UpstreamReader::host, "client, endpoint or a host name, optionally with a port"));
-        fields.reserved("zone", "metadata", "priorities", "discovery")
+        fields.reserved("metadata", "subset")
+                .elsewhere("zone", "zone of an endpoint")
+                .elsewhere("priorities", "priority of an endpoint")
+                .elsewhere("discovery", "a DNS name in endpoints, or registrations")
                 .elsewhere("mirror", "mirror of a route")
                 .elsewhere("hedge", "hedge of a route")
                 .elsewhere("outlier", "health.outliers")
-                .reserved("circuit-breaker", "adaptive-concurrency", "subset")
+                .elsewhere("circuit-breaker", "limits, and health.outliers")
+                .elsewhere("adaptive-concurrency", "limits: { concurrency: adaptive }")
                 .end();
         checkProtocol(fields, upstream);
         return upstream;
@@ -139,7 +143,9 @@ final class UpstreamReader {
         int priority = fields.integer("priority", backup ? Endpoint.BACKUP : 0, 0, 1000);
         String zone =
                 fields.value("zone", ValueParsers::name, ValueParsers.NAME).orElse("");
-        fields.reserved("metadata", "sni").end();
+        fields.reserved("metadata")
+                .elsewhere("sni", "tls.server-name of the upstream")
+                .end();
         if (backup && fields.has("priority")) {
             fields.mistake(
                     "priority", "is set for a backup, which comes after all priorities", "one of backup and priority");

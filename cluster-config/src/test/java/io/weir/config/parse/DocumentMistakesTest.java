@@ -153,7 +153,8 @@ class DocumentMistakesTest {
         consumers: [{name: a, api-keys: [{key: secret}]}]                                         | consumers[0].api-keys[0].key | not a known field
         policies: [{name: a, cors: {origins: ["https://a.org"]}, jwt: {}}]                        | policies[0].jwt            | is configured in another place
         routes: [{name: a, match: {path: /a}, respond: {}, cache: {}}]                            | routes[0].cache            | is configured in another place
-        plugins: []                                                                               | plugins                    | not supported yet
+        plugins: []                                                                               | plugins                    | is configured in another place
+        upstreams: [{name: a, endpoints: [], adaptive-concurrency: {}}]                           | upstreams[0].adaptive-concurrency | is configured in another place
         listeners: [{name: a, address: "127.0.0.1:80", tls: {}}]                                  | listeners[0].tls.certificates | is missing
         listeners: [{name: a, address: "127.0.0.1:80", tls: {certificates: []}}]                  | listeners[0].tls.certificates | has no names
         listeners: [{name: a, address: "127.0.0.1:80", tls: {certificates: [x]}}]                 | listeners[0].tls.certificates | there is no certificate "x"
