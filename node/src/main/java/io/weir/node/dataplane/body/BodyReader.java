@@ -1,6 +1,8 @@
 package io.weir.node.dataplane.body;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
 import io.weir.node.dataplane.loop.Chunks;
 import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.HeaderTable;
@@ -51,10 +53,15 @@ public final class BodyReader {
         return fields.contentLength() < 0 ? Framing.CLOSE : fields.contentLength() == 0 ? Framing.NONE : Framing.LENGTH;
     }
 
-    /** Starts a chunked request body that has already been validated. */
-    public void beginChunks() {
-        framing = Framing.CHUNKED;
-        chunks.clear(List.of());
+    /** A reader that removes the chunked encoding of a body that has already been validated. */
+    public static BodyReader unchunking(boolean keepsTrailers) {
+        BodyReader reader = new BodyReader();
+        reader.framing = Framing.CHUNKED;
+        reader.chunks.clear(List.of());
+        if (keepsTrailers) {
+            reader.chunks.keepTrailers();
+        }
+        return reader;
     }
 
     /**
@@ -76,14 +83,9 @@ public final class BodyReader {
         trailers = lines;
     }
 
-    /** The CRLF-terminated trailer lines, once the body has ended. Chunked bodies need {@link #keepTrailers}. */
+    /** The CRLF-terminated trailer lines, once the body has ended. Chunked bodies keep them only on request. */
     public byte[] trailers() {
         return framing == Framing.CHUNKED ? chunks.trailers() : trailers;
-    }
-
-    /** Retains the trailers of a chunked body. */
-    public void keepTrailers() {
-        chunks.keepTrailers();
     }
 
     private void begin(Framing newFraming, HeaderTable fields, List<HeaderName> refused) {
@@ -127,6 +129,19 @@ public final class BodyReader {
     /** Bytes of the body so far, without framing. */
     public long data() {
         return framing == Framing.CHUNKED ? chunks.data() : data;
+    }
+
+    /** Writes the data of the chunks in {@code in[start, start + length)} to {@code plain}, and returns that. */
+    public ByteBuf unchunk(ByteBuf in, int start, int length, ByteBuf plain) {
+        chunks.read(in.slice(start, length), plain);
+        return plain;
+    }
+
+    /** @param unchunking null if {@code in[start, start + length)} is not chunked */
+    public static byte[] copyData(@Nullable BodyReader unchunking, ByteBuf in, int start, int length) {
+        return unchunking == null
+                ? ByteBufUtil.getBytes(in, start, length)
+                : ByteBufUtil.getBytes(unchunking.unchunk(in, start, length, Unpooled.buffer(length)));
     }
 
     /** Advances the reader index over the body. {@code plain} receives the dechunked data. */

@@ -339,9 +339,7 @@ final class RequestBodySender implements TranslatedRequestBody.Sink {
             form = Form.AS_IS;
             if (frames && framing == Framing.CHUNKED) {
                 form = Form.UNCHUNK;
-                chunks = new BodyReader();
-                chunks.beginChunks();
-                chunks.keepTrailers();
+                chunks = BodyReader.unchunking(true);
             } else if (!frames && framing == Framing.FRAMES && length < 0) {
                 form = Form.CHUNK;
             }

@@ -55,8 +55,7 @@ final class RequestCopies {
 
     /** The parts will have the chunked encoding. */
     void expectChunks() {
-        chunks = new BodyReader();
-        chunks.beginChunks();
+        chunks = BodyReader.unchunking(false);
     }
 
     /** Does not change or retain {@code part}. */

@@ -81,9 +81,7 @@ final class TranslatedResponse implements ResponseSink, TranslationChain.Outlet 
         }
         exchange.call.onResponseHead(response);
         if (framing == BodyReader.Framing.CHUNKED) {
-            chunks = new BodyReader();
-            chunks.beginChunks();
-            chunks.keepTrailers();
+            chunks = BodyReader.unchunking(true);
         }
         chain.deliverHead(response);
         ParsedResponse said = head;
@@ -130,7 +128,7 @@ final class TranslatedResponse implements ResponseSink, TranslationChain.Outlet 
             return;
         }
         if (length > 0) {
-            byte[] data = data(in, start, length);
+            byte[] data = BodyReader.copyData(chunks, in, start, length);
             if (data.length > 0) {
                 chain.feed(data);
             }
@@ -161,19 +159,6 @@ final class TranslatedResponse implements ResponseSink, TranslationChain.Outlet 
         complete |= ended;
         giveUp();
         to.onFailure(UpstreamFailure.NO_MEMORY);
-    }
-
-    private byte[] data(ByteBuf in, int start, int length) {
-        BodyReader reader = chunks;
-        ByteBuf data = in.slice(start, length);
-        if (reader != null) {
-            ByteBuf plain = Unpooled.buffer(length);
-            reader.read(data, plain);
-            data = plain;
-        }
-        byte[] bytes = new byte[data.readableBytes()];
-        data.readBytes(bytes);
-        return bytes;
     }
 
     /** Called when the upstream response is complete and its connection is free for reuse. */

@@ -1,7 +1,6 @@
 package io.weir.node.dataplane.exchange;
 
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
 import io.weir.node.dataplane.body.BodyReader;
 import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.ResponseObserver;
@@ -22,8 +21,7 @@ final class WatchedResponse {
     /** Returns whether another response is sent instead. */
     boolean head(ParsedResponse head, BodyReader.Framing framing, FilterContext exchange) {
         if (framing == BodyReader.Framing.CHUNKED) {
-            chunks = new BodyReader();
-            chunks.beginChunks();
+            chunks = BodyReader.unchunking(false);
         }
         silent = watch.onHead(head, exchange);
         return silent;
@@ -42,24 +40,11 @@ final class WatchedResponse {
             return;
         }
         if (length > 0 && watch.needsRest()) {
-            watch.onData(plain(in, start, length));
+            watch.onData(BodyReader.copyData(chunks, in, start, length));
         }
         if (ended) {
             end();
         }
-    }
-
-    private byte[] plain(ByteBuf in, int start, int length) {
-        BodyReader reader = chunks;
-        ByteBuf from = in.slice(start, length);
-        if (reader != null) {
-            ByteBuf data = Unpooled.buffer(length);
-            reader.read(from, data);
-            from = data;
-        }
-        byte[] bytes = new byte[from.readableBytes()];
-        from.readBytes(bytes);
-        return bytes;
     }
 
     void end() {

@@ -69,8 +69,7 @@ final class Http1ResponseWriter {
         form = !open ? Form.AS_IS : form(framing, http10);
         exchange.decideKeepAlive(!(open && http10));
         if (form == Form.UNCHUNK) {
-            chunks = new BodyReader();
-            chunks.beginResponse(head.headers(), false);
+            chunks = BodyReader.unchunking(false);
         }
         HeadBuffer out = exchange.headBytes();
         ResponseHeadWriter.write(out, head, open && !http10, exchange);

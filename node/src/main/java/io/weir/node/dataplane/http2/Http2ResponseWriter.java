@@ -12,7 +12,6 @@ import io.weir.node.dataplane.exchange.ResponseHeadWriter;
 import io.weir.node.dataplane.fields.HeaderListWriter;
 import io.weir.node.dataplane.loop.Chunks;
 import io.weir.node.dataplane.loop.HeadBuffer;
-import io.weir.protocol.http.HeaderTable;
 import io.weir.protocol.http.ParsedResponse;
 import org.jspecify.annotations.Nullable;
 
@@ -77,18 +76,11 @@ final class Http2ResponseWriter {
             HeadBuffer lines, ParsedResponse head, Framing framing, ByteBuf in, int start, int length, boolean ended) {
         Http2Headers converted = head.status() == 101 ? fields().openTunnel(lines) : fields().response(lines);
         if (framing == Framing.CHUNKED) {
-            unchunk(converted, beginChunks(head.headers()), in, start, length, ended);
+            chunks = BodyReader.unchunking(true);
+            unchunk(converted, chunks, in, start, length, ended);
         } else {
             send(converted, in, start, length, ended);
         }
-    }
-
-    private BodyReader beginChunks(HeaderTable fields) {
-        BodyReader reader = new BodyReader();
-        reader.beginResponse(fields, false);
-        reader.keepTrailers();
-        chunks = reader;
-        return reader;
     }
 
     /** Writes more of the body; may be empty to signal its end. */
@@ -104,8 +96,7 @@ final class Http2ResponseWriter {
     /** @param head null if already sent */
     private void unchunk(
             @Nullable Http2Headers head, BodyReader reader, ByteBuf in, int start, int length, boolean ended) {
-        ByteBuf plain = connection.allocator().buffer(length);
-        reader.read(in.slice(start, length), plain);
+        ByteBuf plain = reader.unchunk(in, start, length, connection.allocator().buffer(length));
         byte[] trailers = ended ? reader.trailers() : Chunks.NO_TRAILERS;
         boolean last = ended && trailers.length == 0;
         if (head == null) {

@@ -80,9 +80,7 @@ final class Http3ResponseWriter implements ChannelFutureListener {
         HeaderListWriter fields = traffic.fieldsWriter();
         headers(head.status() == 101 ? fields.openTunnel(lines) : fields.response(lines), following);
         if (framing == Framing.CHUNKED) {
-            chunks = new BodyReader();
-            chunks.beginResponse(head.headers(), false);
-            chunks.keepTrailers();
+            chunks = BodyReader.unchunking(true);
         }
     }
 
@@ -100,8 +98,8 @@ final class Http3ResponseWriter implements ChannelFutureListener {
         if (reader == null) {
             data(in, start, length);
         } else {
-            ByteBuf plain = traffic.loop().memory().buffer(length);
-            reader.read(in.slice(start, length), plain);
+            ByteBuf plain =
+                    reader.unchunk(in, start, length, traffic.loop().memory().buffer(length));
             data(plain, 0, plain.readableBytes());
             plain.release();
         }
