@@ -48,11 +48,6 @@ public record Conversion(String yaml, List<Line> report, int routes, int blocked
     }
 
     /** @throws IOException with place and cause, if the file cannot be read or parsed */
-    public static Conversion of(Format format, Path file) throws IOException {
-        return of(format, file, ImportOptions.NONE);
-    }
-
-    /** @throws IOException with place and cause, if the file cannot be read or parsed */
     public static Conversion of(Format format, Path file, ImportOptions options) throws IOException {
         Statement source =
                 switch (format) {

@@ -32,7 +32,7 @@ final class NginxTypes {
             }
             if (!blocks.isEmpty()) {
                 // An include that was not found is usually mime.types.
-                if (level.all("include").isEmpty()) {
+                if (level.all(NginxParser.MISSING).isEmpty()) {
                     String other =
                             scope.first("default_type").map(Statement::value).orElse("text/plain");
                     ACTIVE.forEach(extension -> types.putIfAbsent(extension, other));

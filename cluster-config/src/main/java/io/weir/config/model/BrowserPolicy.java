@@ -40,18 +40,6 @@ public sealed interface BrowserPolicy extends Policy {
 
         public static final Duration MAX_AGE = Duration.ofMinutes(10);
 
-        public Cors(
-                String name,
-                List<String> origins,
-                List<String> methods,
-                List<String> headers,
-                List<String> exposed,
-                Duration maxAge,
-                boolean credentials,
-                boolean privateNetwork) {
-            this(name, origins, methods, headers, exposed, maxAge, credentials, privateNetwork, false);
-        }
-
         public Cors {
             origins = List.copyOf(origins);
             methods = List.copyOf(methods);

@@ -134,14 +134,14 @@ final class RulesTest {
             return;
         }
         chain.request(message);
-        String told = message.path()
+        String received = message.path()
                 + (message.query().isEmpty() ? "" : "?" + message.query())
                 + message.fields().entrySet().stream()
                         .map(field ->
                                 " " + field.getKey() + ":" + field.getValue().orElse(""))
                         .collect(Collectors.joining())
                 + (message.body() == null ? "" : " " + message.body());
-        assertThat(told).as(because).isEqualTo(becomes);
+        assertThat(received).as(because).isEqualTo(becomes);
     }
 
     @ParameterizedTest

@@ -67,8 +67,4 @@ public enum Kind {
     public String plural() {
         return plural;
     }
-
-    public boolean namespaced() {
-        return this != GATEWAY_CLASS && this != INGRESS_CLASS && this != NAMESPACE;
-    }
 }

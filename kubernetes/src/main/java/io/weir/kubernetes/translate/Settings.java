@@ -18,10 +18,6 @@ public record Settings(
         String ingressClass,
         List<String> trusted,
         boolean proxyProtocol) {
-    public Settings(
-            Optional<String> addressPool, Optional<ObjectKey> service, String bindAddress, String ingressClass) {
-        this(addressPool, service, bindAddress, ingressClass, List.of(), false);
-    }
 
     /** @throws IllegalArgumentException if the pool is not a network */
     public Settings {

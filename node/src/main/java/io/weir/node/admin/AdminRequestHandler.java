@@ -3,13 +3,13 @@ package io.weir.node.admin;
 import io.weir.node.admin.AdminRequest.AdminCaller;
 import io.weir.node.admin.AdminRoutes.Resource;
 import io.weir.node.state.StalenessGuard;
+import io.weir.node.support.Failures;
 import io.weir.protocol.admin.ProblemReport;
 import io.weir.protocol.http.Problem;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
 import org.apache.pekko.Done;
@@ -184,9 +184,7 @@ final class AdminRequestHandler {
     }
 
     private HttpResponse errorResponse(HttpRequest request, Throwable failure, AuditEventBuilder attempt) {
-        Throwable cause = failure instanceof CompletionException wrapper && wrapper.getCause() != null
-                ? wrapper.getCause()
-                : failure;
+        Throwable cause = Failures.unwrap(failure);
         if (ConfigProblems.translate(cause) instanceof AdminException refusal) {
             attempt.rejected(refusal.report().type());
             if (refusal.report().status() != 413) {

@@ -13,6 +13,7 @@ import io.weir.node.alerts.AlertState.Notice;
 import io.weir.node.state.HttpCalls;
 import io.weir.node.state.Secrets;
 import io.weir.node.state.TlsContexts;
+import io.weir.node.support.Daemons;
 import io.weir.policy.api.StagingException;
 import io.weir.protocol.admin.AlertsReport;
 import jakarta.mail.Address;
@@ -74,15 +75,7 @@ public final class AlertSender {
             Caffeine.newBuilder().maximumSize(MAX_PARTLY_SENT).build();
 
     /** A thread for each attempt, so that a stalled receiver delays no other. */
-    private final Executor threads = task -> {
-        Thread thread = new Thread(task, "weir-alerts-send");
-        thread.setDaemon(true);
-        thread.start();
-    };
-
-    public AlertSender(HttpCalls http, Secrets secrets) {
-        this(http, secrets, Optional.empty());
-    }
+    private final Executor threads = task -> Daemons.start("weir-alerts-send", task);
 
     /** @param adminUrl where people reach the admin API, without a slash at its end; for links to the dashboard */
     public AlertSender(HttpCalls http, Secrets secrets, Optional<String> adminUrl) {

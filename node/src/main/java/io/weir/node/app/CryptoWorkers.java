@@ -1,5 +1,6 @@
 package io.weir.node.app;
 
+import io.weir.node.support.Daemons;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -18,11 +19,12 @@ final class CryptoWorkers {
     static ExecutorService start() {
         int cores = Runtime.getRuntime().availableProcessors();
         ThreadPoolExecutor workers = new ThreadPoolExecutor(
-                cores, cores, 30, TimeUnit.SECONDS, new ArrayBlockingQueue<>(WAITING_PER_CORE * cores), run -> {
-                    Thread thread = new Thread(run, "weir-worker");
-                    thread.setDaemon(true);
-                    return thread;
-                });
+                cores,
+                cores,
+                30,
+                TimeUnit.SECONDS,
+                new ArrayBlockingQueue<>(WAITING_PER_CORE * cores),
+                Daemons.named("weir-worker"));
         workers.allowCoreThreadTimeOut(true);
         return workers;
     }

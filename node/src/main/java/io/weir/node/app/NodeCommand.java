@@ -10,6 +10,7 @@ import io.weir.config.parse.Configuration;
 import io.weir.node.configuration.StartFile;
 import io.weir.node.plugins.Plugins;
 import io.weir.node.support.EssentialThreads;
+import io.weir.node.support.Failures;
 import io.weir.node.telemetry.Logging;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
@@ -20,7 +21,6 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
@@ -133,10 +133,7 @@ final class NodeCommand implements Callable<Integer> {
 
     /** Describes the cause, without the wrapper exceptions that futures add. */
     private static String reason(Throwable failure) {
-        Throwable cause = failure;
-        while (cause instanceof CompletionException && cause.getCause() != null) {
-            cause = cause.getCause();
-        }
+        Throwable cause = Failures.unwrap(failure);
         return cause.getMessage() == null ? cause.toString() : cause.getMessage();
     }
 

@@ -48,34 +48,34 @@ final class ActiveCertificates {
         listeners.add(listener);
     }
 
-    void stage(CertificateSet shelf) {
+    void stage(CertificateSet set) {
         changing(Set.of(), () -> {
             List<CertificateSet> more = new ArrayList<>(staged);
-            more.add(shelf);
+            more.add(set);
             staged = List.copyOf(more);
         });
     }
 
-    void discard(CertificateSet shelf) {
-        changing(Set.of(), () -> remove(shelf));
+    void discard(CertificateSet set) {
+        changing(Set.of(), () -> remove(set));
     }
 
-    private void remove(CertificateSet shelf) {
-        staged = staged.stream().filter(one -> one != shelf).toList();
+    private void remove(CertificateSet set) {
+        staged = staged.stream().filter(one -> one != set).toList();
     }
 
-    void activate(CertificateSet shelf) {
-        Set<String> names = new TreeSet<>(shelf.byName().keySet());
+    void activate(CertificateSet set) {
+        Set<String> names = new TreeSet<>(set.byName().keySet());
         names.addAll(live.byName().keySet());
         changing(names, () -> {
-            for (LoadedCertificate fresh : shelf.all()) {
+            for (LoadedCertificate fresh : set.all()) {
                 LoadedCertificate old = live.get(fresh.declared().name());
                 if (old != null && isUpToDate(old, fresh)) {
-                    shelf.put(old);
+                    set.put(old);
                 }
             }
-            live = shelf;
-            remove(shelf);
+            live = set;
+            remove(set);
         });
     }
 
@@ -98,9 +98,9 @@ final class ActiveCertificates {
     /** Replaces {@code before} with {@code after}, unless it has been removed. */
     void replace(LoadedCertificate before, LoadedCertificate after) {
         changing(Set.of(before.declared().name()), () -> {
-            for (CertificateSet shelf : sets()) {
-                if (before.equals(shelf.get(before.declared().name()))) {
-                    shelf.put(after);
+            for (CertificateSet set : sets()) {
+                if (before.equals(set.get(before.declared().name()))) {
+                    set.put(after);
                 }
             }
         });

@@ -37,8 +37,8 @@ final class CertificateFileWatcher {
     }
 
     void poll() {
-        for (CertificateSet shelf : active.sets()) {
-            for (LoadedCertificate held : shelf.all()) {
+        for (CertificateSet set : active.sets()) {
+            for (LoadedCertificate held : set.all()) {
                 if (held.declared().source() instanceof Certificate.Source.Pem pem) {
                     poll(held, pem);
                 }

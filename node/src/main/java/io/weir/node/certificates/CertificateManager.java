@@ -10,11 +10,13 @@ import io.weir.node.cluster.ReplicatedValue.NotReplicatedException;
 import io.weir.node.cluster.ReplicatedValue.WriteQuorum;
 import io.weir.node.secrets.Sealer;
 import io.weir.node.state.Certificates.CertificateMaterial;
+import io.weir.node.support.Failures;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -172,8 +174,7 @@ public final class CertificateManager implements CertificateService {
         if (reach != null) {
             return new Outcome.Done(reach == WriteQuorum.EVERY_NODE);
         }
-        Throwable cause =
-                failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+        Throwable cause = Failures.unwrap(Objects.requireNonNull(failure));
         if (cause instanceof NotReplicatedException) {
             return new Outcome.Unavailable(
                     "No majority of the members confirmed it in time; those that got it may have it in use."

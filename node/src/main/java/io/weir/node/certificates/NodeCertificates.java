@@ -11,6 +11,7 @@ import io.weir.node.certificates.decide.ValidityPeriod;
 import io.weir.node.secrets.LocalSecrets;
 import io.weir.node.state.Certificates;
 import io.weir.node.state.Certificates.CertificateMaterial;
+import io.weir.node.support.Daemons;
 import io.weir.node.support.OnDemandTask;
 import io.weir.policy.api.StagingException;
 import java.time.Duration;
@@ -61,7 +62,7 @@ public final class NodeCertificates implements Certificates, AutoCloseable {
         this.files = new CertificateFileWatcher(texts, active, clock);
         this.kept = new StoreWatch(keeping, sources, active);
         this.expiry = new ExpiryWatch(active, clock);
-        this.watching = Executors.newSingleThreadScheduledExecutor(NodeCertificates::thread);
+        this.watching = Executors.newSingleThreadScheduledExecutor(Daemons.named("weir-certificates"));
         this.timer =
                 new OnDemandTask("certificate-files", POLL_INTERVAL, OnDemandTask.Scheduler.of(watching), this::poll);
     }
@@ -78,12 +79,6 @@ public final class NodeCertificates implements Certificates, AutoCloseable {
             }
         });
         return certificates;
-    }
-
-    private static Thread thread(Runnable work) {
-        Thread thread = new Thread(work, "weir-certificates");
-        thread.setDaemon(true);
-        return thread;
     }
 
     /** Returns whether there are files to watch. */
@@ -155,20 +150,20 @@ public final class NodeCertificates implements Certificates, AutoCloseable {
         if (failure.isPresent()) {
             throw new StagingException(failure.get());
         }
-        CertificateSet shelf = new CertificateSet(loaded);
-        active.stage(shelf);
+        CertificateSet set = new CertificateSet(loaded);
+        active.stage(set);
         timer.wake();
         return new Staged() {
             @Override
             public void activate() {
-                active.activate(shelf);
+                active.activate(set);
                 awaited = Map.of();
                 timer.wake();
             }
 
             @Override
             public void discard() {
-                active.discard(shelf);
+                active.discard(set);
             }
         };
     }
@@ -257,8 +252,8 @@ public final class NodeCertificates implements Certificates, AutoCloseable {
         }
 
         void look() {
-            for (CertificateSet shelf : activeCertificates.sets()) {
-                for (LoadedCertificate held : shelf.all()) {
+            for (CertificateSet set : activeCertificates.sets()) {
+                for (LoadedCertificate held : set.all()) {
                     CertificateSources.origin(held.declared().source()).ifPresent(origin -> look(held, origin));
                 }
             }

@@ -1,6 +1,7 @@
 package io.weir.node.cluster;
 
 import io.weir.config.model.HostPort;
+import io.weir.node.support.Daemons;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
@@ -169,11 +170,7 @@ public final class CutOffNodes implements Extension {
 
     /** On a thread of its own, because many nodes can vanish together. */
     private static CompletableFuture<Boolean> probe(HostPort there) {
-        return CompletableFuture.supplyAsync(() -> hasEnded(there), task -> {
-            Thread thread = new Thread(task, "weir-probe");
-            thread.setDaemon(true);
-            thread.start();
-        });
+        return CompletableFuture.supplyAsync(() -> hasEnded(there), task -> Daemons.start("weir-probe", task));
     }
 
     /** A refused connection means that the process has exited; without a reply it may still run. Blocks. */

@@ -4,6 +4,7 @@ import io.weir.node.cluster.Members;
 import io.weir.node.cluster.Periodic;
 import io.weir.node.configuration.AgentCommand.Dependencies;
 import io.weir.node.configuration.ConfigAgentTasks.StagedRevision;
+import io.weir.node.support.Failures;
 import io.weir.node.support.OnDemandTask;
 import io.weir.policy.api.StagingException;
 import io.weir.protocol.cluster.ConfigAgentMessage;
@@ -16,7 +17,6 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -292,7 +292,7 @@ final class ConfigAgent extends AbstractBehavior<AgentCommand> {
     }
 
     private static @Nullable Throwable cause(@Nullable Throwable error) {
-        return error instanceof CompletionException && error.getCause() != null ? error.getCause() : error;
+        return error == null ? null : Failures.unwrap(error);
     }
 
     private static String reason(@Nullable Throwable error) {

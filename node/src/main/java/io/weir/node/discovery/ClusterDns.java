@@ -5,6 +5,7 @@ import io.weir.node.cluster.Members;
 import io.weir.node.cluster.Periodic;
 import io.weir.node.cluster.SharedEntries;
 import io.weir.node.state.Snapshots;
+import io.weir.node.support.Daemons;
 import io.weir.node.support.Metrics;
 import io.weir.node.support.OnDemandTask;
 import java.io.IOException;
@@ -127,11 +128,8 @@ public final class ClusterDns implements HostResolver {
         client = new DnsClient(
                 settings.servers(),
                 Optional.ofNullable(System.getProperty("jdk.net.hosts.file")).map(Path::of));
-        lookups = new ThreadPoolExecutor(THREADS, THREADS, 2, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), task -> {
-            Thread thread = new Thread(task, "weir-dns");
-            thread.setDaemon(true);
-            return thread;
-        });
+        lookups = new ThreadPoolExecutor(
+                THREADS, THREADS, 2, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), Daemons.named("weir-dns"));
         lookups.allowCoreThreadTimeOut(true);
         timer = Periodic.onDemandBlocking(system, "dns", TICK, this::tick);
         entries = SharedEntries.start(system, "dns", SHARDS, texts -> texts.forEach(this::onEntry));

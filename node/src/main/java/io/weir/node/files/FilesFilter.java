@@ -6,6 +6,7 @@ import io.weir.config.model.StaticFiles;
 import io.weir.node.compression.AcceptEncoding;
 import io.weir.node.compression.CompressFilter;
 import io.weir.node.files.decide.FileHead;
+import io.weir.node.support.Daemons;
 import io.weir.policy.api.BoundedWork;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
@@ -30,12 +31,8 @@ public final class FilesFilter implements Filter {
     private static final int THREADS = Math.max(4, Runtime.getRuntime().availableProcessors());
 
     /** Not the workers of policies, because a disk can hang. Each transfer has one task at most. */
-    private static final ThreadPoolExecutor DISK =
-            new ThreadPoolExecutor(THREADS, THREADS, 30, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), run -> {
-                Thread thread = new Thread(run, "weir-files");
-                thread.setDaemon(true);
-                return thread;
-            });
+    private static final ThreadPoolExecutor DISK = new ThreadPoolExecutor(
+            THREADS, THREADS, 30, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), Daemons.named("weir-files"));
 
     /** Leaves a thread to the transfers. */
     private static final BoundedWork LOOKUPS = new BoundedWork(DISK, THREADS - 1, 10_000);

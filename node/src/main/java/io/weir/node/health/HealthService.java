@@ -55,17 +55,5 @@ public interface HealthService {
             int inFlight,
             List<String> reasons,
             List<String> probers,
-            boolean reduced) {
-        public EndpointHealth(
-                String upstream,
-                String endpoint,
-                int weight,
-                boolean usable,
-                boolean draining,
-                int inFlight,
-                List<String> reasons,
-                List<String> probers) {
-            this(upstream, endpoint, weight, usable, draining, inFlight, reasons, probers, false);
-        }
-    }
+            boolean reduced) {}
 }

@@ -329,40 +329,35 @@ final class RouteCompiler {
     }
 
     private RoutePlan plan(Api api, Api.Version version) {
-        return version.adapt().isEmpty() ? own(api, version) : adapted(api, version);
-    }
-
-    /** Backends see the last version of the chain, so its edits apply too. */
-    private RoutePlan adapted(Api api, Api.Version version) {
-        List<Api.Version> chainOfVersions = api.chain(version);
-        Api.Version end = chainOfVersions.get(chainOfVersions.size() - 1);
         List<String> policies = new ArrayList<>(api.policies());
         policies.addAll(version.policies());
         String name = api.name() + "/" + version.name();
         WeightedTargets targets = targets(version.to());
-        FieldEdits response = HeaderEditMerger.merge(List.of(
-                chain.responseOfOther(end.policies(), end.response()), chain.response(policies, version.response())));
+        FieldEdits request = chain.request(policies, version.request());
+        FieldEdits response = chain.response(policies, version.response());
+        Optional<AdaptedVersion> adapted = Optional.empty();
+        List<String> behind = List.of();
+        if (!version.adapt().isEmpty()) {
+            // Backends see the last version of the chain, so its edits apply too.
+            List<Api.Version> versions = api.chain(version);
+            Api.Version end = versions.get(versions.size() - 1);
+            behind = end.policies();
+            adapted = Optional.of(AdaptedVersion.of(api, version, files));
+            request = HeaderEditMerger.merge(List.of(request, chain.request(behind, end.request())));
+            response = HeaderEditMerger.merge(List.of(chain.responseOfOther(behind, end.response()), response));
+        }
+        RouteRules rules = rules(api, version, policies, behind);
+        Filter[] filters = chain.filters(
+                new RouteFilters(chain, policies, name, api.hosts(), targets.upstreams(), rules, adapted, behind));
         return new RoutePlan(
                 plans.size(),
                 name,
                 pathPattern(api, version),
-                named(
-                        api,
-                        version,
-                        chain.filters(new RouteFilters(
-                                chain,
-                                policies,
-                                name,
-                                api.hosts(),
-                                targets.upstreams(),
-                                rules(api, version, policies, end.policies()),
-                                Optional.of(AdaptedVersion.of(api, version, files)),
-                                end.policies()))),
+                named(api, version, filters),
                 version.to(),
                 targets,
-                Optional.empty(),
-                HeaderEditMerger.merge(List.of(
-                        chain.request(policies, version.request()), chain.request(end.policies(), end.request()))),
+                adapted.isEmpty() ? version.rewrite() : Optional.empty(),
+                request,
                 response,
                 missing(api, policies, response),
                 DeprecationHeaders.lines(api, version),
@@ -386,38 +381,6 @@ final class RouteCompiler {
         List<Policy> all = new ArrayList<>(chain.policies(policies));
         all.addAll(chain.policies(behind));
         return RouteRules.of(api, version, all);
-    }
-
-    private RoutePlan own(Api api, Api.Version version) {
-        List<String> policies = new ArrayList<>(api.policies());
-        policies.addAll(version.policies());
-        String name = api.name() + "/" + version.name();
-        WeightedTargets targets = targets(version.to());
-        FieldEdits response = chain.response(policies, version.response());
-        return new RoutePlan(
-                plans.size(),
-                name,
-                pathPattern(api, version),
-                named(
-                        api,
-                        version,
-                        chain.filters(
-                                policies,
-                                name,
-                                api.hosts(),
-                                targets.upstreams(),
-                                rules(api, version, policies, List.of()))),
-                version.to(),
-                targets,
-                version.rewrite(),
-                chain.request(policies, version.request()),
-                response,
-                missing(api, policies, response),
-                DeprecationHeaders.lines(api, version),
-                List.of(),
-                api.name(),
-                version.name(),
-                SecretHeaders.NONE);
     }
 
     private RoutePlan unknownVersion(Api api, List<String> names) {

@@ -84,8 +84,8 @@ final class SessionCache {
         Map<Integer, List<Session>> used = new HashMap<>();
         for (Map.Entry<SessionKey, Entry> entry : entries.entrySet()) {
             Entry value = entry.getValue();
-            if (!value.isIdle(nowNanos) && value.usedNanos - value.toldNanos > 0) {
-                value.toldNanos = value.usedNanos;
+            if (!value.isIdle(nowNanos) && value.usedNanos - value.reportedNanos > 0) {
+                value.reportedNanos = value.usedNanos;
                 used.computeIfAbsent(entry.getKey().partition(), p -> new ArrayList<>())
                         .add(value.session(entry.getKey()));
             }
@@ -138,14 +138,14 @@ final class SessionCache {
         private final String endpoint;
         private final long idleNanos;
         private volatile long usedNanos;
-        private volatile long toldNanos;
+        private volatile long reportedNanos;
         private volatile boolean doubted;
 
         Entry(String endpoint, long idleNanos, long nowNanos) {
             this.endpoint = endpoint;
             this.idleNanos = idleNanos;
             this.usedNanos = nowNanos;
-            this.toldNanos = nowNanos;
+            this.reportedNanos = nowNanos;
         }
 
         boolean isIdle(long nowNanos) {

@@ -1,5 +1,6 @@
 package io.weir.node.state;
 
+import io.weir.node.support.Failures;
 import io.weir.policy.api.RequestIdHeader;
 import io.weir.protocol.http.RequestHead;
 import io.weir.protocol.http.value.TraceParent;
@@ -9,7 +10,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.TreeMap;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ThreadLocalRandom;
@@ -57,8 +57,7 @@ public final class CallContext {
                 status = reply.status();
                 error = reply.status() >= 400 ? Integer.toString(reply.status()) : "";
             } else if (failure != null) {
-                Throwable cause = failure instanceof CompletionException ? failure.getCause() : null;
-                error = (cause == null ? failure : cause).getClass().getName();
+                error = Failures.unwrap(failure).getClass().getName();
             }
             endNanos = System.nanoTime();
         }

@@ -29,12 +29,7 @@ public interface EndpointObservations {
             long successes,
             long failures,
             int consecutiveFailures,
-            Sample sample) {
-        public EndpointObservation(
-                EndpointStatus endpoint, int inFlight, long successes, long failures, int consecutiveFailures) {
-            this(endpoint, inFlight, inFlight, successes, failures, consecutiveFailures, Sample.NONE);
-        }
-    }
+            Sample sample) {}
 
     /** One loop's in-flight counts. Confined to that loop. */
     interface LoopLoad {

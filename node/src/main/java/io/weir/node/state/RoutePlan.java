@@ -52,10 +52,6 @@ public record RoutePlan(
         return action instanceof Action.Forward forward ? forward.overrides() : Upstream.Overrides.NONE;
     }
 
-    public RoutePlan withFilters(Filter[] others) {
-        return with(others, secrets);
-    }
-
     public RoutePlan with(Filter[] others, SecretHeaders otherSecrets) {
         return new RoutePlan(
                 id,

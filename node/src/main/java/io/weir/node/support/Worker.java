@@ -14,14 +14,10 @@ public final class Worker {
     private static final Logger LOG = LoggerFactory.getLogger(Worker.class);
 
     private final ScheduledThreadPoolExecutor thread;
-    private long quietUntilNanos = System.nanoTime();
+    private final LogThrottle warnings = new LogThrottle();
 
     public Worker(String name) {
-        thread = new ScheduledThreadPoolExecutor(1, task -> {
-            Thread made = new Thread(task, name);
-            made.setDaemon(true);
-            return made;
-        });
+        thread = new ScheduledThreadPoolExecutor(1, Daemons.named(name));
         thread.setRemoveOnCancelPolicy(true);
         thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
     }
@@ -45,8 +41,7 @@ public final class Worker {
     }
 
     private void log(Exception failure) {
-        if (System.nanoTime() - quietUntilNanos >= 0) {
-            quietUntilNanos = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
+        if (warnings.tryAcquire()) {
             LOG.warn("a task of {} failed: {}", Thread.currentThread().getName(), failure.toString());
         }
     }

@@ -9,6 +9,7 @@ import io.opentelemetry.sdk.resources.ResourceBuilder;
 import io.opentelemetry.sdk.trace.data.SpanData;
 import io.opentelemetry.sdk.trace.export.SpanExporter;
 import io.weir.config.formation.OtlpSettings;
+import io.weir.node.support.Daemons;
 import io.weir.node.support.PeriodicWork;
 import io.weir.node.support.RepeatedTask;
 import io.weir.node.telemetry.RequestRecorder.EndedTrace;
@@ -107,11 +108,7 @@ final class OtlpExport {
                 LOG.warn("OTLP: the metrics could not be read", e);
             }
         };
-        ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(task -> {
-            Thread thread = new Thread(task, "weir-otlp-metrics");
-            thread.setDaemon(true);
-            return thread;
-        });
+        ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(Daemons.named("weir-otlp-metrics"));
         long millis = PeriodicWork.register("otlp-metrics", settings.metricsInterval())
                 .toMillis();
         timer.scheduleWithFixedDelay(new RepeatedTask("otlp-metrics", send), millis, millis, TimeUnit.MILLISECONDS);

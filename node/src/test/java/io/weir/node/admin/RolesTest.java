@@ -238,7 +238,7 @@ class RolesTest {
         "consumer, k",
         "address, k",
     })
-    void whatMakesSomebodyAClientIsToldToNobody(String key, String told) throws Exception {
+    void whatMakesSomebodyAClientIsToldToNobody(String key, String expected) throws Exception {
         Configuration configuration = Configuration.of(
                 "weir: 1\nupstreams: [{name: orders, endpoints: ['127.0.0.1:9001'], sticky: {learned: '" + key
                         + "'}}]");
@@ -249,7 +249,7 @@ class RolesTest {
                         .get(0)
                         .path("key")
                         .asText())
-                .isEqualTo(told);
+                .isEqualTo(expected);
     }
 
     private HttpResponse<String> ask(String method, String path, String secret) throws Exception {

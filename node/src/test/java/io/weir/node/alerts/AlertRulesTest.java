@@ -55,7 +55,7 @@ class AlertRulesTest {
     private static boolean isMet(String when, String more) {
         List<HealthService.EndpointHealth> endpoints = Stream.of("up", "down", "drained")
                 .map(id -> new HealthService.EndpointHealth(
-                        "backend", id, 1, id.equals("up"), id.equals("drained"), 0, List.of(), List.of()))
+                        "backend", id, 1, id.equals("up"), id.equals("drained"), 0, List.of(), List.of(), false))
                 .toList();
         return new AlertSignals(
                         usage,

@@ -15,6 +15,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -46,8 +47,8 @@ class ClusterAlertsTest {
         LocalCalls first = new LocalCalls("a");
         for (String name : List.of("a", "b", "c", "edge")) {
             calls.put(name, first.join(name));
-            AlertSender sender =
-                    new AlertSender(call -> receive(name, call), ref -> Octets.ascii("http://127.0.0.1/hook"));
+            AlertSender sender = new AlertSender(
+                    call -> receive(name, call), ref -> Octets.ascii("http://127.0.0.1/hook"), Optional.empty());
             nodes.put(
                     name,
                     new ClusterAlerts(

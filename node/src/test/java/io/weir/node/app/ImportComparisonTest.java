@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.config.convert.Conversion;
 import io.weir.config.convert.Conversion.Format;
+import io.weir.config.convert.ImportOptions;
 import io.weir.config.parse.ConfigReader;
 import io.weir.node.testkit.Ports;
 import io.weir.node.testkit.TestBackend;
@@ -99,7 +100,7 @@ class ImportComparisonTest {
     private List<String> compare(Format format, String source, int port, List<String> requests)
             throws IOException, InterruptedException {
         Path file = Files.writeString(folder.resolve("source"), source);
-        Conversion result = Conversion.of(format, file);
+        Conversion result = Conversion.of(format, file, ImportOptions.NONE);
         String listener = ConfigReader.read(result.yaml(), "weir.yaml")
                 .orThrow()
                 .listeners()

@@ -85,7 +85,7 @@ class ImportTest {
     }
 
     private Conversion convert(Format format, String text) throws IOException {
-        return Conversion.of(format, Files.writeString(folder.resolve("source.yaml"), text));
+        return Conversion.of(format, Files.writeString(folder.resolve("source.yaml"), text), ImportOptions.NONE);
     }
 
     @ParameterizedTest
@@ -177,7 +177,8 @@ class ImportTest {
                             Files.writeString(
                                     folder.resolve("source.yaml"),
                                     "\uFEFF" + source(format).replace("\n", "\r\n"),
-                                    charset)))
+                                    charset),
+                            ImportOptions.NONE))
                     .isEqualTo(plain);
         }
     }

@@ -24,7 +24,7 @@ class ClusterPurgesTest {
     private Path directory;
 
     /** Remembers what it was told to drop. */
-    private static final class Told implements Caches {
+    private static final class RecordingCache implements Caches {
         final List<Purge> purges = new CopyOnWriteArrayList<>();
         volatile BooleanSupplier current = () -> true;
 
@@ -55,15 +55,15 @@ class ClusterPurgesTest {
 
     @Test
     void aPurgeIsAnsweredWhenAllNodesHaveDoneIt() throws Exception {
-        List<Told> caches = new ArrayList<>();
+        List<RecordingCache> caches = new ArrayList<>();
         List<ClusterPurges> nodes = new ArrayList<>();
         try (InProcessCluster cluster = InProcessCluster.of(3, directory, system -> {
-            Told told = new Told();
-            caches.add(told);
-            nodes.add(ClusterPurges.start(system, told));
+            RecordingCache cache = new RecordingCache();
+            caches.add(cache);
+            nodes.add(ClusterPurges.start(system, cache));
         })) {
-            for (Told told : caches) {
-                Await.until(() -> cluster.system(0) + " trusts its caches", told.current);
+            for (RecordingCache cache : caches) {
+                Await.until(() -> cluster.system(0) + " trusts its caches", cache.current);
             }
             for (int round = 0; round < 20; round++) {
                 Purge purge = new Purge(Purge.Kind.TAG, "t" + round % 2); // the same again is another purge
@@ -72,27 +72,27 @@ class ClusterPurgesTest {
                 assertThat(purged.spread().everywhere()).as(purged.toString()).isTrue();
                 int expected = round + 1;
                 assertThat(caches)
-                        .allSatisfy(told ->
-                                assertThat(told.purges).hasSize(expected).endsWith(purge));
+                        .allSatisfy(cache ->
+                                assertThat(cache.purges).hasSize(expected).endsWith(purge));
             }
         }
     }
 
     @Test
     void aNodeThatJoinsTrustsItsCachesOnceItKnowsWhatWasPurged() throws Exception {
-        List<Told> caches = new ArrayList<>();
+        List<RecordingCache> caches = new ArrayList<>();
         List<ClusterPurges> nodes = new ArrayList<>();
         try (InProcessCluster cluster = InProcessCluster.of(1, directory, system -> {
-            Told told = new Told();
-            caches.add(told);
-            nodes.add(ClusterPurges.start(system, told));
+            RecordingCache cache = new RecordingCache();
+            caches.add(cache);
+            nodes.add(ClusterPurges.start(system, cache));
         })) {
             Await.until(
                     () -> "the first node trusts its caches", () -> nodes.get(0).caughtUp());
             done(nodes.get(0).purge(ALL));
             assertThat(caches.get(0).purges).containsExactly(ALL);
             cluster.grow();
-            Told late = caches.get(1);
+            RecordingCache late = caches.get(1);
             Await.until(() -> "the second node trusts its caches", late.current);
 
             assertThat(late.purges).containsExactly(ALL);
@@ -101,11 +101,11 @@ class ClusterPurgesTest {
 
     @Test
     void aNodeThatDoesNotSeeMostOfTheOthersDoesNotTrustItsCaches() {
-        List<Told> caches = new ArrayList<>();
+        List<RecordingCache> caches = new ArrayList<>();
         try (InProcessCluster cluster = InProcessCluster.of(2, directory, system -> {
-            Told told = new Told();
-            caches.add(told);
-            ClusterPurges.start(system, told);
+            RecordingCache cache = new RecordingCache();
+            caches.add(cache);
+            ClusterPurges.start(system, cache);
         })) {
             Await.until(() -> "the first node trusts its caches", caches.get(0).current);
             cluster.silence(1);

@@ -37,7 +37,7 @@ final class CertificateManagerTest {
     private Path folder;
 
     /** What a node has of certificates. */
-    private record Node(NodeCertificates certificates, CertificateService desk) {
+    private record Node(NodeCertificates certificates, CertificateService service) {
         static Node start(ActorSystem<?> system, Path folder, Sealer sealing) {
             InstantSource clock = InstantSource.system();
             ClusterCertificateStore kept = new ClusterCertificateStore(ClusterVault.start(system, sealing), clock);
@@ -48,13 +48,13 @@ final class CertificateManagerTest {
         }
 
         Outcome upload(String name, TestCertificate made) {
-            return desk.upload(name, made.chainPem(), made.keyPem(), NO_OCSP)
+            return service.upload(name, made.chainPem(), made.keyPem(), NO_OCSP)
                     .toCompletableFuture()
                     .join();
         }
 
         Outcome remove(String name) {
-            return desk.remove(name).toCompletableFuture().join();
+            return service.remove(name).toCompletableFuture().join();
         }
 
         void awaitCurrent(String name, TestCertificate made) {
@@ -81,17 +81,17 @@ final class CertificateManagerTest {
         try (InProcessCluster cluster = InProcessCluster.of(1, folder.resolve("cluster"))) {
             Node node = Node.start(cluster.system(0), folder, Secret.of(1));
             assertThatThrownBy(() -> node.certificates.stage(document, true)).hasMessageContaining("site.key");
-            assertThat(node.desk.list())
+            assertThat(node.service.list())
                     .extracting(CertificateService.Status::name)
                     .containsExactly("good", "site");
-            CertificateService.Status site = node.desk.find("site").orElseThrow();
+            CertificateService.Status site = node.service.find("site").orElseThrow();
             assertThat(site.live()).isTrue();
             assertThat(site.problem()).contains("site.key");
             assertThat(site.chain()).isEmpty();
 
             Files.writeString(folder.resolve("site.key"), made.keyPem());
             node.certificates.stage(document, true).activate();
-            assertThat(node.desk.find("site").orElseThrow().problem()).isEmpty();
+            assertThat(node.service.find("site").orElseThrow().problem()).isEmpty();
         }
     }
 
@@ -104,7 +104,7 @@ final class CertificateManagerTest {
             Node a = Node.start(cluster.system(0), folder, Secret.of(1));
             Node b = Node.start(cluster.system(1), folder, Secret.of(1));
             assertThat(a.upload("up", first)).isInstanceOf(Outcome.Done.class);
-            assertThat(a.desk.find("up").orElseThrow().live()).isFalse();
+            assertThat(a.service.find("up").orElseThrow().live()).isFalse();
             a.certificates.stage(document, false).activate();
             b.certificates.stage(document, false).activate();
             b.awaitCurrent("up", first);
@@ -112,19 +112,19 @@ final class CertificateManagerTest {
             assertThat(b.upload("up", second)).isInstanceOf(Outcome.Done.class);
             a.awaitCurrent("up", second);
             b.awaitCurrent("up", second);
-            assertThat(a.desk.find("up").orElseThrow().live()).isTrue();
+            assertThat(a.service.find("up").orElseThrow().live()).isTrue();
             assertThat(a.remove("up")).isEqualTo(new Outcome.InUse("certificate up is used by the live configuration"));
             assertThat(a.remove("none")).isEqualTo(new Outcome.Unknown());
             b.upload("unused", first);
             assertThat(b.remove("unused")).isInstanceOf(Outcome.Done.class);
-            assertThat(b.desk.find("unused")).isEmpty();
+            assertThat(b.service.find("unused")).isEmpty();
 
             Node c = Node.start(cluster.grow(), folder, Secret.of(1));
             c.certificates.stage(document, true).activate();
             c.awaitCurrent("up", second);
 
             Node other = Node.start(cluster.system(1), folder, Secret.of(2));
-            Await.until(() -> "it is seen to be unreadable", () -> other.desk
+            Await.until(() -> "it is seen to be unreadable", () -> other.service
                     .find("up")
                     .filter(one -> one.problem().contains("cannot be decrypted"))
                     .isPresent());

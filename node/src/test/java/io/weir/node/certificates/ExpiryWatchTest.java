@@ -33,9 +33,9 @@ final class ExpiryWatchTest {
     private final Instant start = Instant.now();
     private final Logger log = (Logger) LoggerFactory.getLogger(ExpiryWatch.class);
     private final ListAppender<ILoggingEvent> lines = new ListAppender<>();
-    private final ActiveCertificates board = new ActiveCertificates();
+    private final ActiveCertificates active = new ActiveCertificates();
     private Instant now = start;
-    private final ExpiryWatch watch = new ExpiryWatch(board, () -> now);
+    private final ExpiryWatch watch = new ExpiryWatch(active, () -> now);
 
     @BeforeEach
     void listen() {
@@ -53,10 +53,10 @@ final class ExpiryWatchTest {
     }
 
     private void show(Certificate declared, CertificateMaterial material) {
-        CertificateSet shelf =
+        CertificateSet set =
                 new CertificateSet(Map.of("shop", LoadedCertificate.kept(declared, Optional.of(material), now, "")));
-        board.stage(shelf);
-        board.activate(shelf);
+        active.stage(set);
+        active.activate(set);
     }
 
     /** What is said when time has come so far, looked at twice. */
@@ -123,11 +123,11 @@ final class ExpiryWatchTest {
         byte[] response = MadeByHand.ocsp(made, CA, start.plus(Duration.ofDays(2)));
         List<String> changed = new ArrayList<>();
         show(new CertificateMaterial("shop", made.chain(), made.key(), response));
-        board.onChange(changed::add);
+        active.onChange(changed::add);
         assertThat(after(Duration.ofDays(1))).isEmpty();
         assertThat(after(Duration.ofDays(3)))
                 .containsExactly("WARN certificate shop: its OCSP response is too old and no longer stapled");
-        assertThat(Objects.requireNonNull(board.current("shop")).ocsp()).isEmpty();
+        assertThat(Objects.requireNonNull(active.current("shop")).ocsp()).isEmpty();
         assertThat(changed).containsExactly("shop");
     }
 }

@@ -35,7 +35,7 @@ class ConfigAgentTasksTest {
     private Path directory;
 
     private final FakeStager stager = new FakeStager();
-    private final LiveConfigState board = new LiveConfigState(false);
+    private final LiveConfigState liveState = new LiveConfigState(false);
     private ConfigAgentTasks work;
 
     @BeforeAll
@@ -50,13 +50,13 @@ class ConfigAgentTasksTest {
 
     @BeforeEach
     void open() throws IOException {
-        work = new ConfigAgentTasks(kit.system(), RevisionStore.open(directory), stager, board);
+        work = new ConfigAgentTasks(kit.system(), RevisionStore.open(directory), stager, liveState);
     }
 
     @Test
     void aRevisionThatIsCaughtUpWithIsOnDiskAndInUse() throws IOException {
         assertThat(failure(work.catchUp(MARK, source(), Optional.empty()))).isEmpty();
-        assertThat(board.live().revision()).isEqualTo(5);
+        assertThat(liveState.live().revision()).isEqualTo(5);
         assertThat(stager.activated).hasValue(1);
         assertThat(stager.discarded).hasValue(0);
         assertThat(RevisionStore.open(directory).live()).contains(new RevisionStore.Stored(MARK, TEXT));
@@ -65,7 +65,7 @@ class ConfigAgentTasksTest {
     @Test
     void aConfigurationThatNeedsMoreThanTheHeapIsRefusedBeforeItIsStaged() throws IOException {
         ConfigAgentTasks small =
-                new ConfigAgentTasks(kit.system(), RevisionStore.open(directory), stager, board, 1 << 20);
+                new ConfigAgentTasks(kit.system(), RevisionStore.open(directory), stager, liveState, 1 << 20);
         assertThat(failure(small.prepare(MARK, source(), Optional.empty())))
                 .contains("this node has 1 MiB")
                 .contains("-Xmx");
@@ -79,7 +79,7 @@ class ConfigAgentTasksTest {
         assertThat(failure(work.catchUp(MARK, source(), Optional.empty()))).contains("cannot be stored");
         assertThat(stager.discarded).as("its ports are free again").hasValue(1);
         assertThat(stager.activated).hasValue(0);
-        assertThat(board.live().revision()).isZero();
+        assertThat(liveState.live().revision()).isZero();
     }
 
     @Test
@@ -116,7 +116,7 @@ class ConfigAgentTasksTest {
     }
 
     private int fetches(String liveHere, String liveThere, String next) {
-        board.activated(new ConfigService.Live(4, Sha256.hex(liveHere), Configuration.of(liveHere)));
+        liveState.activated(new ConfigService.Live(4, Sha256.hex(liveHere), Configuration.of(liveHere)));
         ConfigChunkServer documents = new ConfigChunkServer(Sha256.hex(liveThere), liveThere);
         documents.offer(new AgentCommand.Offer(Sha256.hex(next), next.getBytes(StandardCharsets.UTF_8)));
         AtomicInteger fetches = new AtomicInteger();

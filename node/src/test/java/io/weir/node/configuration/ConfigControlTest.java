@@ -50,7 +50,8 @@ class ConfigControlTest {
             Configuration large = large();
             assertThat(large.text().length()).isGreaterThan(2_000_000);
             assertThat(nodes.put(1, large, OptionalLong.of(2))).isInstanceOf(Outcome.Accepted.class);
-            nodes.desks.forEach(node -> assertThat(node.live().configuration()).isEqualTo(large));
+            nodes.controls.forEach(
+                    node -> assertThat(node.live().configuration()).isEqualTo(large));
         }
     }
 
@@ -77,12 +78,12 @@ class ConfigControlTest {
             busy.refusal = "";
             Await.until(() -> "the joiner catches up", joiner::ready);
             assertThat(joiner.failure()).isEmpty();
-            assertThat(joiner.live()).isEqualTo(nodes.desks.get(0).live());
+            assertThat(joiner.live()).isEqualTo(nodes.controls.get(0).live());
         }
     }
 
     private static Map<String, Long> revisions(ConfigNodes nodes) {
-        return nodes.desks
+        return nodes.controls
                 .get(0)
                 .revisions()
                 .toCompletableFuture()

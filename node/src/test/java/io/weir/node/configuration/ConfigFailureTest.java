@@ -38,26 +38,27 @@ class ConfigFailureTest {
             assertThat(nodes.put(1, document("a"), OptionalLong.of(0))).isInstanceOf(Outcome.Accepted.class);
             var underWay = nodes.proposed(1, document("b"), OptionalLong.of(1));
             cluster.kill(0);
-            nodes.desks.remove(0);
+            nodes.controls.remove(0);
             Await.until(
                     () -> "a change goes through again",
                     () -> nodes.put(0, document("c"), OptionalLong.empty()) instanceof Outcome.Accepted);
-            assertThat(nodes.desks.get(0).live()).isEqualTo(nodes.desks.get(1).live());
-            assertThat(nodes.desks.get(0).live().configuration()).isEqualTo(document("c"));
+            assertThat(nodes.controls.get(0).live())
+                    .isEqualTo(nodes.controls.get(1).live());
+            assertThat(nodes.controls.get(0).live().configuration()).isEqualTo(document("c"));
             assertTrue(ConfigNodes.outcome(underWay), nodes.onDisk("node-2"));
         }
     }
 
     /** What became of b, proposed from a's revision, when c is live: c follows b exactly if b was live. */
-    private static void assertTrue(Outcome told, ConfigMark live) {
-        String what = "%s, and live is %s".formatted(told, live);
-        if (told instanceof Outcome.Accepted accepted) {
+    private static void assertTrue(Outcome reported, ConfigMark live) {
+        String what = "%s, and live is %s".formatted(reported, live);
+        if (reported instanceof Outcome.Accepted accepted) {
             assertThat(live.baseHash()).as(what).isEqualTo(hash("b"));
             assertThat(live.base()).as(what).isEqualTo(accepted.revision());
-        } else if (told instanceof Outcome.Stale) {
+        } else if (reported instanceof Outcome.Stale) {
             assertThat(live.baseHash()).as(what).isEqualTo(hash("a"));
         } else {
-            assertThat(told).as("nobody can say").isInstanceOf(Outcome.Unknown.class);
+            assertThat(reported).as("nobody can say").isInstanceOf(Outcome.Unknown.class);
         }
     }
 
@@ -66,13 +67,13 @@ class ConfigFailureTest {
         try (InProcessCluster cluster = InProcessCluster.of(3, directory)) {
             ConfigNodes nodes = ConfigNodes.start(cluster, 3, directory, Optional.empty());
             var silent = cluster.silence(2);
-            nodes.desks.remove(2);
+            nodes.controls.remove(2);
             assertThat(nodes.put(0, document("a"), OptionalLong.of(0)))
                     .as("not accepted while a member is missing, however that is noticed")
                     .isInstanceOf(Outcome.Unavailable.class);
             Await.until(() -> "node-3 is named as unreachable", () -> nodes.put(1, document("a"), OptionalLong.of(0))
                     .equals(new Outcome.Unavailable("node node-3: cannot be reached")));
-            assertThat(nodes.desks.get(0).live().revision()).isZero();
+            assertThat(nodes.controls.get(0).live().revision()).isZero();
 
             cluster.remove(silent);
             Await.until(

@@ -23,7 +23,7 @@ final class ConfigNodes {
     private static final int DECISION_BOUND_SECONDS = 70;
 
     private final Path directory;
-    final List<ConfigControl> desks = new ArrayList<>();
+    final List<ConfigControl> controls = new ArrayList<>();
     final List<FakeStager> stagers = new ArrayList<>();
 
     private ConfigNodes(Path directory) {
@@ -38,9 +38,9 @@ final class ConfigNodes {
             FakeStager stager = new FakeStager();
             String name = "node-" + (i + 1);
             nodes.stagers.add(stager);
-            nodes.desks.add(ConfigControl.start(cluster.system(i), name, directory.resolve(name), stager, initial));
+            nodes.controls.add(ConfigControl.start(cluster.system(i), name, directory.resolve(name), stager, initial));
         }
-        nodes.desks.forEach(node -> Await.until(() -> "a node is ready", node::ready));
+        nodes.controls.forEach(node -> Await.until(() -> "a node is ready", node::ready));
         return nodes;
     }
 
@@ -49,12 +49,13 @@ final class ConfigNodes {
     }
 
     CompletableFuture<Outcome> proposed(int node, Configuration document, OptionalLong ifMatch) {
-        return desks.get(node).put(document, ifMatch, false, "test").toCompletableFuture();
+        return controls.get(node).put(document, ifMatch, false, "test").toCompletableFuture();
     }
 
     Outcome dryRun(Configuration document) {
-        return outcome(
-                desks.get(0).put(document, OptionalLong.empty(), true, "test").toCompletableFuture());
+        return outcome(controls.get(0)
+                .put(document, OptionalLong.empty(), true, "test")
+                .toCompletableFuture());
     }
 
     static Outcome outcome(CompletableFuture<Outcome> proposed) {
@@ -62,9 +63,9 @@ final class ConfigNodes {
     }
 
     void assertLive(long revision, String name) {
-        for (ConfigControl desk : desks) {
-            assertThat(desk.live().revision()).isEqualTo(revision);
-            assertThat(desk.live().configuration()).isEqualTo(document(name));
+        for (ConfigControl control : controls) {
+            assertThat(control.live().revision()).isEqualTo(revision);
+            assertThat(control.live().configuration()).isEqualTo(document(name));
         }
     }
 

@@ -177,16 +177,16 @@ final class AdaptationOnTheWireTest {
             GET     | 200 | 'Content-Type: application/json' | '[[1],"x"]'        | 200 | '[[1],"x"]'        | rules that lead nowhere change no byte
             """)
     void whatBackendsResponse(
-            String method, int status, String field, String body, int becomes, String told, String because) {
+            String method, int status, String field, String body, int becomes, String expected, String because) {
         String whole = "HTTP/1.1 " + status + " So\r\n" + field + "\r\n"
                 + (status == 204 || status == 304 ? "" : "Content-Length: " + body.length() + "\r\n") + "\r\n" + body;
         try (Scene scene = Scene.of(ORDERS, request -> whole)) {
             WireMessage response = scene.client.get("/orders/v1/7");
             assertThat(response.status()).as(because).isEqualTo(becomes);
             if (becomes == 502) {
-                assertThat(response.problem()).isEqualTo(told);
+                assertThat(response.problem()).isEqualTo(expected);
             } else {
-                assertThat(response.body()).as(because).isEqualTo(told);
+                assertThat(response.body()).as(because).isEqualTo(expected);
             }
             assertThat(scene.client.get("/orders/v1/8").status()).isEqualTo(becomes);
         }

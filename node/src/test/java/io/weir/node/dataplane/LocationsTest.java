@@ -81,7 +81,7 @@ final class LocationsTest {
             /api/v2/orders    | /shop/v2/orders/7            | /api/v2/orders/7            | a version
             /api/v1/orders    | /shop/v2/orders/7            | /api/v1/orders/7            | one that is made of it
             """)
-    void comeBack(String target, String said, String told, String because) {
+    void comeBack(String target, String said, String rewritten, String because) {
         AtomicReference<String> own = new AtomicReference<>("");
         try (TestBackend backend = TestBackend.answering(request -> {
                     String address = said.replace("BACKEND", own.get())
@@ -94,10 +94,10 @@ final class LocationsTest {
             own.set(backend.address());
             WireMessage response = client.send("GET " + target + " HTTP/1.1\r\nHost: a:1\r\n\r\n")
                     .answer();
-            assertThat(response.field("Location")).as(because).contains(told);
+            assertThat(response.field("Location")).as(because).contains(rewritten);
             assertThat(response.field("X-B")).contains("c");
             if (!target.startsWith("/told")) {
-                assertThat(response.field("Content-Location")).as(because).contains(told);
+                assertThat(response.field("Content-Location")).as(because).contains(rewritten);
             }
         }
     }

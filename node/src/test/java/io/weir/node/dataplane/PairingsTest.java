@@ -164,7 +164,7 @@ final class PairingsTest {
     private static void answer(TestBackend.Connection connection) throws IOException {
         while (true) {
             WireMessage request = connection.request();
-            String told =
+            String wire =
                     switch (request.target()) {
                         case "/length" ->
                             request.method().equals("HEAD")
@@ -191,7 +191,7 @@ final class PairingsTest {
                             yield TestBackend.ok(request.method() + ":" + request.body() + sum);
                         }
                     };
-            connection.write(told);
+            connection.write(wire);
             if (request.target().equals("/before") || request.target().equals("/within")) {
                 return;
             }
@@ -280,9 +280,9 @@ final class PairingsTest {
     private static Seen h2(TestGateway gateway, Down down, Case one) {
         try (FrameClient client = frames(gateway, down)) {
             boolean bodiless = one.body.isEmpty() && !one.chunked;
-            boolean told = one.method.equals("POST") && !one.chunked;
+            boolean hasLength = one.method.equals("POST") && !one.chunked;
             String[] length =
-                    told ? new String[] {"content-length", Integer.toString(one.body.length())} : new String[0];
+                    hasLength ? new String[] {"content-length", Integer.toString(one.body.length())} : new String[0];
             int stream = client.request(one.method, one.path, bodiless, length);
             int sent = 0;
             while (sent < one.body.length()) {

@@ -16,6 +16,7 @@ import io.weir.node.testkit.TestBackend;
 import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.WireClient;
 import io.weir.policy.api.testkit.Await;
+import io.weir.protocol.cluster.HealthMessage.Sample;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -142,12 +143,15 @@ final class PortsOfTheDataPlaneTest {
                 client.get(path);
             }
             EndpointStatus status = gateway.endpoint("backend", 0).status();
-            assertThat(gateway.observations()).containsExactly(new EndpointObservation(status, 0, 3, 4, 2));
+            assertThat(gateway.observations())
+                    .containsExactly(new EndpointObservation(status, 0, 0, 3, 4, 2, Sample.NONE));
             assertThat(ejected).isEmpty();
             client.get("/bad");
             assertThat(ejected).as("one client and one path").isEmpty();
-            assertThat(gateway.observations()).containsExactly(new EndpointObservation(status, 0, 0, 1, 3));
-            assertThat(gateway.observations()).containsExactly(new EndpointObservation(status, 0, 0, 0, 3));
+            assertThat(gateway.observations())
+                    .containsExactly(new EndpointObservation(status, 0, 0, 0, 1, 3, Sample.NONE));
+            assertThat(gateway.observations())
+                    .containsExactly(new EndpointObservation(status, 0, 0, 0, 0, 3, Sample.NONE));
         }
     }
 

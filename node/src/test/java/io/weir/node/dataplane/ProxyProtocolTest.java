@@ -201,10 +201,10 @@ final class ProxyProtocolTest {
     @EveryTransport
     void aBackendIsToldTheClient(Transport transport) throws IOException {
         for (String version : new String[] {"v1", "v2"}) {
-            CompletableFuture<String> told = new CompletableFuture<>();
+            CompletableFuture<String> received = new CompletableFuture<>();
             try (TestBackend backend = TestBackend.playing(connection -> {
                         byte[] got = connection.socket().getInputStream().readNBytes(version.equals("v1") ? 51 : 33);
-                        told.complete(new String(got, StandardCharsets.ISO_8859_1));
+                        received.complete(new String(got, StandardCharsets.ISO_8859_1));
                     });
                     TestGateway gateway = TestGateway.start(
                             transport, tcp(backend.address(), ", " + ACCEPT, ", proxy-protocol: " + version));
@@ -222,7 +222,7 @@ final class ProxyProtocolTest {
                                         StandardCharsets.ISO_8859_1)
                                 + "hello";
                 client.send("!");
-                assertThat(told.join()).isEqualTo(expected);
+                assertThat(received.join()).isEqualTo(expected);
                 client.socket().close();
                 Await.until(() -> "ended", () -> gateway.endedTcp().size() == 1);
                 assertThat(gateway.endedTcp().get(0).client()).isEqualTo("192.0.2.7");
@@ -232,18 +232,18 @@ final class ProxyProtocolTest {
 
     @Test
     void withoutOneBeforeTheConnectionSpeaksForItself() {
-        CompletableFuture<String> told = new CompletableFuture<>();
+        CompletableFuture<String> received = new CompletableFuture<>();
         try (TestBackend backend = TestBackend.playing(connection -> {
                     var in = connection.socket().getInputStream();
                     StringBuilder line = new StringBuilder();
                     for (int one = in.read(); one != '\n'; one = in.read()) {
                         line.append((char) one);
                     }
-                    told.complete(line.toString());
+                    received.complete(line.toString());
                 });
                 TestGateway gateway = TestGateway.start(tcp(backend.address(), "", ", proxy-protocol: v1"));
                 WireClient client = gateway.client()) {
-            assertThat(told.join())
+            assertThat(received.join())
                     .isEqualTo("PROXY TCP4 127.0.0.1 127.0.0.1 "
                             + client.socket().getLocalPort() + " "
                             + gateway.address("public").getPort() + "\r");
@@ -255,17 +255,17 @@ final class ProxyProtocolTest {
     void theHeaderComesBeforeTlsWithTheBackend(@TempDir Path folder) throws IOException {
         TestCa ca = TestCa.root("behind");
         Files.writeString(folder.resolve("ca.pem"), ca.pem());
-        CompletableFuture<String> told = new CompletableFuture<>();
+        CompletableFuture<String> received = new CompletableFuture<>();
         try (TestBackend backend = TestBackend.playing(connection -> {
                     byte[] got = connection.socket().getInputStream().readNBytes(31);
-                    told.complete(new String(got, StandardCharsets.ISO_8859_1));
+                    received.complete(new String(got, StandardCharsets.ISO_8859_1));
                 });
                 TestGateway gateway = TestGateway.start(tcp(
                         backend.address(),
                         ", " + ACCEPT,
                         ", proxy-protocol: v2, tls: { trust: \"file:" + folder.resolve("ca.pem") + "\" }"));
                 WireClient client = gateway.client().send(binary(7))) {
-            assertThat(told.join()).isEqualTo(binary(7) + "\u0016\u0003\u0001");
+            assertThat(received.join()).isEqualTo(binary(7) + "\u0016\u0003\u0001");
             assertThat(client.isAtItsEnd()).isTrue();
         }
     }
@@ -273,17 +273,17 @@ final class ProxyProtocolTest {
     @Test
     void aBackendIsToldTheNameThatTheClientAskedFor() {
         TestCa ca = TestCa.root("named");
-        CompletableFuture<String> told = new CompletableFuture<>();
+        CompletableFuture<String> received = new CompletableFuture<>();
         try (TestBackend backend = TestBackend.playing(connection -> {
                     byte[] got = connection.socket().getInputStream().readNBytes(28 + 3 + 5);
-                    told.complete(new String(got, 28, 8, StandardCharsets.ISO_8859_1));
+                    received.complete(new String(got, 28, 8, StandardCharsets.ISO_8859_1));
                 });
                 TestGateway gateway = TestGateway.start(tcp(backend.address(), "", ", proxy-protocol: v2")
                         .replace("{ to: backend }", "{ sni: { a.org: backend } }"))) {
             try (WireClient client = WireClient.secure(gateway.address("public"), ca.trusting(), "a.org")) {
                 assertThat(client.isAtItsEnd()).isTrue();
             } catch (UncheckedIOException noTls) {
-                assertThat(told.join()).isEqualTo("\u0002\u0000\u0005a.org");
+                assertThat(received.join()).isEqualTo("\u0002\u0000\u0005a.org");
             }
         }
     }

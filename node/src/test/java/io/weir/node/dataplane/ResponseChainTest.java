@@ -218,11 +218,11 @@ final class ResponseChainTest {
 
     @Test
     void aLengthThatIsNotTheBodysCutsOff() {
-        for (int told : new int[] {1, 3}) {
+        for (int announced : new int[] {1, 3}) {
             Supplier<ResponseTranslation> wrong = () -> new Brackets("w") {
                 @Override
                 public void onHead(ParsedResponse head, Response to) {
-                    to.head(200, bytes("Content-Length: " + told + "\r\n"));
+                    to.head(200, bytes("Content-Length: " + announced + "\r\n"));
                 }
 
                 @Override

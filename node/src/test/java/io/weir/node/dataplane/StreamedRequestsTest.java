@@ -105,7 +105,7 @@ final class StreamedRequestsTest {
                             "application/x-ndjson"));
             assertThat(both.body()).isEqualTo(array);
             assertThat(both.field("x-type")).isEqualTo("application/json");
-            Message told = down.ask(
+            Message received = down.ask(
                     gateway,
                     Message.of(
                             "POST /",
@@ -114,7 +114,9 @@ final class StreamedRequestsTest {
                             "" + lines.length(),
                             "content-type",
                             "application/x-ndjson"));
-            assertThat(told.body()).as("with another length than it came with").isEqualTo(array);
+            assertThat(received.body())
+                    .as("with another length than it came with")
+                    .isEqualTo(array);
             gateway.change(Documents.to(backend)
                     .listener(AnyWire.LISTENER)
                     .upstream(up.upstream())

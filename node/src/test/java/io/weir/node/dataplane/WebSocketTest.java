@@ -139,9 +139,9 @@ final class WebSocketTest {
             CompletableFuture<Void> drained = gateway.plane()
                     .drain(Duration.ofSeconds(20), Duration.ofMillis(200))
                     .toCompletableFuture();
-            CompletableFuture<Object> told = new CompletableFuture<>();
-            gateway.plane().collect(told::complete);
-            told.join(); // by every loop
+            CompletableFuture<Object> received = new CompletableFuture<>();
+            gateway.plane().collect(received::complete);
+            received.join(); // by every loop
             until.countDown();
             assertThat(client.head().status()).isEqualTo(101);
             assertThat(client.frame().code()).isEqualTo(1001);

@@ -259,7 +259,7 @@ class ClusterHealthTest {
                 @Override
                 public void collect(Consumer<List<EndpointObservation>> sink) {
                     List<EndpointObservation> seen = new ArrayList<>(served.getAndSet(List.of()));
-                    seen.add(new EndpointObservation(status("127.0.0.1:1"), inFlight, 0, 0, 0));
+                    seen.add(new EndpointObservation(status("127.0.0.1:1"), inFlight, inFlight, 0, 0, 0, Sample.NONE));
                     sink.accept(seen);
                 }
 

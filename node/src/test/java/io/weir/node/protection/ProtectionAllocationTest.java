@@ -28,7 +28,15 @@ final class ProtectionAllocationTest {
         List<String> origins = List.of("https://*.example.com");
         return Stream.of(
                 new CorsFilter(new BrowserPolicy.Cors(
-                        "cors", origins, List.of("GET"), List.of(), List.of("Link"), Duration.ZERO, true, false)),
+                        "cors",
+                        origins,
+                        List.of("GET"),
+                        List.of(),
+                        List.of("Link"),
+                        Duration.ZERO,
+                        true,
+                        false,
+                        false)),
                 new CsrfFilter(new BrowserPolicy.Csrf("csrf", origins, true)),
                 new RequestLimitsFilter(
                         new ProtectionPolicy.RequestLimits("limits", 100, 100, List.of("application/json"), true)));

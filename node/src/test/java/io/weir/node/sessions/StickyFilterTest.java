@@ -25,8 +25,8 @@ final class StickyFilterTest {
     private final UpstreamPlan upstream = TestUpstream.weights(1, 1, 1, 1)
             .sticky(new Sticky.Learned(new RequestKey(RequestKey.Kind.HEADER, "X-Session"), Duration.ofMinutes(30)))
             .plan();
-    private final FakeDesk desk = new FakeDesk();
-    private final StickyFilter filter = new StickyFilter(desk, new UpstreamPlan[] {upstream}, new byte[0]);
+    private final FakeSessions sessions = new FakeSessions();
+    private final StickyFilter filter = new StickyFilter(sessions, new UpstreamPlan[] {upstream}, new byte[0]);
 
     @Test
     void aRequestWithoutTheKeyIsBalanced() {
@@ -34,63 +34,66 @@ final class StickyFilterTest {
         assertThat(filter.onRequest(exchange)).isEqualTo(Outcome.CONTINUE);
         assertThat(exchange.stuckTo()).isNull();
         assertThat(exchange.target()).isEqualTo(upstream);
-        assertThat(desk.asked).isEmpty();
+        assertThat(sessions.asked).isEmpty();
     }
 
     @Test
     void aSessionThatIsKnownHereStaysWithoutAMessage() {
-        desk.cached = TestUpstream.id(2);
+        sessions.cached = TestUpstream.id(2);
         TestExchange exchange = exchange(WITH_KEY);
         assertThat(filter.onRequest(exchange)).isEqualTo(Outcome.CONTINUE);
         assertThat(exchange.stuckTo()).isEqualTo(TestUpstream.id(2));
-        assertThat(desk.asked).isEmpty();
+        assertThat(sessions.asked).isEmpty();
     }
 
     @Test
     void aNewSessionGetsWhatItsOwnerSays() {
-        desk.responses.add(TestUpstream.id(3));
+        sessions.responses.add(TestUpstream.id(3));
         TestExchange exchange = exchange(WITH_KEY);
         assertThat(filter.onRequest(exchange)).isEqualTo(Outcome.WAIT);
         assertThat(exchange.resumed()).isEqualTo(Outcome.CONTINUE);
         assertThat(exchange.stuckTo()).as("another node's proposal came first").isEqualTo(TestUpstream.id(3));
-        assertThat(desk.asked).containsExactly("orders s1 " + TestUpstream.id(1) + " instead of null");
+        assertThat(sessions.asked).containsExactly("orders s1 " + TestUpstream.id(1) + " instead of null");
     }
 
     @Test
     void longKeysAreRememberedByTheirDigest() {
         String key = "k".repeat(StickyFilter.MAX_KEY_BYTES);
-        desk.responses.addAll(List.of(TestUpstream.id(1), TestUpstream.id(1), TestUpstream.id(1)));
+        sessions.responses.addAll(List.of(TestUpstream.id(1), TestUpstream.id(1), TestUpstream.id(1)));
         filter.onRequest(exchange("GET /a HTTP/1.1\r\nX-Session: " + key));
         filter.onRequest(exchange("GET /a HTTP/1.1\r\nX-Session: " + key + "1"));
         filter.onRequest(exchange("GET /a HTTP/1.1\r\nX-Session: " + key + "2"));
-        assertThat(desk.asked.get(0)).startsWith("orders " + key + " ");
-        assertThat(desk.asked.get(1)).matches("orders sha256:[0-9a-f]{64} .*").isNotEqualTo(desk.asked.get(2));
+        assertThat(sessions.asked.get(0)).startsWith("orders " + key + " ");
+        assertThat(sessions.asked.get(1))
+                .matches("orders sha256:[0-9a-f]{64} .*")
+                .isNotEqualTo(sessions.asked.get(2));
     }
 
     @Test
     void aSessionWhoseEndpointIsLostMovesAndTheOwnerIsToldWhichWasLost() {
-        desk.cached = TestUpstream.id(2);
+        sessions.cached = TestUpstream.id(2);
         upstream.endpoints()[1].status().setUsable(false);
-        desk.responses.add(TestUpstream.id(1));
+        sessions.responses.add(TestUpstream.id(1));
         TestExchange exchange = exchange(WITH_KEY);
         assertThat(filter.onRequest(exchange)).isEqualTo(Outcome.WAIT);
-        assertThat(desk.asked).containsExactly("orders s1 " + TestUpstream.id(1) + " instead of " + TestUpstream.id(2));
+        assertThat(sessions.asked)
+                .containsExactly("orders s1 " + TestUpstream.id(1) + " instead of " + TestUpstream.id(2));
         assertThat(exchange.stuckTo()).isEqualTo(TestUpstream.id(1));
     }
 
     @Test
     void anOwnerThatHoldsOnToALostEndpointIsToldSoOnce() {
         upstream.endpoints()[1].status().setUsable(false);
-        desk.responses.addAll(List.of(TestUpstream.id(2), TestUpstream.id(4)));
+        sessions.responses.addAll(List.of(TestUpstream.id(2), TestUpstream.id(4)));
         TestExchange exchange = exchange(WITH_KEY);
         filter.onRequest(exchange);
-        assertThat(desk.asked)
+        assertThat(sessions.asked)
                 .containsExactly(
                         "orders s1 " + TestUpstream.id(1) + " instead of null",
                         "orders s1 " + TestUpstream.id(1) + " instead of " + TestUpstream.id(2));
         assertThat(exchange.stuckTo()).isEqualTo(TestUpstream.id(4));
 
-        desk.responses.addAll(List.of(TestUpstream.id(2), TestUpstream.id(2)));
+        sessions.responses.addAll(List.of(TestUpstream.id(2), TestUpstream.id(2)));
         TestExchange stubborn = exchange(WITH_KEY);
         filter.onRequest(stubborn);
         assertThat(stubborn.stuckTo()).as("it goes on without the owner").isEqualTo(TestUpstream.id(1));
@@ -99,7 +102,7 @@ final class StickyFilterTest {
 
     @Test
     void aDrainingEndpointKeepsItsSessions() {
-        desk.cached = TestUpstream.id(2);
+        sessions.cached = TestUpstream.id(2);
         upstream.endpoints()[1].status().setDraining(true);
         TestExchange exchange = exchange(WITH_KEY);
         assertThat(filter.onRequest(exchange)).isEqualTo(Outcome.CONTINUE);
@@ -108,13 +111,14 @@ final class StickyFilterTest {
 
     @Test
     void anEndpointThatIsDrainedWithItsSessionsHandsThemOverIfAnotherCanTakeThem() {
-        desk.cached = TestUpstream.id(2);
+        sessions.cached = TestUpstream.id(2);
         upstream.endpoints()[1].status().setDraining(true);
         upstream.endpoints()[1].status().setMovesSessions(true);
-        desk.responses.add(TestUpstream.id(1));
+        sessions.responses.add(TestUpstream.id(1));
         TestExchange exchange = exchange(WITH_KEY);
         assertThat(filter.onRequest(exchange)).isEqualTo(Outcome.WAIT);
-        assertThat(desk.asked).containsExactly("orders s1 " + TestUpstream.id(1) + " instead of " + TestUpstream.id(2));
+        assertThat(sessions.asked)
+                .containsExactly("orders s1 " + TestUpstream.id(1) + " instead of " + TestUpstream.id(2));
         assertThat(exchange.stuckTo()).isEqualTo(TestUpstream.id(1));
 
         TestExchange alone = TestExchange.to(upstream, WITH_KEY);
@@ -124,17 +128,17 @@ final class StickyFilterTest {
 
     @Test
     void anEndpointThatIsNotPartOfTheUpstreamAnyMoreIsLost() {
-        desk.cached = "10.9.9.9:80";
-        desk.responses.add(TestUpstream.id(1));
+        sessions.cached = "10.9.9.9:80";
+        sessions.responses.add(TestUpstream.id(1));
         filter.onRequest(exchange(WITH_KEY));
-        assertThat(desk.asked).containsExactly("orders s1 " + TestUpstream.id(1) + " instead of 10.9.9.9:80");
+        assertThat(sessions.asked).containsExactly("orders s1 " + TestUpstream.id(1) + " instead of 10.9.9.9:80");
     }
 
     @Test
     void whereNothingCanBeUsedNoSessionBegins() {
         TestExchange exchange = TestExchange.to(upstream, WITH_KEY);
         assertThat(filter.onRequest(exchange)).isEqualTo(Outcome.CONTINUE);
-        assertThat(desk.asked).isEmpty();
+        assertThat(sessions.asked).isEmpty();
     }
 
     @Test
@@ -149,7 +153,7 @@ final class StickyFilterTest {
         return TestExchange.to(upstream, head).proposing(upstream.endpoints()[0]);
     }
 
-    private static final class FakeDesk implements SessionService {
+    private static final class FakeSessions implements SessionService {
         final List<String> asked = new ArrayList<>();
         final Queue<String> responses = new ArrayDeque<>();
 

@@ -23,7 +23,7 @@ final class SampleNode implements ClusterView, ConfigService, HealthService {
             new Node("n2", "h2:1", "up", true, false, false, true),
             new Node("n3", "h3:1", "up", false, false, false, true));
     volatile List<EndpointHealth> endpoints =
-            List.of(new EndpointHealth("orders", "10.0.0.1:80", 1, true, false, 3, List.of(), List.of()));
+            List.of(new EndpointHealth("orders", "10.0.0.1:80", 1, true, false, 3, List.of(), List.of(), false));
 
     @Override
     public List<Node> members() {

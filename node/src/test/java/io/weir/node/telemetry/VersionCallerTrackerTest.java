@@ -21,7 +21,7 @@ class VersionCallerTrackerTest {
     private static final Instant BEGIN = Instant.parse("2026-11-25T10:02:00Z");
 
     private Instant now = BEGIN;
-    private final VersionCallerTracker book = new VersionCallerTracker(() -> now);
+    private final VersionCallerTracker tracker = new VersionCallerTracker(() -> now);
     private final Queue<SeriesCounters> all = new ArrayDeque<>();
     private final LoopRecorder loop = loop();
     private final LoopRecorder other = loop();
@@ -31,7 +31,7 @@ class VersionCallerTrackerTest {
                 new RequestRecorder(new RequestRing().forLoop(), null, OtlpSettings.OFF.sampling()),
                 new CardinalityLimit(5_000),
                 new CardinalityLimit(10),
-                book,
+                tracker,
                 all,
                 null,
                 List.of());
@@ -60,12 +60,12 @@ class VersionCallerTrackerTest {
         loop.exchangeEnded(call("v1", "acme"));
         other.exchangeEnded(call("v1", "acme"));
         loop.exchangeEnded(call("v2", "acme"));
-        book.read();
+        tracker.read();
         now = now.plusSeconds(30);
         loop.exchangeEnded(from(10, 1, 2, 3));
         loop.exchangeEnded(from(10, 1, 2, 4));
 
-        List<Caller> callers = book.callers();
+        List<Caller> callers = tracker.callers();
 
         assertThat(callers).startsWith(new Caller("shop/v1", Kind.NETWORK, "10.1.2.0/24", 2, 2, 2, now));
         assertThat(callers)
@@ -73,7 +73,7 @@ class VersionCallerTrackerTest {
                         new Caller("shop/v1", Kind.CONSUMER, "acme", 2, 2, 2, BEGIN),
                         new Caller("shop/v2", Kind.CONSUMER, "acme", 1, 1, 1, BEGIN))
                 .hasSize(3);
-        assertThat(book.since()).isEqualTo(BEGIN);
+        assertThat(tracker.since()).isEqualTo(BEGIN);
     }
 
     @ParameterizedTest
@@ -87,10 +87,10 @@ class VersionCallerTrackerTest {
     })
     void windowsEndAndWhoWasSeenLastIsStillKnown(Duration later, long hour, long day, String because) {
         loop.exchangeEnded(call("v1", "acme"));
-        book.read();
+        tracker.read();
         now = now.plus(later);
 
-        assertThat(book.callers())
+        assertThat(tracker.callers())
                 .as(because)
                 .containsExactly(new Caller("shop/v1", Kind.CONSUMER, "acme", hour, day, 1, BEGIN));
     }
@@ -105,7 +105,7 @@ class VersionCallerTrackerTest {
             loop.exchangeEnded(call("v1", "consumer-" + i));
         }
 
-        List<Caller> callers = book.callers();
+        List<Caller> callers = tracker.callers();
 
         assertThat(callers).hasSize(2 * VersionCallerTracker.MAX_OF_A_KIND + 2);
         assertThat(callers.stream().mapToLong(Caller::total).sum()).isEqualTo(6_001);
@@ -117,7 +117,7 @@ class VersionCallerTrackerTest {
     void networksAreAsCoarseAsProvidersGiveThemOut() {
         loop.exchangeEnded(from(0x20, 1, 0xd, 0xb8, 0, 0xab, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10));
         loop.exchangeEnded(from(192, 0, 2, 255));
-        assertThat(book.callers())
+        assertThat(tracker.callers())
                 .extracting(Caller::name)
                 .containsExactlyInAnyOrder("2001:db8:ab::/48", "192.0.2.0/24");
     }
@@ -125,6 +125,6 @@ class VersionCallerTrackerTest {
     @Test
     void routesThatAreNoVersionsAreNotInTheBook() {
         loop.exchangeEnded(new SampleExchange().on(SampleExchange.route(0, "all")));
-        assertThat(book.callers()).isEmpty();
+        assertThat(tracker.callers()).isEmpty();
     }
 }

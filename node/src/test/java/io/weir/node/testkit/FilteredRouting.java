@@ -30,6 +30,6 @@ final class FilteredRouting implements Routing {
     private RoutePlan with(RoutePlan plan) {
         Filter[] filters =
                 Stream.concat(Stream.of(first), Stream.of(plan.filters())).toArray(Filter[]::new);
-        return plan.withFilters(filters);
+        return plan.with(filters, plan.secrets());
     }
 }

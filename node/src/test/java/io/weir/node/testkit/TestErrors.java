@@ -14,6 +14,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.LongSupplier;
 
 /** Error groups and alerts for tests. */
@@ -31,7 +32,7 @@ public final class TestErrors {
             new LocalCalls("node-1"),
             () -> new ClusterAlerts.Rules(1, true, List.of()),
             rule -> new AlertSignals.Reading(false, ""),
-            new AlertSender(new OutboundCalls(), ref -> new byte[0]),
+            new AlertSender(new OutboundCalls(), ref -> new byte[0], Optional.empty()),
             InstantSource.system());
 
     private TestErrors() {}

@@ -41,8 +41,8 @@ final class CacheIdentityTest {
     /** Says what it was told of who calls. */
     private static TestBackend backend(String control, String field) {
         return TestBackend.answering(request -> {
-            String told = request.field(field).orElse("nobody");
-            return "HTTP/1.1 200 OK\r\n" + control + "Content-Length: " + told.length() + "\r\n\r\n" + told;
+            String caller = request.field(field).orElse("nobody");
+            return "HTTP/1.1 200 OK\r\n" + control + "Content-Length: " + caller.length() + "\r\n\r\n" + caller;
         });
     }
 

@@ -64,9 +64,9 @@ final class CacheWithRulesTest {
             """)
     void aHeaderThatAnAdaptationReadsTellsResponsesApart(String rule) {
         try (TestBackend backend = TestBackend.answering(request -> {
-                    String told = request.target() + request.field("X-Page").orElse("");
-                    return "HTTP/1.1 200 OK\r\nCache-Control: max-age=60\r\nContent-Length: " + told.length()
-                            + "\r\n\r\n" + told;
+                    String expected = request.target() + request.field("X-Page").orElse("");
+                    return "HTTP/1.1 200 OK\r\nCache-Control: max-age=60\r\nContent-Length: " + expected.length()
+                            + "\r\n\r\n" + expected;
                 });
                 TestGateway gateway =
                         TestGateway.start(document(backend, adapted("{}", "request: [ { " + rule + " } ]")));
@@ -216,9 +216,9 @@ final class CacheWithRulesTest {
                 routes: [ { name: a, match: { path: /a/** }, policies: [ store, who ], to: shop } ]
                 """;
         try (TestBackend backend = TestBackend.answering(request -> {
-                    String told = request.field("X-Consumer-Groups").orElse("none");
-                    return "HTTP/1.1 200 OK\r\nCache-Control: max-age=60\r\nContent-Length: " + told.length()
-                            + "\r\n\r\n" + told;
+                    String expected = request.field("X-Consumer-Groups").orElse("none");
+                    return "HTTP/1.1 200 OK\r\nCache-Control: max-age=60\r\nContent-Length: " + expected.length()
+                            + "\r\n\r\n" + expected;
                 });
                 TestGateway gateway = TestGateway.start(
                         document(backend, rest).replace("name: ann,", "name: ann, groups: [ admins ],"));

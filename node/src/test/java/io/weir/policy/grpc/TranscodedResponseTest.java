@@ -30,7 +30,7 @@ final class TranscodedResponseTest {
 
     private static final BoundedWork WORKERS = new BoundedWork(Runnable::run, 1, 1);
 
-    private final Collected told = new Collected();
+    private final Collected collected = new Collected();
 
     private static BindingTable<MethodBinding> bindings() {
         try {
@@ -61,27 +61,27 @@ final class TranscodedResponseTest {
         response.onHead(
                 Collected.head(
                         200, GRPC, "X-Shelf: 1", "grpc-encoding: identity", "content-encoding: gzip", "date: now"),
-                told);
-        response.onData(frame("a"), told);
-        assertThat(told.status()).isZero();
-        response.onEnd(Collected.trailers("grpc-status: 0", "x-more: 1"), told);
-        assertThat(told.status()).isEqualTo(200);
-        assertThat(told.text()).isEqualTo("{\"title\":\"a\"}");
-        assertThat(told.lines())
+                collected);
+        response.onData(frame("a"), collected);
+        assertThat(collected.status()).isZero();
+        response.onEnd(Collected.trailers("grpc-status: 0", "x-more: 1"), collected);
+        assertThat(collected.status()).isEqualTo(200);
+        assertThat(collected.text()).isEqualTo("{\"title\":\"a\"}");
+        assertThat(collected.lines())
                 .isEqualTo("Content-Type: application/json\r\nContent-Length: 13\r\nX-Shelf: 1\r\ndate: now\r\n");
-        assertThat(told.isOver()).isTrue();
+        assertThat(collected.isOver()).isTrue();
     }
 
     @Test
     void aLargeMessageIsWrittenByWorkers() {
         String title = "x".repeat(90_000);
         TranscodedResponse response = answer(UNARY);
-        response.onHead(Collected.head(200, GRPC), told);
-        response.onData(frame(title), told);
-        response.onEnd(Collected.trailers("grpc-status: 0"), told);
-        assertThat(told.isOver()).isFalse();
-        told.runLater();
-        assertThat(told.text()).isEqualTo("{\"title\":\"" + title + "\"}");
+        response.onHead(Collected.head(200, GRPC), collected);
+        response.onData(frame(title), collected);
+        response.onEnd(Collected.trailers("grpc-status: 0"), collected);
+        assertThat(collected.isOver()).isFalse();
+        collected.runLater();
+        assertThat(collected.text()).isEqualTo("{\"title\":\"" + title + "\"}");
     }
 
     @Test
@@ -95,28 +95,28 @@ final class TranscodedResponseTest {
                 JsonStreamFormat.LINES,
                 new RequestIds("request-1", "trace-1"),
                 busy);
-        response.onHead(Collected.head(200, GRPC), told);
-        response.onData(frame("x".repeat(90_000)), told);
-        response.onEnd(Collected.trailers("grpc-status: 0"), told);
-        told.runLater();
-        assertThat(told.status()).isEqualTo(503);
-        assertThat(told.text()).contains("urn:weir:problem:overloaded", "\"traceId\":\"trace-1\"");
+        response.onHead(Collected.head(200, GRPC), collected);
+        response.onData(frame("x".repeat(90_000)), collected);
+        response.onEnd(Collected.trailers("grpc-status: 0"), collected);
+        collected.runLater();
+        assertThat(collected.status()).isEqualTo(503);
+        assertThat(collected.text()).contains("urn:weir:problem:overloaded", "\"traceId\":\"trace-1\"");
     }
 
     @Test
     void messagesOfAStreamAreToldOneByOne() {
         TranscodedResponse response = answer(STREAM);
-        response.onHead(Collected.head(200, GRPC), told);
+        response.onHead(Collected.head(200, GRPC), collected);
         byte[] frame = frame("a");
         for (byte b : frame) {
-            response.onData(new byte[] {b}, told);
+            response.onData(new byte[] {b}, collected);
         }
-        assertThat(told.text()).isEqualTo("{\"title\":\"a\"}\n");
-        assertThat(told.isOver()).isFalse();
-        response.onData(frame("b"), told);
-        assertThat(told.text()).isEqualTo("{\"title\":\"a\"}\n{\"title\":\"b\"}\n");
-        response.onEnd(Collected.trailers("grpc-status: 0"), told);
-        assertThat(told.isOver()).isTrue();
+        assertThat(collected.text()).isEqualTo("{\"title\":\"a\"}\n");
+        assertThat(collected.isOver()).isFalse();
+        response.onData(frame("b"), collected);
+        assertThat(collected.text()).isEqualTo("{\"title\":\"a\"}\n{\"title\":\"b\"}\n");
+        response.onEnd(Collected.trailers("grpc-status: 0"), collected);
+        assertThat(collected.isOver()).isTrue();
     }
 
     @ParameterizedTest(name = "{0} {1}: {2}")
@@ -131,15 +131,15 @@ final class TranscodedResponseTest {
         503 | content-type: application/grpc     | The response is not gRPC: HTTP status 503
         """)
     void whatIsNotGrpcIsABadResponse(int status, String line, String why) {
-        answer(UNARY).onHead(line == null ? Collected.head(status) : Collected.head(status, line, "X-A: 1"), told);
+        answer(UNARY).onHead(line == null ? Collected.head(status) : Collected.head(status, line, "X-A: 1"), collected);
         isBad(why);
-        assertThat(told.lines()).doesNotContain("X-A");
+        assertThat(collected.lines()).doesNotContain("X-A");
     }
 
     private void isBad(String why) {
-        assertThat(told.isOver()).isTrue();
-        assertThat(told.status()).isEqualTo(502);
-        assertThat(told.text())
+        assertThat(collected.isOver()).isTrue();
+        assertThat(collected.status()).isEqualTo(502);
+        assertThat(collected.text())
                 .contains("\"type\":\"urn:weir:problem:bad-answer\"", "\"detail\":\"" + why + "\"", "request-1");
     }
 
@@ -159,19 +159,19 @@ final class TranscodedResponseTest {
         """)
     void aBadMessageIsABadResponse(String kind, String why) {
         TranscodedResponse response = answer(UNARY);
-        response.onHead(Collected.head(200, GRPC), told);
+        response.onHead(Collected.head(200, GRPC), collected);
         switch (kind) {
-            case "compressed" -> response.onData(GrpcFrames.frame(GrpcFrames.COMPRESSED, new byte[3]), told);
-            case "flagged" -> response.onData(GrpcFrames.frame(2, new byte[3]), told);
-            case "web" -> response.onData(GrpcFrames.frame(GrpcFrames.TRAILERS, new byte[3]), told);
-            case "large" -> response.onData(new byte[] {0, 0, 1, (byte) 0x86, (byte) 0xa1}, told);
-            case "twice" -> response.onData(two(), told);
-            case "garbage" -> response.onData(GrpcFrames.frame(0, new byte[] {(byte) 0xff, (byte) 0xff}), told);
-            case "cut" -> response.onData(new byte[] {0, 0, 0, 0, 9, 1}, told);
-            default -> response.onData(new byte[0], told);
+            case "compressed" -> response.onData(GrpcFrames.frame(GrpcFrames.COMPRESSED, new byte[3]), collected);
+            case "flagged" -> response.onData(GrpcFrames.frame(2, new byte[3]), collected);
+            case "web" -> response.onData(GrpcFrames.frame(GrpcFrames.TRAILERS, new byte[3]), collected);
+            case "large" -> response.onData(new byte[] {0, 0, 1, (byte) 0x86, (byte) 0xa1}, collected);
+            case "twice" -> response.onData(two(), collected);
+            case "garbage" -> response.onData(GrpcFrames.frame(0, new byte[] {(byte) 0xff, (byte) 0xff}), collected);
+            case "cut" -> response.onData(new byte[] {0, 0, 0, 0, 9, 1}, collected);
+            default -> response.onData(new byte[0], collected);
         }
-        if (!told.isOver()) {
-            response.onEnd(Collected.trailers("grpc-status: 0"), told);
+        if (!collected.isOver()) {
+            response.onEnd(Collected.trailers("grpc-status: 0"), collected);
         }
         isBad(why);
     }
@@ -187,11 +187,11 @@ final class TranscodedResponseTest {
     @Test
     void aStreamThatIsBadInItsMiddleIsCut() {
         TranscodedResponse response = answer(STREAM);
-        response.onHead(Collected.head(200, GRPC), told);
-        response.onData(frame("a"), told);
-        response.onData(GrpcFrames.frame(2, new byte[3]), told);
-        assertThat(told.isCut()).isTrue();
-        assertThat(told.text()).isEqualTo("{\"title\":\"a\"}\n");
+        response.onHead(Collected.head(200, GRPC), collected);
+        response.onData(frame("a"), collected);
+        response.onData(GrpcFrames.frame(2, new byte[3]), collected);
+        assertThat(collected.isCut()).isTrue();
+        assertThat(collected.text()).isEqualTo("{\"title\":\"a\"}\n");
     }
 
     @ParameterizedTest(name = "{0}: {1}")
@@ -207,14 +207,14 @@ final class TranscodedResponseTest {
         """)
     void aCodeIsAStatusWhereverItStands(String line, int status) {
         TranscodedResponse response = answer(UNARY);
-        response.onHead(Collected.head(200, GRPC, line, "grpc-message: no %C3%A4"), told);
-        if (!told.isOver()) {
-            response.onEnd(Collected.trailers("x-b: 1"), told);
+        response.onHead(Collected.head(200, GRPC, line, "grpc-message: no %C3%A4"), collected);
+        if (!collected.isOver()) {
+            response.onEnd(Collected.trailers("x-b: 1"), collected);
         }
-        assertThat(told.status()).isEqualTo(status);
-        assertThat(told.lines()).doesNotContain("grpc-");
+        assertThat(collected.status()).isEqualTo(status);
+        assertThat(collected.lines()).doesNotContain("grpc-");
         if (line.startsWith("grpc")) {
-            assertThat(told.text()).contains("\"detail\":\"no ä\"");
+            assertThat(collected.text()).contains("\"detail\":\"no ä\"");
         }
     }
 
@@ -227,9 +227,9 @@ final class TranscodedResponseTest {
                 .build();
         String details = Base64.getEncoder().withoutPadding().encodeToString(status.toByteArray());
         TranscodedResponse response = answer(UNARY);
-        response.onHead(Collected.head(200, GRPC, "grpc-status: 14", "grpc-status-details-bin: " + details), told);
-        assertThat(told.lines()).contains("Retry-After: 3\r\n");
-        assertThat(told.text())
+        response.onHead(Collected.head(200, GRPC, "grpc-status: 14", "grpc-status-details-bin: " + details), collected);
+        assertThat(collected.lines()).contains("Retry-After: 3\r\n");
+        assertThat(collected.text())
                 .contains(
                         "\"details\":[{\"@type\":\"type.googleapis.com/google.rpc.RetryInfo\",\"retryDelay\":\"2.000000001s\"}]");
     }

@@ -194,14 +194,14 @@ final class SoapOnTheWireTest {
         "1.2, 404, 400, soap:Sender",
         "1.2, 503, 500, soap:Receiver"
     })
-    void anErrorOfABackendIsAFault(String version, int status, int told, String code) {
+    void anErrorOfABackendIsAFault(String version, int status, int expected, String code) {
         boolean first = version.equals("1.1");
         try (TestBackend backend = TestBackend.answering(request ->
                         answer(status, "application/problem+json", "{\"title\":\"No\",\"detail\":\"at all\"}"));
                 TestGateway gateway = gateway(backend, ", side: client, version: \"" + version + '"', "")) {
             String call = envelope(first ? NS_1_1 : NS_1_2, "<GetPrice xmlns=\"urn:shop\"/>");
             WireMessage response = post(gateway, first ? "text/xml" : "application/soap+xml", call, "");
-            assertThat(response.status()).isEqualTo(told);
+            assertThat(response.status()).isEqualTo(expected);
             assertThat(response.body())
                     .contains(code, "No: at all", "<problem xmlns=\"urn:ietf:rfc:7807\"><title>No</title>");
         }

@@ -42,6 +42,17 @@ public final class Octets {
         return (CLASS[b & 0xff] & TOKEN) != 0;
     }
 
+    /** Whether the text is a token, which is never empty. */
+    public static boolean isToken(CharSequence text) {
+        for (int i = 0; i < text.length(); i++) {
+            char c = text.charAt(i);
+            if (c >= 0x80 || !isToken((byte) c)) {
+                return false;
+            }
+        }
+        return !text.isEmpty();
+    }
+
     static boolean isValue(byte b) {
         return (CLASS[b & 0xff] & VALUE) != 0;
     }

@@ -58,22 +58,19 @@ record CheckResponse(
     /** A denial stays one if its details are malformed, or {@code when-down: allow} would let the request pass. */
     private static CheckResponse denied(Message response) {
         try {
-            return deniedWith(response.message(2));
+            Message denied = response.message(2);
+            long status = denied.message(1).number(1);
+            return denial(
+                    status >= 200 && status <= 599 ? (int) status : FORBIDDEN,
+                    headers(denied, 2),
+                    denied.bytes(3).toByteArray());
         } catch (InvalidProtocolBufferException e) {
-            return new CheckResponse(FORBIDDEN, List.of(), new byte[0], List.of(), List.of(), Map.of(), List.of());
+            return denial(FORBIDDEN, List.of(), new byte[0]);
         }
     }
 
-    private static CheckResponse deniedWith(Message denied) throws InvalidProtocolBufferException {
-        long status = denied.message(1).number(1);
-        return new CheckResponse(
-                status >= 200 && status <= 599 ? (int) status : FORBIDDEN,
-                headers(denied, 2),
-                denied.bytes(3).toByteArray(),
-                List.of(),
-                List.of(),
-                Map.of(),
-                List.of());
+    private static CheckResponse denial(int status, List<Header> headers, byte[] body) {
+        return new CheckResponse(status, headers, body, List.of(), List.of(), Map.of(), List.of());
     }
 
     private static List<String> texts(Message message, int field) {

@@ -96,13 +96,13 @@ final class ReplayAgent {
 
     /** Remote agents only; a local reference has no host. */
     private static Map<Address, ActorRef<ReplayMessage>> byAddress(Set<ActorRef<ReplayMessage>> found) {
-        Map<Address, ActorRef<ReplayMessage>> desks = new HashMap<>();
+        Map<Address, ActorRef<ReplayMessage>> byAddress = new HashMap<>();
         for (ActorRef<ReplayMessage> replayAgent : found) {
             if (replayAgent.path().address().hasGlobalScope()) {
-                desks.put(replayAgent.path().address(), replayAgent);
+                byAddress.put(replayAgent.path().address(), replayAgent);
             }
         }
-        return desks;
+        return byAddress;
     }
 
     private void marksChanged() {

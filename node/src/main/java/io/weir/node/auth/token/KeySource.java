@@ -7,6 +7,7 @@ import io.weir.config.model.Credential;
 import io.weir.node.auth.decide.FetchSchedule;
 import io.weir.node.auth.decide.TokenRules;
 import io.weir.node.auth.token.IdentityProviders.FetchCounters;
+import io.weir.node.support.Failures;
 import io.weir.policy.api.support.Claims;
 import java.io.IOException;
 import java.net.URI;
@@ -17,7 +18,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
@@ -181,13 +181,10 @@ final class KeySource implements IssuerKeys {
     }
 
     static String reason(@Nullable Throwable failure) {
-        Throwable cause = failure;
-        while (cause instanceof CompletionException && cause.getCause() != null) {
-            cause = cause.getCause();
-        }
-        if (cause == null) {
+        if (failure == null) {
             return "no response";
         }
+        Throwable cause = Failures.unwrap(failure);
         return cause.getMessage() == null ? cause.getClass().getSimpleName() : cause.getMessage();
     }
 
@@ -200,7 +197,6 @@ final class KeySource implements IssuerKeys {
             URI keys,
             Optional<URI> authorization,
             Optional<URI> token,
-            Optional<URI> introspection,
             Optional<URI> userInfo,
             Optional<URI> endSession,
             Credential.ClientAuth clientAuth) {
@@ -220,7 +216,6 @@ final class KeySource implements IssuerKeys {
                             .orElseThrow(() -> new IOException("it has no usable jwks_uri")),
                     uri(document, "authorization_endpoint"),
                     uri(document, "token_endpoint"),
-                    uri(document, "introspection_endpoint"),
                     uri(document, "userinfo_endpoint"),
                     uri(document, "end_session_endpoint"),
                     clientAuth(Claims.values(document, "token_endpoint_auth_methods_supported")));

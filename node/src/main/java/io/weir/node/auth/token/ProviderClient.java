@@ -6,6 +6,7 @@ import io.weir.node.state.CallContext;
 import io.weir.node.state.HttpCalls;
 import io.weir.node.state.Secrets;
 import io.weir.node.state.TlsContexts;
+import io.weir.node.support.Failures;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URLEncoder;
@@ -109,8 +110,7 @@ final class ProviderClient {
 
     /** Whether the provider rejected the request (RFC 6749 §5.2), as opposed to being unavailable. */
     static boolean isRejection(Throwable failure) {
-        Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-        return cause instanceof BadStatus bad && bad.status == 400;
+        return Failures.unwrap(failure) instanceof BadStatus bad && bad.status == 400;
     }
 
     private CompletionStage<List<X509Certificate>> trusted(Optional<SecretRef> trust) {

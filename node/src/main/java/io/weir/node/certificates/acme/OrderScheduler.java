@@ -6,6 +6,7 @@ import io.weir.config.model.GatewayConfig;
 import io.weir.node.certificates.acme.OrderAttempt.Outcome;
 import io.weir.node.cluster.Periodic;
 import io.weir.node.state.Certificates;
+import io.weir.node.support.Daemons;
 import io.weir.node.support.OnDemandTask;
 import java.time.Duration;
 import java.time.Instant;
@@ -62,11 +63,7 @@ final class OrderScheduler extends AbstractBehavior<OrderScheduler.OrderCommand>
         timer = Periodic.onDemand(context, "acme-orders", look, OrderCommand.Own.TICK);
         ports.onChange().accept(timer::wake);
         this.ports = ports;
-        this.thread = Executors.newSingleThreadExecutor(run -> {
-            Thread own = new Thread(run, "weir-acme");
-            own.setDaemon(true);
-            return own;
-        });
+        this.thread = Executors.newSingleThreadExecutor(Daemons.named("weir-acme"));
     }
 
     static Behavior<OrderCommand> create(OrderPorts ports) {

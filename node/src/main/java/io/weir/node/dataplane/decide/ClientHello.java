@@ -13,10 +13,9 @@ import java.util.Set;
  *
  * @param serverName lower case; empty if absent (RFC 6066 §3)
  * @param protocols the ALPN list (RFC 7301); may be empty
- * @param tls13 whether the client supports TLS 1.3
  * @param keys key types supported by its signature schemes and, where relevant, cipher suites
  */
-public record ClientHello(String serverName, Set<String> protocols, boolean tls13, Set<KeyType> keys) {
+public record ClientHello(String serverName, Set<String> protocols, Set<KeyType> keys) {
 
     public ClientHello {
         protocols = Set.copyOf(protocols);

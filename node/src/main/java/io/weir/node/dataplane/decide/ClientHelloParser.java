@@ -98,7 +98,7 @@ public final class ClientHelloParser {
             int end = at + 2 + number(bytes, at, 2);
             extensions(at + 2, end);
         }
-        return new Complete(new ClientHello(serverName, protocols, tls13, keys()));
+        return new Complete(new ClientHello(serverName, protocols, keys()));
     }
 
     private void extensions(int start, int end) {

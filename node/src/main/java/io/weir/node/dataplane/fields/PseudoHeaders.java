@@ -92,7 +92,7 @@ final class PseudoHeaders {
     /** @param host the {@code Host} header, or null */
     @Nullable
     String faultOfRequest(@Nullable AsciiString host) {
-        if (method == null || !isToken(method)) {
+        if (method == null || !Octets.isToken(method)) {
             return "there is no method";
         }
         if (status != null) {
@@ -145,15 +145,6 @@ final class PseudoHeaders {
 
     private static boolean isDigit(byte b) {
         return b >= '0' && b <= '9';
-    }
-
-    private static boolean isToken(AsciiString text) {
-        for (int i = 0; i < text.length(); i++) {
-            if (!Octets.isToken(text.byteAt(i))) {
-                return false;
-            }
-        }
-        return !text.isEmpty();
     }
 
     /** Whitespace is forbidden because it delimits the parts of the request line. */

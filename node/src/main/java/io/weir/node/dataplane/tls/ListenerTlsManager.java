@@ -96,7 +96,7 @@ public final class ListenerTlsManager {
     public synchronized Optional<Presented> presented(String listener, String host) {
         byte[] address = IpAddress.parse(host);
         ClientHello hello =
-                new ClientHello(address == null ? host : "", Set.of(), true, EnumSet.allOf(ClientHello.KeyType.class));
+                new ClientHello(address == null ? host : "", Set.of(), EnumSet.allOf(ClientHello.KeyType.class));
         return live.stream()
                 .filter(front -> front.listener().equals(listener))
                 .findFirst()

@@ -77,7 +77,7 @@ public final class QuicTlsContext {
 
     /** Selects the certificate that the engine presents; null if the client must be rejected. */
     static @Nullable ServerCertificate choose(ListenerTlsContext front, SSLEngine engine, String serverName) {
-        ServerCertificate chosen = front.choose(new ClientHello(serverName, Set.of(), true, USUAL_KEYS));
+        ServerCertificate chosen = front.choose(new ClientHello(serverName, Set.of(), USUAL_KEYS));
         if (chosen != null) {
             engine.getSession().putValue(CERTIFICATE, chosen);
         }

@@ -61,7 +61,7 @@ public final class CorsRules {
             return Verdict.OTHER_ORIGIN;
         }
         String method = announced.methodText();
-        if (anyMethod ? !isToken(method) : !methods.contains(method)) {
+        if (anyMethod ? !Octets.isToken(method) : !methods.contains(method)) {
             return Verdict.OTHER_METHOD;
         }
         int names = 0;
@@ -109,9 +109,5 @@ public final class CorsRules {
             }
         }
         return anyHeader;
-    }
-
-    private static boolean isToken(String text) {
-        return !text.isEmpty() && text.chars().allMatch(c -> c < 0x80 && Octets.isToken((byte) c));
     }
 }

@@ -116,23 +116,23 @@ public final class SessionTable {
         private final String endpoint;
         private long idleNanos;
         private long usedNanos;
-        private long toldNanos;
+        private long reportedNanos;
         private long users;
 
         Assignment(String endpoint, long idleNanos, long nowNanos) {
             this.endpoint = endpoint;
             this.idleNanos = idleNanos;
             this.usedNanos = nowNanos;
-            this.toldNanos = nowNanos;
+            this.reportedNanos = nowNanos;
         }
 
         /** Records a use and returns whether to replicate it. */
         boolean use(long newIdleNanos, long nowNanos) {
             idleNanos = newIdleNanos;
             usedNanos = nowNanos;
-            boolean news = nowNanos - toldNanos > newIdleNanos / 4;
+            boolean news = nowNanos - reportedNanos > newIdleNanos / 4;
             if (news) {
-                toldNanos = nowNanos;
+                reportedNanos = nowNanos;
             }
             return news;
         }

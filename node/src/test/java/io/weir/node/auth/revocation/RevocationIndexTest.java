@@ -9,29 +9,29 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 final class RevocationIndexTest {
-    private final RevocationIndex board = new RevocationIndex();
+    private final RevocationIndex index = new RevocationIndex();
 
     @Test
     void whoRemembersWhatWasConcludedLooksAgainAfterEachChange() {
-        long before = board.version();
-        board.put(new Revocation("id", Kind.TOKEN, "token-1", Instant.EPOCH, Optional.empty(), "ops"));
-        long revoked = board.version();
+        long before = index.version();
+        index.put(new Revocation("id", Kind.TOKEN, "token-1", Instant.EPOCH, Optional.empty(), "ops"));
+        long revoked = index.version();
         assertThat(revoked).isNotEqualTo(before);
-        board.remove("id");
-        assertThat(board.isRevoked(Kind.TOKEN, "token-1")).isFalse();
-        assertThat(board.version()).as("a token that was refused is good again").isNotIn(before, revoked);
-        long restored = board.version();
-        board.remove("id");
-        assertThat(board.version()).as("nothing has changed").isEqualTo(restored);
+        index.remove("id");
+        assertThat(index.isRevoked(Kind.TOKEN, "token-1")).isFalse();
+        assertThat(index.version()).as("a token that was refused is good again").isNotIn(before, revoked);
+        long restored = index.version();
+        index.remove("id");
+        assertThat(index.version()).as("nothing has changed").isEqualTo(restored);
     }
 
     @Test
     void consumerIsRevokedWhileAnySpellingOfItsNameIs() {
-        board.put(new Revocation("old", Kind.CONSUMER, "zoe\u0308", Instant.EPOCH, Optional.empty(), "ops"));
-        board.put(new Revocation("new", Kind.CONSUMER, "zoë", Instant.EPOCH, Optional.empty(), "ops"));
-        board.remove("new");
-        assertThat(board.isRevoked(Kind.CONSUMER, "zoë")).isTrue();
-        board.remove("old");
-        assertThat(board.isRevoked(Kind.CONSUMER, "zoë")).isFalse();
+        index.put(new Revocation("old", Kind.CONSUMER, "zoe\u0308", Instant.EPOCH, Optional.empty(), "ops"));
+        index.put(new Revocation("new", Kind.CONSUMER, "zoë", Instant.EPOCH, Optional.empty(), "ops"));
+        index.remove("new");
+        assertThat(index.isRevoked(Kind.CONSUMER, "zoë")).isTrue();
+        index.remove("old");
+        assertThat(index.isRevoked(Kind.CONSUMER, "zoë")).isFalse();
     }
 }

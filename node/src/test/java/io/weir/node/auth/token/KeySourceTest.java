@@ -40,7 +40,7 @@ class KeySourceTest {
             },
             clock,
             counters);
-    private final List<String> told = new ArrayList<>();
+    private final List<String> notified = new ArrayList<>();
 
     private void succeed() {
         fetches.remove().complete(new Fetched(OLD, TEN_MINUTES));
@@ -54,12 +54,12 @@ class KeySourceTest {
     void allWhoNeedKeysWaitForOneFetch() {
         assertThat(source.keys()).isNull();
         assertThat(fetches).hasSize(1);
-        assertThat(source.await(Runnable::run, () -> told.add("a"))).isTrue();
-        assertThat(source.refetch(Runnable::run, () -> told.add("b"))).isTrue();
+        assertThat(source.await(Runnable::run, () -> notified.add("a"))).isTrue();
+        assertThat(source.refetch(Runnable::run, () -> notified.add("b"))).isTrue();
         assertThat(fetches).hasSize(1);
-        assertThat(told).isEmpty();
+        assertThat(notified).isEmpty();
         succeed();
-        assertThat(told).containsExactly("a", "b");
+        assertThat(notified).containsExactly("a", "b");
         assertThat(source.keys()).isEqualTo(OLD);
         assertThat(counters.good()).isEqualTo(1);
     }
@@ -68,24 +68,24 @@ class KeySourceTest {
     void whoBeginsToWaitWhenKeysHaveJustComeIsToldAtOnce() {
         assertThat(source.keys()).isNull();
         succeed();
-        assertThat(source.await(Runnable::run, () -> told.add("a"))).isTrue();
-        assertThat(told).containsExactly("a");
+        assertThat(source.await(Runnable::run, () -> notified.add("a"))).isTrue();
+        assertThat(notified).containsExactly("a");
         assertThat(fetches).isEmpty();
     }
 
     @Test
     void aFetchThatFailsIsToldAndTriedAgainLater() {
         source.keys();
-        source.await(Runnable::run, () -> told.add("a"));
+        source.await(Runnable::run, () -> notified.add("a"));
         fail();
-        assertThat(told).containsExactly("a");
-        assertThat(source.await(Runnable::run, () -> told.add("b")))
+        assertThat(notified).containsExactly("a");
+        assertThat(source.await(Runnable::run, () -> notified.add("b")))
                 .as("not at once")
                 .isFalse();
         seconds.incrementAndGet();
-        assertThat(source.await(Runnable::run, () -> told.add("c"))).isTrue();
+        assertThat(source.await(Runnable::run, () -> notified.add("c"))).isTrue();
         succeed();
-        assertThat(told).containsExactly("a", "c");
+        assertThat(notified).containsExactly("a", "c");
         assertThat(counters.failed()).isEqualTo(1);
     }
 
@@ -128,7 +128,7 @@ class KeySourceTest {
         assertThat(broken.keys()).isNull();
         assertThat(broken.await(Runnable::run, () -> {})).isFalse();
         seconds.incrementAndGet();
-        assertThat(broken.await(Runnable::run, () -> told.add("a"))).isTrue();
-        assertThat(told).containsExactly("a");
+        assertThat(broken.await(Runnable::run, () -> notified.add("a"))).isTrue();
+        assertThat(notified).containsExactly("a");
     }
 }

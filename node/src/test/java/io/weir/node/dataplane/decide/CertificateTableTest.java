@@ -55,7 +55,7 @@ class CertificateTableTest {
     private static ClientHello hello(String name, String keys) {
         Set<KeyType> known = EnumSet.noneOf(KeyType.class);
         Stream.of(keys.split(" ")).map(KeyType::valueOf).forEach(known::add);
-        return new ClientHello(name, Set.of(), true, known);
+        return new ClientHello(name, Set.of(), known);
     }
 
     @ParameterizedTest(name = "{0} by {1}: {3}")

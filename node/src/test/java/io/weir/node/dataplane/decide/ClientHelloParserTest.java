@@ -54,7 +54,7 @@ class ClientHelloParserTest {
         ClientHello hello = read(hello("Shop.Example.com", BOTH, new String[0], "h2", "http/1.1"));
         assertThat(hello.serverName()).isEqualTo("shop.example.com");
         assertThat(hello.protocols()).containsExactlyInAnyOrder("h2", "http/1.1");
-        assertThat(hello.tls13()).isTrue();
+
         assertThat(hello.keys()).contains(KeyType.RSA, KeyType.ECDSA_P256, KeyType.ED25519);
     }
 
@@ -68,7 +68,7 @@ class ClientHelloParserTest {
         ClientHello hello = read(hello("", new String[] {"TLSv1.2"}, new String[] {suite}));
         assertThat(hello.serverName()).isEmpty();
         assertThat(hello.protocols()).isEmpty();
-        assertThat(hello.tls13()).isFalse();
+
         for (KeyType one : List.of(KeyType.RSA, KeyType.ECDSA_P256)) {
             assertThat(hello.keys().contains(one)).as(why).isEqualTo(one.name().equals(key));
         }

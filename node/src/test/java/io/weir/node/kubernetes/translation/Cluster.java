@@ -30,9 +30,10 @@ import org.yaml.snakeyaml.Yaml;
 /** Kubernetes objects in memory, which get the status that their translation asks for. */
 final class Cluster {
     static final TestCa CA = TestCa.root("kubernetes");
-    static final Settings POOL = new Settings(Optional.of("127.0.10.0/24"), Optional.empty(), "0.0.0.0", "weir");
+    static final Settings POOL =
+            new Settings(Optional.of("127.0.10.0/24"), Optional.empty(), "0.0.0.0", "weir", List.of(), false);
     static final Settings SHARED =
-            new Settings(Optional.empty(), Optional.of(key("Service weir/weir")), "0.0.0.0", "weir");
+            new Settings(Optional.empty(), Optional.of(key("Service weir/weir")), "0.0.0.0", "weir", List.of(), false);
 
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final Instant START = Instant.parse("2026-01-01T00:00:00Z");
@@ -58,8 +59,8 @@ final class Cluster {
                 .filter(one -> one.kind().equals(words[0]))
                 .findFirst()
                 .orElseThrow();
-        return new ObjectKey(
-                kind, words.length == 3 ? words[1] : kind.namespaced() ? "app" : "", words[words.length - 1]);
+        boolean global = kind == Kind.GATEWAY_CLASS || kind == Kind.INGRESS_CLASS || kind == Kind.NAMESPACE;
+        return new ObjectKey(kind, words.length == 3 ? words[1] : global ? "" : "app", words[words.length - 1]);
     }
 
     /**

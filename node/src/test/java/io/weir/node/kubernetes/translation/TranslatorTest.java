@@ -73,7 +73,8 @@ final class TranslatorTest {
 
     @Test
     void aFullPoolLeavesAGatewayWithoutAddress() {
-        Cluster small = new Cluster(new Settings(Optional.of("127.0.10.4/30"), Optional.empty(), "0.0.0.0", "weir"));
+        Cluster small = new Cluster(
+                new Settings(Optional.of("127.0.10.4/30"), Optional.empty(), "0.0.0.0", "weir", List.of(), false));
         for (String name : List.of("first", "second")) {
             small.put("Gateway " + name, "{gatewayClassName: weir, listeners: [{name: l, port: 80, protocol: HTTP}]}");
         }
@@ -84,7 +85,7 @@ final class TranslatorTest {
     @ParameterizedTest
     @ValueSource(strings = {"127.0.10.0", "127.0.10.0/31", "127.0.300.0/24", "::1/24"})
     void rejectsAPoolThatIsNoNetwork(String pool) {
-        assertThatThrownBy(() -> new Settings(Optional.of(pool), Optional.empty(), "0.0.0.0", "weir"))
+        assertThatThrownBy(() -> new Settings(Optional.of(pool), Optional.empty(), "0.0.0.0", "weir", List.of(), false))
                 .hasMessageContaining(pool);
     }
 }

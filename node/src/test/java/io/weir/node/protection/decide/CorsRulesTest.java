@@ -26,6 +26,7 @@ final class CorsRulesTest {
                 List.of(),
                 Duration.ZERO,
                 false,
+                false,
                 false));
     }
 

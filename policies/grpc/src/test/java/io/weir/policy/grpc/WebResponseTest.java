@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Answers of backends in gRPC-Web, and its bodies as text. */
 final class WebResponseTest {
     private static final String GRPC = "content-type: application/grpc";
-    private final Collected told = new Collected();
+    private final Collected collected = new Collected();
 
     private static WebResponse answer(boolean text) {
         return new WebResponse(new GrpcWebForm("application/grpc-web+proto", text));
@@ -35,49 +35,49 @@ final class WebResponseTest {
     @Test
     void messagesStayAndTrailersAreAFrameAtTheEnd() {
         WebResponse response = answer(false);
-        response.onHead(Collected.head(200, GRPC, "x-a: 1", "content-length: 7"), told);
-        assertThat(told.lines()).isEqualTo("Content-Type: application/grpc-web+proto\r\nx-a: 1\r\n");
+        response.onHead(Collected.head(200, GRPC, "x-a: 1", "content-length: 7"), collected);
+        assertThat(collected.lines()).isEqualTo("Content-Type: application/grpc-web+proto\r\nx-a: 1\r\n");
         byte[] frame = GrpcFrames.frame(0, new byte[] {1, 2});
-        response.onData(frame, told);
-        assertThat(told.bytes()).isEqualTo(frame);
-        response.onEnd(Collected.trailers("grpc-status: 0", "X-More: Yes: No"), told);
-        assertThat(trailersOf(told.bytes(), frame.length)).isEqualTo("grpc-status: 0\r\nx-more: Yes: No\r\n");
-        assertThat(told.isOver()).isTrue();
+        response.onData(frame, collected);
+        assertThat(collected.bytes()).isEqualTo(frame);
+        response.onEnd(Collected.trailers("grpc-status: 0", "X-More: Yes: No"), collected);
+        assertThat(trailersOf(collected.bytes(), frame.length)).isEqualTo("grpc-status: 0\r\nx-more: Yes: No\r\n");
+        assertThat(collected.isOver()).isTrue();
     }
 
     @Test
     void aCodeInTheHeadIsAFrameAsWell() {
-        answer(false).onHead(Collected.head(200, GRPC, "grpc-status: 5", "grpc-message: no", "x-a: 1"), told);
-        assertThat(trailersOf(told.bytes(), 0)).isEqualTo("grpc-status: 5\r\ngrpc-message: no\r\n");
-        assertThat(told.lines()).contains("x-a: 1").doesNotContain("grpc-status");
-        assertThat(told.isOver()).isTrue();
+        answer(false).onHead(Collected.head(200, GRPC, "grpc-status: 5", "grpc-message: no", "x-a: 1"), collected);
+        assertThat(trailersOf(collected.bytes(), 0)).isEqualTo("grpc-status: 5\r\ngrpc-message: no\r\n");
+        assertThat(collected.lines()).contains("x-a: 1").doesNotContain("grpc-status");
+        assertThat(collected.isOver()).isTrue();
     }
 
     @ParameterizedTest(name = "{0}: {1}")
     @CsvSource({"200, 2", "503, 14", "404, 12", "401, 16"})
     void whatIsNotGrpcIsACode(int status, int code) {
-        answer(false).onHead(Collected.head(status, "content-type: text/html", "x-a: 1"), told);
-        assertThat(told.status()).isEqualTo(200);
-        assertThat(trailersOf(told.bytes(), 0)).startsWith("grpc-status: " + code + "\r\n");
+        answer(false).onHead(Collected.head(status, "content-type: text/html", "x-a: 1"), collected);
+        assertThat(collected.status()).isEqualTo(200);
+        assertThat(trailersOf(collected.bytes(), 0)).startsWith("grpc-status: " + code + "\r\n");
     }
 
     @Test
     void anEndWithoutACodeIsOne() {
         WebResponse response = answer(false);
-        response.onHead(Collected.head(200, GRPC), told);
-        response.onEnd(new byte[0], told);
-        assertThat(trailersOf(told.bytes(), 0)).startsWith("grpc-status: 2\r\n");
+        response.onHead(Collected.head(200, GRPC), collected);
+        response.onEnd(new byte[0], collected);
+        assertThat(trailersOf(collected.bytes(), 0)).startsWith("grpc-status: 2\r\n");
     }
 
     @Test
     void asTextEachPartIsAPieceOfItsOwn() {
         WebResponse response = answer(true);
-        response.onHead(Collected.head(200, GRPC), told);
-        response.onData(new byte[] {0}, told);
-        response.onData(new byte[] {0, 0}, told);
-        assertThat(told.text()).isEqualTo("AA==AAA=");
-        response.onEnd(Collected.trailers("grpc-status: 0"), told);
-        byte[] decoded = Objects.requireNonNull(WebBodyFilter.decodeText(told.bytes()));
+        response.onHead(Collected.head(200, GRPC), collected);
+        response.onData(new byte[] {0}, collected);
+        response.onData(new byte[] {0, 0}, collected);
+        assertThat(collected.text()).isEqualTo("AA==AAA=");
+        response.onEnd(Collected.trailers("grpc-status: 0"), collected);
+        byte[] decoded = Objects.requireNonNull(WebBodyFilter.decodeText(collected.bytes()));
         assertThat(decoded).startsWith(0, 0, 0);
         assertThat(trailersOf(decoded, 3)).isEqualTo("grpc-status: 0\r\n");
     }

@@ -2,18 +2,45 @@ package io.weir.policy.transform;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.weir.policy.api.FilterContext;
+import io.weir.policy.transform.BodyEdits.BodyEdit;
+import io.weir.policy.transform.Transform.BodySteps;
 import io.weir.policy.transform.format.BodyFault;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Supplies the edits applied between decoding and encoding. Thread-safe. */
-public interface BodyEdits {
+/** The edits of a transform policy, compiled. Thread-safe. */
+public final class BodyEdits {
+    private final @Nullable EditSteps request;
+    private final @Nullable EditSteps response;
+
+    private BodyEdits(@Nullable EditSteps request, @Nullable EditSteps response) {
+        this.request = request;
+        this.response = response;
+    }
+
+    /** Empty when the policy has none. */
+    public static Optional<BodyEdits> of(Transform policy) {
+        Optional<BodySteps> requests = policy.request().flatMap(Transform.Request::body);
+        Optional<BodySteps> responses = policy.response().flatMap(Transform.Response::body);
+        return requests.isEmpty() && responses.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new BodyEdits(steps(requests, policy), steps(responses, policy)));
+    }
+
+    private static @Nullable EditSteps steps(Optional<BodySteps> steps, Transform policy) {
+        return steps.map(some -> new EditSteps(some, policy.bodyBytes(), policy.depth()))
+                .orElse(null);
+    }
+
     /** The request body edit, or null. Called on the loop before the body is read. */
-    @Nullable
-    BodyEdit request(FilterContext exchange);
+    public @Nullable BodyEdit request(FilterContext exchange) {
+        return request == null ? null : request.bind(exchange);
+    }
 
     /** The response body edit, or null. Called on the loop before forwarding. */
-    @Nullable
-    BodyEdit response(FilterContext exchange);
+    public @Nullable BodyEdit response(FilterContext exchange) {
+        return response == null ? null : response.bind(exchange);
+    }
 
     /** Edits one body. May run on a worker, so it must not access the exchange. */
     interface BodyEdit {

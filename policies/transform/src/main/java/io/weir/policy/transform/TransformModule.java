@@ -28,7 +28,7 @@ public final class TransformModule implements PolicyModule {
     public void addFilters(Filters filters, Gateway gateway) {
         BoundedWork workers = gateway.workers(32);
         Function<Transform, Filter> factory = policy ->
-                TransformFilter.of(policy, PolicyBodyEdits.of(policy).stream().toList(), workers);
+                TransformFilter.of(policy, BodyEdits.of(policy).stream().toList(), workers);
         filters.perPolicy(Stage.TRANSFORM, Transform.class, factory);
         filters.perPolicy(Stage.BACKEND_TRANSFORM, Transform.class, factory);
     }

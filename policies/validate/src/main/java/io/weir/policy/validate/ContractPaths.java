@@ -18,9 +18,9 @@ final class ContractPaths {
     private final String base;
     private final Map<PathBucket, List<Entry>> buckets;
 
-    private ContractPaths(String base, Map<PathBucket, List<Entry>> shelves) {
+    private ContractPaths(String base, Map<PathBucket, List<Entry>> buckets) {
         this.base = base;
-        this.buckets = shelves;
+        this.buckets = buckets;
     }
 
     /** @param first empty where the first segment has a parameter */
@@ -87,16 +87,16 @@ final class ContractPaths {
         }
 
         ContractPaths build() {
-            Map<PathBucket, List<Entry>> shelves = new HashMap<>();
+            Map<PathBucket, List<Entry>> buckets = new HashMap<>();
             for (Entry entry : byShape.values()) {
-                PathBucket shelf =
+                PathBucket bucket =
                         new PathBucket(entry.template().size(), entry.template().first());
-                shelves.computeIfAbsent(shelf, key -> new ArrayList<>()).add(entry);
+                buckets.computeIfAbsent(bucket, key -> new ArrayList<>()).add(entry);
             }
-            for (List<Entry> entries : shelves.values()) {
+            for (List<Entry> entries : buckets.values()) {
                 entries.sort((one, other) -> OpenApiPath.compare(one.template(), other.template()));
             }
-            return new ContractPaths(base, shelves);
+            return new ContractPaths(base, buckets);
         }
     }
 

@@ -1,6 +1,7 @@
 package io.weir.protocol.http.value;
 
 import io.weir.protocol.http.HeaderName;
+import io.weir.protocol.http.Octets;
 import io.weir.protocol.http.RequestHead;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -34,7 +35,9 @@ public record MediaType(String essence, String charset) {
         int semicolon = text.indexOf(';');
         String essence = essence(text);
         int slash = essence.indexOf('/');
-        boolean good = slash > 0 && isToken(essence.substring(0, slash)) && isToken(essence.substring(slash + 1));
+        boolean good = slash > 0
+                && Octets.isToken(essence.substring(0, slash))
+                && Octets.isToken(essence.substring(slash + 1));
         String charset = !good ? null : semicolon < 0 ? "" : charset(text.substring(semicolon + 1));
         return charset == null ? null : new MediaType(essence, charset);
     }
@@ -48,7 +51,7 @@ public record MediaType(String essence, String charset) {
             if (stripped.isEmpty()) {
                 continue;
             }
-            if (equals <= 0 || !isToken(stripped.substring(0, equals))) {
+            if (equals <= 0 || !Octets.isToken(stripped.substring(0, equals))) {
                 return null;
             }
             if (stripped.substring(0, equals).equalsIgnoreCase("charset")) {
@@ -64,11 +67,6 @@ public record MediaType(String essence, String charset) {
     private static String unquoted(String value) {
         boolean quoted = value.length() >= 2 && value.startsWith("\"") && value.endsWith("\"");
         return quoted ? value.substring(1, value.length() - 1) : value;
-    }
-
-    private static boolean isToken(String text) {
-        return !text.isEmpty()
-                && text.chars().allMatch(c -> c > ' ' && c < 0x7f && "\"(),/:;<=>?@[\\]{}".indexOf(c) < 0);
     }
 
     /** Whether it is a JSON type (RFC 6839 §3.1) in UTF-8 (RFC 8259 §8.1). */

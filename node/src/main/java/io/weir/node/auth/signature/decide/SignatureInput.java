@@ -32,7 +32,6 @@ public record SignatureInput(
         String nonce,
         String algorithm,
         String keyId,
-        String tag,
         String parameters,
         byte[] signature) {
     /** The size limit for {@code Signature-Input} and {@code Signature}, in bytes. */
@@ -122,7 +121,6 @@ public record SignatureInput(
                 string(parameters, "nonce"),
                 string(parameters, "alg"),
                 string(parameters, "keyid"),
-                string(parameters, "tag"),
                 list.serialized(),
                 made.bare().bytes());
     }
