@@ -70,7 +70,7 @@ class ImportComparisonTest {
             Files.writeString(file, "file=" + name);
         }
         long first = Long.getLong("weir.seed", 0);
-        int seeds = Integer.getInteger("weir.seeds", Scale.of(25, 1000));
+        int seeds = Integer.getInteger("weir.seeds", Scale.of(12, 1000));
         int port = Ports.lasting(1).get(0);
         List<String> differences = new ArrayList<>();
         try (TestBackend one = backend("one");

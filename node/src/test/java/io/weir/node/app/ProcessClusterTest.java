@@ -48,43 +48,48 @@ class ProcessClusterTest {
 
     @Test
     @Order(0)
+    void anIdleClusterHasOnlyTheKnownTimersAndMessages(@TempDir Path folder) throws IOException {
+        new IdleScenario().run(cluster, folder);
+    }
+
+    @Test
+    @Order(1)
     void chromiumLoadsAPageOverHttp3FromEachNode(@TempDir Path folder) throws IOException {
         new Http3Scenario().run(cluster, folder);
     }
 
     @Test
-    @Order(1)
+    @Order(2)
     void aKeyThatIsRevokedOnOneNodeIsRefusedByAllWhenTheResponseComes() throws Exception {
         new RevocationScenario().run(cluster);
     }
 
     @Test
-    @Order(2)
+    @Order(3)
     void aNodeThatWakesServesNothingThatHasChangedMeanwhile() throws Exception {
         new AbsenceScenario().run(cluster);
     }
 
     @Test
-    @Order(3)
+    @Order(4)
     void groupsAndAnUnsentNotificationOutliveTheDecidingNode(@TempDir Path folder) throws Exception {
         new AlertsScenario().run(cluster, folder);
     }
 
     @Test
-    @Order(4)
-    void clientsNoticeNeitherAKilledBackendNorANewDocumentNorAKilledNodesSessions(@TempDir Path folder)
-            throws IOException {
+    @Order(5)
+    void trafficSessionsAndLimitsOutliveABackendAChangeAndANode(@TempDir Path folder) throws IOException {
         new TrafficScenario().run(cluster, folder);
     }
 
     @Test
-    @Order(5)
+    @Order(6)
     void usageReportsEqualTheBackendsCountsThroughAKillAndAStop() {
         new UsageScenario().run(cluster);
     }
 
     @Test
-    @Order(6)
+    @Order(7)
     void anIsolatedNodeRefusesCredentialsOrEndsWhereItIsSetTo() {
         new IsolationScenario().run(cluster);
     }

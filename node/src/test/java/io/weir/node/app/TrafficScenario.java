@@ -2,6 +2,7 @@ package io.weir.node.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weir.node.testkit.Admissions;
 import io.weir.node.testkit.Answer;
 import io.weir.node.testkit.Hammer;
 import io.weir.node.testkit.JvmChild;
@@ -15,9 +16,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/** Three nodes and three backends as real processes: what clients notice of a death or a change. Nothing. */
+/** Three nodes and three backends as real processes: clients notice neither a crash nor a change. */
 final class TrafficScenario {
     private static final int CLIENTS = 12;
+    /** Several, so that the node that is killed owns some. */
+    private static final int KEYS = 4;
+    /** Rate and burst of the limit. */
+    private static final int RATE = 20;
+
     private static final long SECOND = 1_000_000_000L;
 
     private static final String DOCUMENT =
@@ -35,7 +41,10 @@ final class TrafficScenario {
                 endpoints: [@ENDPOINTS@]
                 sticky: { learned: "header:X-Session", idle: 30m }
                 health: { active: { path: /healthz, interval: 500ms, timeout: 400ms } }
+            policies:
+              - { name: per-client, rate-limit: { key: "header:X-Client", rate: 20/s, burst: 20 } }
             routes:
+              - { name: limited, match: { path: /limited }, policies: [per-client], respond: { status: 200 } }
               - { name: plain, match: { path: /plain/** }, to: plain }
               - { name: sticky, match: { path: /sticky/** }, to: sticky }
               - { name: note, match: { path: /note }, respond: { status: 200, body: "@NOTE@" } }
@@ -54,7 +63,7 @@ final class TrafficScenario {
 
             aKilledBackendCostsNothing(ports);
             aNewDocumentCostsNothing(cluster, ports);
-            sessionsOutliveANode(cluster, ports);
+            sessionsAndLimitsOutliveANode(cluster, ports);
         } finally {
             backends.forEach(JvmChild::close);
         }
@@ -103,16 +112,54 @@ final class TrafficScenario {
         assertNothingFailed(hammer);
     }
 
-    private void sessionsOutliveANode(ProcessCluster cluster, List<Integer> ports) throws IOException {
+    private void sessionsAndLimitsOutliveANode(ProcessCluster cluster, List<Integer> ports) throws IOException {
         List<String> before = sessions(ports.get(2));
-        cluster.node(2).kill();
-        assertThat(sessions(ports.get(0))).isEqualTo(before);
-        assertThat(sessions(ports.get(1))).isEqualTo(before);
-        // Also those whose partition has moved to a new owner by now.
-        Await.until(() -> "the dead node removed", () -> !cluster.get(0, "/v1/cluster")
-                .replaceFirst("\"lost\"\\s*:\\s*\\[[^]]*]", "")
-                .contains("\"node-2\""));
-        assertThat(sessions(ports.get(0))).isEqualTo(before);
+        Hammer limited = Hammer.start(
+                CLIENTS,
+                ports,
+                client -> new Hammer.Target(ports.get(client % 3), "/limited", "X-Client: " + client % KEYS + "\r\n"));
+        try (limited) {
+            awaitAdmissions(limited);
+            cluster.node(2).kill();
+
+            assertThat(sessions(ports.get(0))).isEqualTo(before);
+            assertThat(sessions(ports.get(1))).isEqualTo(before);
+            // Also those whose partition has moved to a new owner by now.
+            Await.until(
+                    () -> "the dead node removed",
+                    () -> JsonText.json(cluster.get(0, "/v1/cluster"))
+                                    .path("members")
+                                    .size()
+                            == 2);
+            assertThat(sessions(ports.get(0))).isEqualTo(before);
+            awaitAdmissions(limited);
+        }
+        assertThat(limited.answers()).extracting(Answer::status).containsOnly(200, 429);
+        for (int key = 0; key < KEYS; key++) {
+            assertThat(admitted(limited, key).worstExcess(RATE, RATE))
+                    .as("admissions of key %d above the limit", key)
+                    .isNotPositive();
+        }
+    }
+
+    /** Until each key has got three more buckets' worth. */
+    private static void awaitAdmissions(Hammer limited) {
+        long from = System.nanoTime();
+        for (int key = 0; key < KEYS; key++) {
+            int awaited = key;
+            Await.until(
+                    () -> "admissions of key " + awaited,
+                    () -> admitted(limited, awaited).between(from, Long.MAX_VALUE) >= 3 * RATE);
+        }
+    }
+
+    private static Admissions admitted(Hammer limited, int key) {
+        return new Admissions(IntStream.range(0, CLIENTS)
+                .filter(client -> client % KEYS == key)
+                .mapToObj(limited::answers)
+                .flatMap(List::stream)
+                .filter(response -> response.status() == 200)
+                .toList());
     }
 
     private static Hammer hammer(List<Integer> ports) {

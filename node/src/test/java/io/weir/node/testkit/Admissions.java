@@ -63,15 +63,4 @@ public final class Admissions {
         }
         return counts;
     }
-
-    /** The longest run of slots with fewer than {@code min} answers each, as a time. */
-    public long longestShortageNanos(long fromNanos, long toNanos, long slotNanos, double min) {
-        long longest = 0;
-        long run = 0;
-        for (long at = fromNanos; at + slotNanos <= toNanos; at += slotNanos) {
-            run = between(at, at + slotNanos) < min ? run + slotNanos : 0;
-            longest = Math.max(longest, run);
-        }
-        return longest;
-    }
 }

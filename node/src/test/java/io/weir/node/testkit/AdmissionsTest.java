@@ -27,13 +27,6 @@ class AdmissionsTest {
         assertThat(admissions.worstExcess(10, 10)).isGreaterThan(10);
     }
 
-    @Test
-    void theLongestShortageIsThatOfTheGap() {
-        Admissions admissions = of(IntStream.range(0, 40).map(i -> i < 20 ? i * 50 : 2000 + (i - 20) * 50));
-        assertThat(admissions.longestShortageNanos(0, millis(3000), millis(500), 6))
-                .isEqualTo(millis(1000));
-    }
-
     private static Admissions of(IntStream atMillis) {
         List<Answer> responses = atMillis.mapToObj(at -> new Answer(millis(at), millis(at) + 1000, 200, Map.of(), ""))
                 .toList();

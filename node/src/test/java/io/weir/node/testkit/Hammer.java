@@ -81,9 +81,9 @@ public final class Hammer implements AutoCloseable {
         }
     }
 
-    /** What client i got. After {@link #close()}. */
+    /** What client i has got so far. */
     public List<Answer> answers(int client) {
-        return answers.get(client);
+        return List.copyOf(answers.get(client));
     }
 
     /** What all clients got. After {@link #close()}. */

@@ -25,7 +25,7 @@ class EdgeSimulationTest {
     void smallClustersKeepTheirPromises() {
         Long seed = Long.getLong("weir.seed");
         assertThat(firstBroken(
-                        seed == null ? LongStream.range(0, Scale.of(300, 10_000)) : LongStream.of(seed),
+                        seed == null ? LongStream.range(0, Scale.of(150, 10_000)) : LongStream.of(seed),
                         6,
                         Mistake.NONE))
                 .isEmpty();

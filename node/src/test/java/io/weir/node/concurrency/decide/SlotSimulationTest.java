@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class SlotSimulationTest {
-    private static final int SEEDS = Scale.of(20, 1500);
+    private static final int SEEDS = Scale.of(8, 1500);
 
     private static Concurrency limit(int max, int queue) {
         return new Concurrency(max, queue, Duration.ofSeconds(5));

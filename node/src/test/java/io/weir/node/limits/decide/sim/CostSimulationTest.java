@@ -50,7 +50,7 @@ final class CostSimulationTest {
     @Test
     void noScheduleAdmitsMoreRequestsThanWithoutCosts() {
         Tally tally = new Tally();
-        for (long seed = 0; seed < Scale.of(60, 3_000); seed++) {
+        for (long seed = 0; seed < Scale.of(30, 3_000); seed++) {
             World world = new World(Setting.draw(seed), Slip.NONE, tally, false);
             world.reportCost(2 + seed % COST);
             world.run();

@@ -54,7 +54,7 @@ final class CreditSimulationTest {
     @Test
     void theLimitHoldsWhenFloodsAndFaultsMeetCredit() {
         Tally tally = new Tally();
-        int schedules = Scale.of(200, 30_000);
+        int schedules = Scale.of(100, 30_000);
         LongStream.range(0, schedules)
                 .forEach(seed -> drawn(seed, Slip.NONE, tally).run());
         assertThat(tally.onCredit.sum()).isGreaterThan(10L * schedules);

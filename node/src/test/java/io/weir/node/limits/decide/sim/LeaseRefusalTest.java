@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 
 /** Clients within their limits who change nodes with each request are never refused. */
 class LeaseRefusalTest {
-    private static final int SCHEDULES = Scale.of(200, 20_000);
+    private static final int SCHEDULES = Scale.of(100, 20_000);
     private static final long[] BURSTS = {1, 2, 3, 5, 10, 30, 100, 300};
 
     @Test

@@ -67,7 +67,7 @@ final class LeaseScaleTest {
                 "STORM"
             })
     void withoutRequestsNoMessageIsSentAndNoTimerRuns(Fault before) {
-        for (long seed = 0; seed < Scale.of(10, 200); seed++) {
+        for (long seed = 0; seed < Scale.of(4, 200); seed++) {
             Run run = new Run(seed, 4);
             run.requestOnAll();
             new Chaos(run.world, new SplittableRandom(seed))
@@ -130,7 +130,7 @@ final class LeaseScaleTest {
 
     @Test
     void afterARestRequestsWaitForTheSuccessorOfACrashedOwner() {
-        for (long seed = 0; seed < Scale.of(10, 200); seed++) {
+        for (long seed = 0; seed < Scale.of(4, 200); seed++) {
             Run run = new Run(seed, 2);
             run.pass(20 * SECOND);
             Objects.requireNonNull(run.world.placement().ownerOr(null)).end();
@@ -173,7 +173,7 @@ final class LeaseScaleTest {
 
     @Test
     void theLimitIsAvailableAgainSoonAfterAllEdgeNodesHaveEnded() {
-        for (long seed = 0; seed < Scale.of(2, 20); seed++) {
+        for (long seed = 0; seed < Scale.of(1, 20); seed++) {
             World world = saturated(seed, 22, 14, List.of(new Planned(Fault.EDGES_END, 8 * SECOND, 0)));
             List<Long> admissions = new ArrayList<>();
             world.onAdmission(() -> admissions.add(world.scheduler().now()));

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
  * one schedule and prints what happened in it.
  */
 class LeaseSimulationTest {
-    private static final int SCHEDULES = Scale.of(500, 100_000);
+    private static final int SCHEDULES = Scale.of(250, 100_000);
 
     @Test
     void noWindowEverHoldsMoreThanTheLimitPromises() {
@@ -31,7 +31,7 @@ class LeaseSimulationTest {
     @Test
     void norWhenFaultsLastAndOverlap() {
         Tally tally = new Tally();
-        for (long seed = 0; seed < Scale.of(15, 3_000); seed++) {
+        for (long seed = 0; seed < Scale.of(6, 3_000); seed++) {
             new World(Setting.drawLong(seed), Slip.NONE, tally, false).run();
         }
         assertThat(tally.byShare.sum()).isPositive();

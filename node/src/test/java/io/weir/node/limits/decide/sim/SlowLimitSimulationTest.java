@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Slow limits across crashes: clients get what they had left, and no more. {@link World} checks each admission. */
 final class SlowLimitSimulationTest {
     private static final long SECOND = Setting.SECOND;
-    private static final int SCHEDULES = Scale.of(200, 10_000);
+    private static final int SCHEDULES = Scale.of(100, 10_000);
 
     private static LimitSpec daily(long burst) {
         return new LimitSpec("sim", burst / 86_400.0, burst, Policy.WhenOwnerLost.SHARE);

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.weir.node.testkit.ClusterSlot;
 import io.weir.node.testkit.ProcessCluster;
 import io.weir.node.testkit.TestBackend;
 import io.weir.node.testkit.WireClient;
@@ -22,16 +21,12 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
-import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Counts what three nodes do after their traffic has ended. Time is measured in the runs of a timer of each
  * node, so a slow machine changes nothing. A feature should need no new entry here.
  */
-@ExtendWith(ClusterSlot.class)
-class ProcessIdleTest {
+final class IdleScenario {
     private static final int NODES = 3;
     private static final Pattern COUNTER = Pattern.compile(
             "^weir_(?:timer_runs|cluster_messages_sent)_total\\{\\w+=\"(.*)\"} (.*)$", Pattern.MULTILINE);
@@ -85,38 +80,36 @@ class ProcessIdleTest {
                 health: { active: { tcp: true, interval: 5s } }
                 sticky: { key: "header:X-Session" }
             policies: [{ name: fair, rate-limit: { key: address, rate: 1000/s } }]
-            alerts: [{ name: failing, when: "errors(app) > 50%% for 1h", to: { webhook: "file:hook" } }]
+            alerts: [{ name: failing, when: "errors(app) > 50%% for 1h", to: { webhook: "file:%s" } }]
             routes:
               - { name: broken, match: { path: /broken }, respond: { status: 500 } }
               - { name: app, policies: [fair], to: app }
             """;
 
-    @Test
-    void anIdleClusterHasOnlyTheKnownTimersAndMessages(@TempDir Path folder) throws IOException {
+    /** Call it first: other scenarios leave timers and errors behind. */
+    void run(ProcessCluster cluster, Path folder) throws IOException {
         try (TestBackend backend = TestBackend.saying("ok")) {
-            Files.writeString(folder.resolve("hook"), "http://" + backend.address() + "/hook");
-            try (ProcessCluster cluster =
-                    ProcessCluster.start(folder, NODES, CONFIGURATION.formatted(backend.address()))) {
-                IntStream.range(0, NODES).forEach(node -> send(cluster, node));
+            Path hook = Files.writeString(folder.resolve("hook"), "http://" + backend.address() + "/hook");
+            cluster.configure(CONFIGURATION.formatted(backend.address(), hook));
+            IntStream.range(0, NODES).forEach(node -> send(cluster, node));
 
-                List<String> excess = new ArrayList<>();
-                Await.until(() -> "a quiet window; the last one had " + excess, () -> {
-                    excess.clear();
-                    excess.addAll(excessOfNextWindow(cluster));
-                    return excess.isEmpty();
-                });
+            List<String> excess = new ArrayList<>();
+            Await.until(() -> "a quiet window; the last one had " + excess, () -> {
+                excess.clear();
+                excess.addAll(excessOfNextWindow(cluster));
+                return excess.isEmpty();
+            });
 
-                // The timers of actors count no runs, but are listed.
-                for (JsonNode task : new ObjectMapper()
-                        .readTree(cluster.get(0, "/v1/diagnostics"))
-                        .path("periodic")) {
-                    String name = task.path("name").asText();
-                    assertThat(ALLOWED.containsKey(name) || counts(cluster, 0).getOrDefault(name, 0L) > 0)
-                            .as("the timer %s is known", name)
-                            .isTrue();
-                }
-                assertThat(cluster.get(NODES - 1, "/v1/errors")).contains("\"count\":" + NODES);
+            // The timers of actors count no runs, but are listed.
+            for (JsonNode task : new ObjectMapper()
+                    .readTree(cluster.get(0, "/v1/diagnostics"))
+                    .path("periodic")) {
+                String name = task.path("name").asText();
+                assertThat(ALLOWED.containsKey(name) || counts(cluster, 0).getOrDefault(name, 0L) > 0)
+                        .as("the timer %s is known", name)
+                        .isTrue();
             }
+            assertThat(cluster.get(NODES - 1, "/v1/errors")).contains("\"count\":" + NODES);
         }
     }
 
