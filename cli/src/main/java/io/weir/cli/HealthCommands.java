@@ -101,7 +101,7 @@ final class HealthCommands {
             if (problems.isEmpty()) {
                 terminal.print("No problems.");
             } else {
-                new Table("severity kind name PROBLEM=text | since id").print(call, problems, problem -> true);
+                new Table("severity kind name PROBLEM=text since | id").print(call, problems, problem -> true);
             }
         });
         return problems.isEmpty() ? 0 : 1;

@@ -3,6 +3,7 @@ package io.weir.node.alerts;
 import io.weir.config.model.Alert;
 import io.weir.config.model.Alert.Condition;
 import io.weir.config.model.Alert.Scope;
+import io.weir.node.errors.ClusterErrors.Denials;
 import io.weir.node.health.HealthService.EndpointHealth;
 import io.weir.node.usage.ClusterUsage;
 import io.weir.node.usage.ClusterUsage.Dimension;
@@ -40,7 +41,7 @@ public final class AlertSignals {
     private record Cached(Figures figures, Instant until) {}
 
     private final ClusterUsage usage;
-    private final BiFunction<String, Duration, CompletionStage<Long>> limited;
+    private final BiFunction<String, Duration, CompletionStage<Denials>> limited;
     private final Supplier<List<EndpointHealth>> endpoints;
     private final Supplier<Map<String, Double>> daysLeft;
     private final InstantSource clock;
@@ -48,7 +49,7 @@ public final class AlertSignals {
 
     public AlertSignals(
             ClusterUsage usage,
-            BiFunction<String, Duration, CompletionStage<Long>> limited,
+            BiFunction<String, Duration, CompletionStage<Denials>> limited,
             Supplier<List<EndpointHealth>> endpoints,
             Supplier<Map<String, Double>> daysLeft,
             InstantSource clock) {
@@ -80,14 +81,24 @@ public final class AlertSignals {
                                 burn(when, figures(when, when.window().dividedBy(SHORT_WINDOW_DIVISOR)))),
                         " times the allowed error rate");
             case BUDGET -> relative(rule, figures -> 100 * (1 - burn(when, figures)), "% of the error budget left");
-            case LIMITED ->
-                reading(
-                        when,
-                        await(limited.apply(when.subject(), when.window())).doubleValue(),
-                        " requests denied");
+            case LIMITED -> denied(when, await(limited.apply(when.subject(), when.window())));
             case UNHEALTHY -> unhealthy(when);
             case EXPIRY -> expiry(when);
         };
+    }
+
+    private static Reading denied(Condition when, Denials denials) {
+        Reading count = reading(when, (double) denials.count(), " requests");
+        return new Reading(count.met(), count.text() + " denied" + names(" for ", denials.consumers()));
+    }
+
+    /** The first few; empty without any. */
+    private static String names(String prefix, List<String> all) {
+        return all.isEmpty()
+                ? ""
+                : all.stream()
+                        .limit(MAX_NAMED)
+                        .collect(Collectors.joining(", ", prefix, all.size() > MAX_NAMED ? ", …" : ""));
     }
 
     private static double errorPercent(Figures figures) {
@@ -130,16 +141,13 @@ public final class AlertSignals {
                 .filter(endpoint -> !endpoint.usable())
                 .map(endpoint -> endpoint.upstream() + " " + endpoint.endpoint())
                 .toList();
-        String names = down.stream()
-                .limit(MAX_NAMED)
-                .collect(Collectors.joining(", ", ": ", down.size() > MAX_NAMED ? ", …" : ""));
         return new Reading(
                 when.threshold()
                         .isMetBy(
                                 when.threshold().percent()
                                         ? 100.0 * down.size() / Math.max(1, all.size())
                                         : down.size()),
-                down.size() + " of " + all.size() + " endpoints unhealthy" + (down.isEmpty() ? "" : names));
+                down.size() + " of " + all.size() + " endpoints unhealthy" + names(": ", down));
     }
 
     private Reading expiry(Condition when) {

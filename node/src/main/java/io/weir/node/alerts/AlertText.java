@@ -29,7 +29,9 @@ final class AlertText {
         String who = when.scope() != Scope.ALL
                 ? when.subject()
                 : when.signal() == Signal.EXPIRY ? "a certificate" : "the gateway";
-        return who + " " + trouble(when) + ": " + (measured.isEmpty() ? "" : measured + ", ") + "limit " + limit(when);
+        // Next to a rate limit, "limit" would be taken for its rate.
+        String threshold = (when.signal() == Signal.LIMITED ? "alert threshold " : "limit ") + limit(when);
+        return who + " " + trouble(when) + ": " + (measured.isEmpty() ? "" : measured + ", ") + threshold;
     }
 
     private static String trouble(Condition when) {

@@ -219,20 +219,30 @@ public final class ClusterErrors implements AutoCloseable {
                 .thenCompose(missing -> detail(change.id(), missing));
     }
 
+    /** @param consumers those that were denied, the most affected first */
+    public record Denials(long count, List<String> consumers) {}
+
     /** The requests that a rate limit or quota has denied, from this node's copy.
      *
      * @param policy with all its plans; {@code POLICY/PLAN} for one; empty for all */
-    public CompletionStage<Long> limited(String policy, Duration window) {
+    public CompletionStage<Denials> limited(String policy, Duration window) {
         long now = clock.millis();
-        return worker.call(() -> collect()
-                .groups()
-                .filter(group -> Set.of("rate-limited", "quota-exceeded")
-                        .contains(group.key().type()))
-                .filter(group -> policy.isEmpty()
-                        || policy.equals(group.key().cause())
-                        || group.key().cause().startsWith(policy + "/"))
-                .mapToLong(group -> group.count(ErrorGroup.Tally::minutes, now - window.toMillis(), now))
-                .sum());
+        long from = now - window.toMillis();
+        return worker.call(() -> {
+            List<ErrorGroup> groups = collect()
+                    .groups()
+                    .filter(group -> Set.of("rate-limited", "quota-exceeded")
+                            .contains(group.key().type()))
+                    .filter(group -> policy.isEmpty()
+                            || policy.equals(group.key().cause())
+                            || group.key().cause().startsWith(policy + "/"))
+                    .toList();
+            return new Denials(
+                    groups.stream()
+                            .mapToLong(group -> group.count(ErrorGroup.Tally::minutes, from, now))
+                            .sum(),
+                    ErrorGroup.consumersSince(groups, from));
+        });
     }
 
     /** Saves the last counts. Call after the event loops have stopped. */

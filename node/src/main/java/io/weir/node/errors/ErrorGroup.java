@@ -391,6 +391,19 @@ record ErrorGroup(
                 null);
     }
 
+    /** The consumers with errors after a time, by the number of all their errors. */
+    static List<String> consumersSince(List<ErrorGroup> groups, long time) {
+        Map<String, Share> all = new TreeMap<>();
+        groups.forEach(group -> group.tallies.values().forEach(tally -> tally.consumers()
+                .forEach((name, share) -> all.merge(name, share, Share::plus))));
+        return all.entrySet().stream()
+                .filter(consumer -> consumer.getValue().last() > time)
+                .sorted(Comparator.comparingLong(
+                        consumer -> -consumer.getValue().count()))
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
     ErrorsReport.Detail detail(long now, List<String> missing) {
         return new ErrorsReport.Detail(
                 report(now, Optional.empty()),

@@ -250,16 +250,17 @@ final class Findings {
 
     private static Finding ofError(ErrorsReport.Group group) {
         boolean regressed = group.state().equals("regressed");
-        String text =
-                (regressed ? "failing again with revision " + group.revision() : count(group.count(), "failed request"))
-                        + ": " + (group.cause().isEmpty() ? "status " + group.status() : group.cause())
-                        + (group.endpoint().isEmpty() ? "" : " (" + group.endpoint() + ")")
-                        + group.consumers().stream()
-                                .filter(affected -> affected.count() == group.count()
-                                        && !affected.consumer().isEmpty())
-                                .map(affected -> ", only for " + affected.consumer())
-                                .findFirst()
-                                .orElse("");
+        String text = (regressed
+                        ? "failing again with revision " + group.revision()
+                        : count(group.count(), "failed request") + " in all")
+                + ": " + (group.cause().isEmpty() ? "status " + group.status() : group.cause())
+                + (group.endpoint().isEmpty() ? "" : " (" + group.endpoint() + ")")
+                + group.consumers().stream()
+                        .filter(affected -> affected.count() == group.count()
+                                && !affected.consumer().isEmpty())
+                        .map(affected -> ", only for " + affected.consumer())
+                        .findFirst()
+                        .orElse("");
         return new Finding(
                 WARNING,
                 "error",

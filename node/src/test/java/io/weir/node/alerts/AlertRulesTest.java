@@ -3,6 +3,7 @@ package io.weir.node.alerts;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.config.model.Alert;
+import io.weir.node.errors.ClusterErrors;
 import io.weir.node.health.HealthService;
 import io.weir.node.state.ExchangeRecord;
 import io.weir.node.support.RecordFiles;
@@ -53,18 +54,27 @@ class AlertRulesTest {
     }
 
     private static boolean isMet(String when, String more) {
+        return read(when, more).met();
+    }
+
+    @Test
+    void denialsNameTheirConsumers() {
+        assertThat(read("limited(tight) > 7", "").text()).isEqualTo("8 requests denied for a, b, c, …");
+    }
+
+    private static AlertSignals.Reading read(String when, String more) {
         List<HealthService.EndpointHealth> endpoints = Stream.of("up", "down", "drained")
                 .map(id -> new HealthService.EndpointHealth(
                         "backend", id, 1, id.equals("up"), id.equals("drained"), 0, List.of(), List.of(), false))
                 .toList();
         return new AlertSignals(
                         usage,
-                        (policy, window) -> CompletableFuture.completedFuture(8L),
+                        (policy, window) -> CompletableFuture.completedFuture(
+                                new ClusterErrors.Denials(8, List.of("a", "b", "c", "d"))),
                         () -> endpoints,
                         () -> Map.of("shop", 10.0, "api", 80.0),
                         NOW::get)
-                .read(TestErrors.rule(when, "[]" + more))
-                .met();
+                .read(TestErrors.rule(when, "[]" + more));
     }
 
     @ParameterizedTest
@@ -93,7 +103,7 @@ class AlertRulesTest {
             value = {
                 "p99(orders) > 700ms | 1306.1 ms (40 requests) | orders is slow: p99 1.31 s, limit 700 ms | #/routes/orders",
                 "errors(consumer:acme) > 5% | 7.5% errors | acme is failing: 7.5% errors, limit 5% | #/consumers/acme",
-                "limited(tight) > 20 | 31 requests denied | tight denies requests: 31 requests denied, limit 20 | #/consumers?view=limits&policy=tight",
+                "limited(tight) > 20 | 31 requests denied | tight denies requests: 31 requests denied, alert threshold 20 | #/consumers?view=limits&policy=tight",
                 "expiry(*) < 14d | 3 days left | a certificate expires soon: 3 days left, limit 14 days | #/certificates"
             })
     void aFiringAlertHasItsValueAndSubjectBeforeItIsMeasuredAgain(

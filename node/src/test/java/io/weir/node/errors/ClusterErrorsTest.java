@@ -239,7 +239,7 @@ class ClusterErrorsTest {
     @Test
     void countsTheDenialsOfALimitInAWindow() {
         for (String policy : List.of("tight", "tight", "wide", "tight")) {
-            ExchangeRecord denied = TestUsage.request("orders", "", 429, 1);
+            ExchangeRecord denied = TestUsage.request("orders", "of-" + policy, 429, 1);
             denied.problemType = "rate-limited";
             denied.deniedBy(policy);
             now.addAndGet(60_000);
@@ -249,9 +249,14 @@ class ClusterErrorsTest {
         assertThat(b.limited("tight", Duration.ofMinutes(2))
                         .toCompletableFuture()
                         .join())
-                .isEqualTo(2);
+                .isEqualTo(new ClusterErrors.Denials(2, List.of("of-tight")));
         assertThat(b.limited("", Duration.ofMinutes(2)).toCompletableFuture().join())
-                .isEqualTo(3);
+                .isEqualTo(new ClusterErrors.Denials(3, List.of("of-tight", "of-wide")));
+        assertThat(b.limited("", Duration.ofSeconds(1))
+                        .toCompletableFuture()
+                        .join()
+                        .consumers())
+                .containsExactly("of-tight");
     }
 
     @Test
@@ -279,7 +284,8 @@ class ClusterErrorsTest {
         }
         assertThat(Stream.of("plan", "plan/free").map(name -> a.limited(name, Duration.ofMinutes(1))
                         .toCompletableFuture()
-                        .join()))
+                        .join()
+                        .count()))
                 .containsExactly(3L, 1L);
     }
 

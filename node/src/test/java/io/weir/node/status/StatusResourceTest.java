@@ -201,8 +201,8 @@ class StatusResourceTest {
 
     @ParameterizedTest
     @CsvSource({
-        "500, open, 1, 3, '3 failed requests: why (b:80), only for acme'",
-        "0, open, 1, 4, 4 failed requests: why (b:80)",
+        "500, open, 1, 3, '3 failed requests in all: why (b:80), only for acme'",
+        "0, open, 1, 4, 4 failed requests in all: why (b:80)",
         "502, regressed, 1, 4, failing again with revision 7: why (b:80)",
         "500, open, 16, 3,",
         "500, muted, 1, 3,",
