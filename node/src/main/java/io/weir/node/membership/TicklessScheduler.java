@@ -25,6 +25,12 @@ import scala.concurrent.duration.FiniteDuration;
  * times a second. Thread-safe.
  */
 public final class TicklessScheduler extends AbstractScheduler implements Closeable {
+    /** Waking a thread costs more than most timers do, so repeating ones run together at multiples of this. */
+    private static final long GRID_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+    /** Pekko repeats a task by scheduling a class of its own once after each run. */
+    private static final String REPEATING = Scheduler.class.getName() + "$";
+
+    private final long startNanos = System.nanoTime();
     private final ScheduledThreadPoolExecutor thread;
     private final LoggingAdapter log;
     private final Set<Timer> runOnClose = ConcurrentHashMap.newKeySet();
@@ -47,7 +53,17 @@ public final class TicklessScheduler extends AbstractScheduler implements Closea
         if (task instanceof Scheduler.TaskRunOnClose) {
             runOnClose.add(timer);
         }
-        return timer.start(() -> thread.schedule(timer::fire, nanos, TimeUnit.NANOSECONDS));
+        long wait = isRepeating(task) ? aligned(System.nanoTime() - startNanos, nanos) : nanos;
+        return timer.start(() -> thread.schedule(timer::fire, wait, TimeUnit.NANOSECONDS));
+    }
+
+    static boolean isRepeating(Runnable task) {
+        return task.getClass().getName().startsWith(REPEATING);
+    }
+
+    /** Never longer than the delay: failure detection relies on the longest time between two heartbeats. */
+    static long aligned(long nowNanos, long delayNanos) {
+        return delayNanos % GRID_NANOS == 0 ? delayNanos - nowNanos % GRID_NANOS : delayNanos;
     }
 
     /** At a fixed rate, but runs that were missed in a pause are not made up for. */

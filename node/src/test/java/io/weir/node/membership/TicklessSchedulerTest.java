@@ -14,6 +14,8 @@ import org.apache.pekko.dispatch.ExecutionContexts;
 import org.apache.pekko.event.NoLogging;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import scala.concurrent.ExecutionContext;
 
 class TicklessSchedulerTest {
@@ -49,6 +51,26 @@ class TicklessSchedulerTest {
                 () -> "repeated runs",
                 () -> runs.indexOf("rate") != runs.lastIndexOf("rate")
                         && runs.indexOf("delay") != runs.lastIndexOf("delay"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 1000, 1000", "7003, 1000, 997", "7499, 500, 1", "7003, 300, 300", "7003, 1200, 1200"})
+    void repeatingTimersEndAtMultiplesOfHalfASecond(long nowMillis, long delayMillis, long waitMillis) {
+        assertThat(TicklessScheduler.aligned(nowMillis * 1_000_000, delayMillis * 1_000_000))
+                .isEqualTo(waitMillis * 1_000_000);
+    }
+
+    /** Fails when a version of Pekko repeats its tasks in another way. */
+    @Test
+    void onlyRepeatingTasksAreRecognized() {
+        List<Boolean> repeating = new CopyOnWriteArrayList<>();
+        ExecutionContext noting =
+                ExecutionContexts.fromExecutor(task -> repeating.add(TicklessScheduler.isRepeating(task)));
+
+        scheduler.scheduleOnce(Duration.ZERO, () -> {}, noting);
+        scheduler.scheduleWithFixedDelay(Duration.ZERO, NEVER, () -> {}, noting);
+
+        assertThat(repeating).containsExactly(false, true);
     }
 
     @Test
