@@ -73,6 +73,15 @@ final class BatchReader {
         };
     }
 
+    /** Decodes a part of {@link BatchWriter#handovers}. */
+    List<HandoverState> handovers() {
+        List<HandoverState> states = new ArrayList<>();
+        while (hasNext()) {
+            states.add(state(count()));
+        }
+        return states;
+    }
+
     private MemberMessage.Claim claim() {
         return new MemberMessage.Claim(
                 list(this::text), list(() -> new MemberMessage.Claimed(count(), number(), flag(), MODES[count()])));
@@ -105,11 +114,12 @@ final class BatchReader {
     }
 
     private CopyMessage.Copy copy() {
-        return new CopyMessage.Copy(number(), list(this::text), flag() ? Optional.of(state()) : Optional.empty());
+        return new CopyMessage.Copy(number(), list(this::text), flag() ? Optional.of(state(0)) : Optional.empty());
     }
 
-    private HandoverState state() {
-        return new HandoverState(count(), number(), list(this::segment), list(this::segment), list(this::bucket), 0);
+    private HandoverState state(int debtors) {
+        return new HandoverState(
+                count(), number(), list(this::segment), list(this::segment), list(this::bucket), debtors);
     }
 
     private HandoverState.Aged segment() {

@@ -20,6 +20,9 @@ final class BatchWriter {
 
     static final int FORMAT = 1;
 
+    /** A batch of this size is full. With the largest item, the state of a partition, it stays below the frame size. */
+    static final int FULL_BYTES = 48 * 1024;
+
     /** The ordinals are part of the format. */
     enum Kind {
         ASK,
@@ -44,6 +47,20 @@ final class BatchWriter {
         number(FORMAT);
         text(sender);
         headerSize = size;
+    }
+
+    /** Encodes the states of a group's partitions. All parts but the last are {@linkplain #FULL_BYTES full}. */
+    static List<byte[]> handovers(List<HandoverState> states) {
+        List<byte[]> parts = new ArrayList<>();
+        BatchWriter writer = new BatchWriter("");
+        for (HandoverState state : states) {
+            if (writer.size > FULL_BYTES) {
+                parts.add(writer.finish());
+            }
+            writer.number(state.debtors()).state(state);
+        }
+        parts.add(writer.finish());
+        return parts;
     }
 
     int size() {
@@ -128,12 +145,14 @@ final class BatchWriter {
     private void copy(CopyMessage.Copy copy) {
         number(copy.version()).list(copy.witnesses(), this::text);
         flag(copy.state().isPresent());
-        copy.state().ifPresent(state -> {
-            number(state.partition()).number(state.incarnation());
-            list(state.timeline(), this::segment);
-            list(state.slowTimeline(), this::segment);
-            list(state.buckets(), this::bucket);
-        });
+        copy.state().ifPresent(this::state);
+    }
+
+    private void state(HandoverState state) {
+        number(state.partition()).number(state.incarnation());
+        list(state.timeline(), this::segment);
+        list(state.slowTimeline(), this::segment);
+        list(state.buckets(), this::bucket);
     }
 
     private void segment(HandoverState.Aged aged) {

@@ -2,8 +2,6 @@ package io.weir.node.limits;
 
 import io.weir.config.model.Policy;
 import io.weir.node.cluster.Members;
-import io.weir.node.cluster.PartitionExtractor;
-import io.weir.node.cluster.Placement;
 import io.weir.node.limits.LimitAgentCommand.Own;
 import io.weir.node.limits.decide.BucketKey;
 import io.weir.node.limits.decide.LimitCell;
@@ -17,7 +15,6 @@ import io.weir.node.state.Limiter.LimitStatus;
 import io.weir.node.state.Limiter.Limiters;
 import io.weir.node.support.Metrics;
 import io.weir.protocol.admin.LimitView;
-import io.weir.protocol.cluster.LimitEnvelope;
 import io.weir.protocol.cluster.LimitMessage;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -32,15 +29,11 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
-import org.apache.pekko.Done;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Props;
-import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
-import org.apache.pekko.cluster.sharding.typed.javadsl.Entity;
-import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,8 +44,6 @@ public final class ClusterLimits implements Limiters, LimitQuery {
     private static final Duration OWNER_TIMEOUT = Duration.ofSeconds(3);
 
     private static final LimitMessage.Bucket NO_BUCKET = new LimitMessage.Bucket(0, 0, "", List.of());
-    private static final EntityTypeKey<LimitPartition.Command> TYPE =
-            EntityTypeKey.create(LimitPartition.Command.class, "weir-limit");
 
     private final ActorSystem<?> system;
     private final NodeLeases nodeLeases;
@@ -60,7 +51,7 @@ public final class ClusterLimits implements Limiters, LimitQuery {
     private final LeaseWaitQueue waiting;
     private final ClusterQuotas quotas;
     private final Map<String, LongAdder> shadowDenials = new ConcurrentHashMap<>();
-    private final ActorRef<LimitEnvelope> region;
+    private final LimitShards shards;
     private final AtomicBoolean called = new AtomicBoolean();
     private final AtomicBoolean warmedUp = new AtomicBoolean();
     private final AtomicInteger owned = new AtomicInteger();
@@ -71,18 +62,12 @@ public final class ClusterLimits implements Limiters, LimitQuery {
         this.quotas = new ClusterQuotas(system, clock);
         this.nodeLeases = new NodeLeases(Members.id(Members.of(system).self()), LimitTimes.DEFAULT, this::wakeAgent);
         this.waiting = new LeaseWaitQueue(nodeLeases);
-        // The agent and the partitions refer to each other, and other nodes can start a partition as soon as the region
-        // exists.
+        // The agent and the entities refer to each other.
         CompletableFuture<ActorRef<Object>> started = new CompletableFuture<>();
-        this.region = Placement.sharded(
-                system,
-                Entity.of(TYPE, entity -> LimitPartition.create(Integer.parseInt(entity.getEntityId()), started.join()))
-                        .withStopMessage(LimitPartition.STOP)
-                        .withMessageExtractor(new PartitionExtractor<>(
-                                LimitEnvelope::partition, envelope -> new LimitPartition.Routed(envelope.message()))));
+        this.shards = new LimitShards(system, started::join);
         this.agent = system.systemActorOf(
                 Behaviors.setup(
-                        context -> new LimitAgent(context, nodeLeases, waiting, called, owned, region).behavior()),
+                        context -> new LimitAgent(context, nodeLeases, waiting, called, owned, shards).behavior()),
                 LimitAgent.NAME,
                 Props.empty());
         started.complete(agent);
@@ -99,7 +84,7 @@ public final class ClusterLimits implements Limiters, LimitQuery {
         CoordinatedShutdown.get(system.classicSystem())
                 .addTask(CoordinatedShutdown.PhaseBeforeClusterShutdown(), "weir-limit-rest", () -> {
                     limits.agent.tell(Own.LEAVE);
-                    return CompletableFuture.completedFuture(Done.getInstance());
+                    return limits.shards.whenSettled();
                 });
         return limits;
     }
@@ -139,7 +124,7 @@ public final class ClusterLimits implements Limiters, LimitQuery {
     @Override
     public Limiter of(Policy.RateLimit policy) {
         if (!warmedUp.getAndSet(true) && Members.of(system).isCore()) {
-            // The first placement of a partition loads many classes and can take a second. No request should wait for
+            // The first placement loads many classes and can take a second. No request should wait for
             // that.
             var unused = bucket(LimitSpec.of(policy), new byte[0], false);
         }
@@ -184,13 +169,10 @@ public final class ClusterLimits implements Limiters, LimitQuery {
     }
 
     private CompletionStage<LimitMessage.Bucket> bucket(LimitSpec limit, byte[] key, boolean reset) {
-        return AskPattern.ask(
-                region,
-                (ActorRef<LimitMessage.Bucket> replyTo) -> new LimitEnvelope(
-                        BucketKey.of(limit, key).partition(),
-                        new LimitMessage.Inspect(LimitWire.terms(limit), key, reset, replyTo)),
-                OWNER_TIMEOUT,
-                system.scheduler());
+        return shards.ask(
+                BucketKey.of(limit, key).partition(),
+                replyTo -> new LimitMessage.Inspect(LimitWire.terms(limit), key, reset, replyTo),
+                OWNER_TIMEOUT);
     }
 
     private static LimitView view(

@@ -4,6 +4,7 @@ import io.weir.node.cluster.Members;
 import io.weir.node.cluster.Periodic;
 import io.weir.node.limits.LimitAgentCommand.Own;
 import io.weir.node.limits.decide.BucketKey;
+import io.weir.node.limits.decide.HandoverState;
 import io.weir.node.limits.decide.LeaseMessage;
 import io.weir.node.limits.decide.LimitMembers;
 import io.weir.node.limits.decide.LimitNode;
@@ -12,16 +13,18 @@ import io.weir.node.limits.decide.NodeLeases;
 import io.weir.node.limits.decide.OwnerState;
 import io.weir.node.support.OnDemandTask;
 import io.weir.protocol.cluster.LimitDeskMessage;
-import io.weir.protocol.cluster.LimitEnvelope;
 import io.weir.protocol.cluster.LimitMessage;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntFunction;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
@@ -70,14 +73,14 @@ final class LimitAgent {
             LeaseWaitQueue waiting,
             AtomicBoolean called,
             AtomicInteger owned,
-            ActorRef<LimitEnvelope> region) {
+            LimitShards shards) {
         ActorRef<Object> agent = context.getSelf();
         this.system = context.getSystem();
         this.self = Members.id(Members.of(system).self());
         this.waiting = waiting;
         this.called = called;
         this.owned = owned;
-        this.outbox = new LimitOutbox(system, self, agent.narrow(), region);
+        this.outbox = new LimitOutbox(system, self, agent.narrow(), shards);
         this.node = new LimitNode(leases, outbox, cell -> waiting.decide(cell, now), now);
         this.timer = Periodic.onDemand(context, "limits", Duration.ofNanos(LimitNode.BUSY_NANOS), Own.TICK);
         setMembers();
@@ -108,14 +111,39 @@ final class LimitAgent {
             UnbatchedMessages.read(single, this::receive);
         } else if (message instanceof LimitAgentCommand.Routed routed) {
             onRouted(routed.message());
-        } else if (message instanceof LimitAgentCommand.Acquire one) {
-            setMembers();
-            node.own(node.successor(one.partition(), one.incarnation(), one.carry(), one.begunNanos(), now), now);
-            owned.set(node.owned());
+        } else if (message instanceof LimitAgentCommand.Begin one) {
+            own(one.partitions(), partition -> node.first(partition, one.incarnation(), now));
+        } else if (message instanceof LimitAgentCommand.Succeed one) {
+            own(one.last().partitions(), partition -> successor(partition, one));
         } else if (message instanceof LimitAgentCommand.Release one) {
-            one.released().accept(node.release(one.partition(), one.incarnation(), now));
-            owned.set(node.owned());
+            release(one);
         }
+    }
+
+    private void own(List<Integer> partitions, IntFunction<OwnerState> state) {
+        setMembers();
+        partitions.forEach(partition -> node.own(state.apply(partition), now));
+        owned.set(node.owned());
+    }
+
+    private OwnerState successor(int partition, LimitAgentCommand.Succeed placed) {
+        Optional<HandoverState> carry = placed.last().carries().stream()
+                .filter(one -> one.partition() == partition)
+                .findAny();
+        return node.successor(partition, placed.last().number() + 1, carry, placed.begunNanos(), now);
+    }
+
+    private void release(LimitAgentCommand.Release stopped) {
+        long incarnation = stopped.incarnation();
+        List<HandoverState> carries = Stream.concat(
+                        stopped.partitions().stream().map(partition -> node.release(partition, incarnation, now)),
+                        stopped.unused().stream().map(partition -> node.first(partition, incarnation, now)
+                                .carry(now)))
+                .flatMap(Optional::stream)
+                .filter(HandoverState::fitsInMessage)
+                .toList();
+        owned.set(node.owned());
+        stopped.released().accept(carries);
     }
 
     private void onOwn(Own command) {

@@ -2,23 +2,28 @@ package io.weir.node.limits;
 
 import io.weir.node.limits.decide.HandoverState;
 import io.weir.protocol.cluster.LimitMessage;
-import java.util.Optional;
+import java.util.List;
 import java.util.function.Consumer;
 
 /** What the limit agent gets from its own node. */
 sealed interface LimitAgentCommand {
 
-    /**
-     * Sharding has placed a partition here.
-     *
-     * @param carry what an earlier owner has handed over
-     * @param begunNanos the previous owner had stopped by then, if it stopped in order
-     */
-    record Acquire(int partition, long incarnation, Optional<HandoverState> carry, long begunNanos)
-            implements LimitAgentCommand {}
+    /** Partitions get their first owners on this node. */
+    record Begin(List<Integer> partitions, long incarnation) implements LimitAgentCommand {}
 
-    /** @param released receives what the next owner may continue with */
-    record Release(int partition, long incarnation, Consumer<Optional<HandoverState>> released)
+    /**
+     * Partitions get their next owners on this node.
+     *
+     * @param begunNanos the last owner had stopped by then, if it stopped in order
+     */
+    record Succeed(OwnerRecords.Incarnation last, long begunNanos) implements LimitAgentCommand {}
+
+    /**
+     * @param unused partitions that have not begun, although a successor may take them for used
+     * @param released receives what the next owner may continue with
+     */
+    record Release(
+            List<Integer> partitions, List<Integer> unused, long incarnation, Consumer<List<HandoverState>> released)
             implements LimitAgentCommand {}
 
     /** A message that has come through sharding. */

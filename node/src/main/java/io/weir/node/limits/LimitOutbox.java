@@ -6,7 +6,6 @@ import io.weir.node.limits.decide.LeaseMessage;
 import io.weir.node.limits.decide.LimitNode;
 import io.weir.node.limits.decide.MemberMessage;
 import io.weir.protocol.cluster.LimitDeskMessage;
-import io.weir.protocol.cluster.LimitEnvelope;
 import io.weir.protocol.cluster.LimitMessage;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -28,13 +27,10 @@ final class LimitOutbox implements LimitNode.Network {
     /** A batch does not wait longer for the reply to its predecessor, which may have a long way. */
     private static final long MAX_HOLD_NANOS = 5_000_000;
 
-    /** With the largest message, a copy of slow buckets, a batch stays below the frame size. */
-    private static final int FULL_BYTES = 48 * 1024;
-
     private final ActorSystem<?> system;
     private final String self;
     private final ActorRef<LimitDeskMessage> agent;
-    private final ActorRef<LimitEnvelope> region;
+    private final LimitShards shards;
     private final Map<String, Peer> peers = new HashMap<>();
     private final List<Peer> pending = new ArrayList<>();
     private final Queue<MemberMessage> local = new ArrayDeque<>();
@@ -61,11 +57,11 @@ final class LimitOutbox implements LimitNode.Network {
         }
     }
 
-    LimitOutbox(ActorSystem<?> system, String self, ActorRef<LimitDeskMessage> agent, ActorRef<LimitEnvelope> region) {
+    LimitOutbox(ActorSystem<?> system, String self, ActorRef<LimitDeskMessage> agent, LimitShards shards) {
         this.system = system;
         this.self = self;
         this.agent = agent;
-        this.region = region;
+        this.shards = shards;
     }
 
     void members(Members members) {
@@ -99,7 +95,7 @@ final class LimitOutbox implements LimitNode.Network {
     }
 
     private void add(Peer peer, MemberMessage message) {
-        if (peer.batch.size() > FULL_BYTES) {
+        if (peer.batch.size() > BatchWriter.FULL_BYTES) {
             peer.agent.tell(peer.batch.finish());
         }
         peer.batch.add(message);
@@ -142,7 +138,7 @@ final class LimitOutbox implements LimitNode.Network {
 
     private void tell(int partition, LimitMessage message) {
         if (!leaving) {
-            region.tell(new LimitEnvelope(partition, message));
+            shards.tell(partition, message);
         }
     }
 

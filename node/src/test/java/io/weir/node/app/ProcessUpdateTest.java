@@ -53,7 +53,8 @@ class ProcessUpdateTest {
                             "/change")) {
                 List<String> sessions = endpoints(cluster, 0);
                 assertThat(sessions).contains("a", "b");
-                // A grant that arrives too late still takes the token, so each attempt has a key of its own.
+                // In release 0.2.0, a grant that arrives too late takes the token, so each attempt has a key of its
+                // own.
                 AtomicInteger spent = new AtomicInteger();
                 Await.until(
                         () -> "the only token of a key",
@@ -90,6 +91,10 @@ class ProcessUpdateTest {
                     }
                     assertThat(cluster.get(node, "/v1/revocations")).contains("leaked");
                 }
+                // Requests that find no owner get 429 as well.
+                Await.until(
+                        () -> "an unused key is admitted",
+                        () -> get(cluster, 0, "/once", spent.incrementAndGet()).status() == 200);
                 assertThat(clients.lost()).isEmpty();
                 assertThat(clients.answered()).isPositive();
             }

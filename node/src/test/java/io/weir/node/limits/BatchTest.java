@@ -15,6 +15,7 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 final class BatchTest {
@@ -74,6 +75,22 @@ final class BatchTest {
             written.forEach(writer::add);
             assertThat(read(writer.finish())).isEqualTo(written);
         }
+    }
+
+    @Test
+    void theStateOfAGroupIsCutIntoPartsOfWhichAllButTheLastAreFull() {
+        var bucket = new HandoverState.Carried(OTHER, 1, List.of());
+        List<HandoverState> states = IntStream.range(0, 25)
+                .mapToObj(i -> new HandoverState(i, 4, List.of(), List.of(), List.of(bucket), i % 3))
+                .toList();
+
+        List<byte[]> parts = BatchWriter.handovers(states);
+
+        assertThat(parts)
+                .extracting(part -> part.length > BatchWriter.FULL_BYTES)
+                .containsExactly(true, true, false);
+        assertThat(parts.stream().flatMap(part -> new BatchReader(part).handovers().stream()))
+                .isEqualTo(states);
     }
 
     /** Nodes of neighbouring releases exchange these bytes. */

@@ -7,6 +7,8 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.weir.config.model.Policy;
 import io.weir.config.model.Policy.WhenOwnerLost;
 import io.weir.config.model.RequestKey;
+import io.weir.node.limits.decide.BucketKey;
+import io.weir.node.limits.decide.LimitSpec;
 import io.weir.node.state.Limiter;
 import io.weir.node.state.Limiter.Admission;
 import io.weir.node.state.Limiter.LimitStatus;
@@ -20,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.apache.pekko.cluster.Member;
 import org.apache.pekko.cluster.typed.Cluster;
 import org.apache.pekko.cluster.typed.Leave;
@@ -51,7 +54,7 @@ class ClusterLimitsTest {
     }
 
     @Test
-    void placesOnlyThePartitionsThatAreUsed(@TempDir Path directory) {
+    void placesOnlyThePartitionsThatAreUsedUntilAGroupHasMany(@TempDir Path directory) {
         try (InProcessCluster cluster = InProcessCluster.of(3, directory)) {
             List<ClusterLimits> nodes = start(cluster, 3);
             for (ClusterLimits node : nodes) {
@@ -60,6 +63,38 @@ class ClusterLimitsTest {
             assertThat(nodes.stream().mapToLong(ClusterLimits::partitionsOwned).sum())
                     .as("the key's, and the one that is placed at the start")
                     .isBetween(1L, 2L);
+
+            IntStream.iterate(0, i -> i + 1)
+                    .mapToObj(i -> BucketKey.of(LimitSpec.of(POLICY), "k" + i))
+                    .filter(key -> key.partition() < BucketKey.GROUP_SIZE)
+                    .limit(8)
+                    .forEach(key -> assertThat(take(nodes.get(0).of(POLICY), key.bytes()))
+                            .isEqualTo(Admission.ADMITTED));
+            assertThat(nodes).anyMatch(node -> node.partitionsOwned() >= BucketKey.GROUP_SIZE);
+        }
+    }
+
+    /** The added node has the roles of release 0.2.0. */
+    @Test
+    void groupsAreSplitWithTheirBucketsWhenAnOlderReleaseJoins(@TempDir Path directory) {
+        Policy.RateLimit slow = policy("slow", 0.001, 2, WhenOwnerLost.SHARE);
+        List<ClusterLimits> nodes = new ArrayList<>();
+        try (InProcessCluster cluster =
+                InProcessCluster.of(1, directory, system -> nodes.add(ClusterLimits.start(system)))) {
+            assertThat(take(nodes.get(0).of(slow), bytes("k"))).isEqualTo(Admission.ADMITTED);
+
+            cluster.grow("pekko.cluster.roles = []");
+
+            Limiter older = nodes.get(1).of(slow);
+            assertThat(List.of(take(older, bytes("k")), take(older, bytes("k")), take(older, bytes("new"))))
+                    .containsExactly(Admission.ADMITTED, Admission.DENIED, Admission.ADMITTED);
+            assertThat(new OwnerRecords(cluster.system(0))
+                            .read(PartitionRange.groupOf(
+                                    BucketKey.of(LimitSpec.of(slow), "k").partition()))
+                            .toCompletableFuture()
+                            .join()
+                            .isSplit())
+                    .isTrue();
         }
     }
 

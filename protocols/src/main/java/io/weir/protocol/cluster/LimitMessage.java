@@ -13,7 +13,8 @@ import org.apache.pekko.actor.typed.ActorRef;
 @JsonSubTypes({
     @JsonSubTypes.Type(value = LimitMessage.Asks.class, name = "asks"),
     @JsonSubTypes.Type(value = LimitMessage.Inspect.class, name = "inspect"),
-    @JsonSubTypes.Type(value = LimitMessage.Rouse.class, name = "rouse")
+    @JsonSubTypes.Type(value = LimitMessage.Rouse.class, name = "rouse"),
+    @JsonSubTypes.Type(value = LimitMessage.Split.class, name = "split")
 })
 public sealed interface LimitMessage extends ClusterMessage {
     /**
@@ -41,6 +42,9 @@ public sealed interface LimitMessage extends ClusterMessage {
 
     /** Starts the partition's owner when a node finds it missing. */
     record Rouse() implements LimitMessage {}
+
+    /** Makes a group give up its partitions, so that each can be placed on its own. Not for release 0.2.0. */
+    record Split() implements LimitMessage {}
 
     /** @param owner the owner's unique address */
     record Bucket(double tokens, long leased, String owner, List<BucketLease> leases) implements ClusterMessage {}

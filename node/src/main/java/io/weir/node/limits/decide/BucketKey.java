@@ -10,6 +10,9 @@ public final class BucketKey {
     /** Part of the wire protocol; must be the same on all nodes. */
     public static final int PARTITIONS = 1024;
 
+    /** So many consecutive partitions are placed together. Part of the wire protocol, too. */
+    public static final int GROUP_SIZE = 64;
+
     private final LimitSpec limit;
     private final byte[] bytes;
     private final long hash;

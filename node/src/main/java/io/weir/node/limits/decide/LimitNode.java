@@ -132,12 +132,17 @@ public final class LimitNode {
     public OwnerState successor(
             int partition, long incarnation, Optional<HandoverState> carry, long begunNanos, long nowNanos) {
         if (incarnation == 1) {
-            return OwnerState.first(partition, incarnation, self, members.joined(), times, nowNanos);
+            return first(partition, incarnation, nowNanos);
         }
         long stopped = directory.whenStopped(partition, incarnation - 1, begunNanos);
         return carry.filter(one -> one.incarnation() == incarnation - 1)
                 .map(one -> OwnerState.resume(one, incarnation, self, members.joined(), times, stopped, nowNanos))
                 .orElseGet(() -> OwnerState.recover(partition, incarnation, self, members.joined(), times, nowNanos));
+    }
+
+    /** The state of a partition that has never had an owner. */
+    public OwnerState first(int partition, long incarnation, long nowNanos) {
+        return OwnerState.first(partition, incarnation, self, members.joined(), times, nowNanos);
     }
 
     public void own(OwnerState state, long nowNanos) {
@@ -312,13 +317,15 @@ public final class LimitNode {
         }
     }
 
-    /** Those with the most requests first. */
+    /** Those with the most requests first, and otherwise one of each group. */
     private void startOrphans(long nowNanos) {
         record Orphan(int partition, int requests) {}
         directory.orphans().stream()
                 .map(partition -> new Orphan(partition, leases.owner(partition).missedBy))
                 .filter(orphan -> orphan.requests() > 0 || startsOrphans())
-                .sorted(Comparator.comparingInt(Orphan::requests).reversed())
+                .sorted(Comparator.comparingInt(Orphan::requests)
+                        .reversed()
+                        .thenComparingInt(orphan -> orphan.partition() % BucketKey.GROUP_SIZE))
                 .filter(orphan -> search.attempt(orphan.partition(), false, nowNanos))
                 .forEach(orphan -> network.start(orphan.partition()));
     }

@@ -56,6 +56,8 @@ final class LocalOwners {
 
         final Queue<Deferred> deferred = new ArrayDeque<>(1);
         boolean reporting;
+        /** When it last sent what it had for other nodes. */
+        long proceededNanos;
         /** A member has seen a newer incarnation. */
         boolean outdated;
 
@@ -243,8 +245,14 @@ final class LocalOwners {
     void proceed(long nowNanos) {
         if (!waiting.isEmpty()) {
             for (Owner owner : List.copyOf(waiting)) {
-                update(owner, nowNanos);
-                proceed(owner, nowNanos);
+                // Whole groups start at once. An owner that only has to repeat a message to a witness is in no hurry.
+                if (owner.reporting
+                        || owner.state.isHolding()
+                        || !owner.deferred.isEmpty()
+                        || nowNanos - owner.proceededNanos >= times.lease()) {
+                    update(owner, nowNanos);
+                    proceed(owner, nowNanos);
+                }
             }
         }
     }
@@ -326,6 +334,7 @@ final class LocalOwners {
     /** Does the deferred work that has become possible, and sends what the owner has for other nodes. */
     private void proceed(Owner owner, long nowNanos) {
         OwnerState state = owner.state;
+        owner.proceededNanos = nowNanos;
         if (owner.reporting && !state.isRecovering()) {
             owner.reporting = false;
             listener.claimChanged(false, nowNanos);

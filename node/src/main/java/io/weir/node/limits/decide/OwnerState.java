@@ -48,6 +48,7 @@ public final class OwnerState {
     private final List<Reply> pendingMessages = new ArrayList<>();
     private final long begunNanos;
     private final boolean resumed;
+    private final boolean isFirst;
     private SilenceTimeline timeline;
     /** For slow buckets. It survives a crash, and has silent members only in state that release 0.1.0 took part in. */
     private SilenceTimeline slowTimeline;
@@ -107,6 +108,7 @@ public final class OwnerState {
         this.emptyNanos = nowNanos - FULL_NANOS;
         this.recovering = recovering;
         this.resumed = resumed;
+        this.isFirst = !recovering;
         this.nextLease = incarnation << INCARNATION_SHIFT;
     }
 
@@ -372,7 +374,7 @@ public final class OwnerState {
      */
     private boolean mayBeEmptyByCaution(Ask ask, long pauseNanos, long nowNanos) {
         LimitSpec limit = ask.key().limit();
-        boolean isFirst = incarnation == 1;
+
         boolean isWorthWaiting = limit.ratePerSecond() * LimitCell.MAX_WAIT_NANOS >= 1e9;
         boolean isNew = nowNanos - grantsSince < (isFirst ? FIRST_WARM_UP_NANOS : WARM_UP_NANOS)
                 && (isWorthWaiting || !isFirst);
@@ -680,6 +682,11 @@ public final class OwnerState {
 
     public boolean isRecovering() {
         return recovering;
+    }
+
+    /** Whether a grant waits for a witness. */
+    boolean isHolding() {
+        return copies.isHolding();
     }
 
     /** Whether it waits for a witness. */
