@@ -90,7 +90,7 @@ public interface Policy {
     /**
      * What one key may use.
      *
-     * @param ratePerSecond tokens per second; 0 if there is only a quota
+     * @param ratePerSecond tokens per second; 0 if there is no bucket
      * @param burst capacity in tokens
      */
     record Allowance(double ratePerSecond, long burst, Optional<Quota> quota) {
@@ -100,6 +100,10 @@ public interface Policy {
 
         public boolean hasRate() {
             return ratePerSecond > 0;
+        }
+
+        public boolean isUnlimited() {
+            return !hasRate() && quota.isEmpty();
         }
     }
 

@@ -34,6 +34,9 @@ final class RateLimitReader {
                 .value("on-owner-unavailable", RateLimitReader::whenLost, "share, deny or allow")
                 .orElse(Policy.WhenOwnerLost.SHARE);
         Map<String, Policy.Allowance> plans = plans(fields, allowance, cost);
+        if (allowance.isUnlimited() && fields.flag("unlimited", false) && plans.isEmpty()) {
+            fields.mistake("unlimited", "leaves the policy without a limit", "plans with limits");
+        }
         boolean shadow = fields.value("mode", ValueParsers.either("shadow", "enforce"), "enforce or shadow")
                 .orElse(false);
         fields.reserved("window", "algorithm").elsewhere("calendar", "quota").end();
@@ -79,6 +82,12 @@ final class RateLimitReader {
         Optional<Long> given = fields.value("burst", RateLimitReader::burst, "a whole number from 1 to " + MAX_BURST);
         Optional<Policy.Quota> quota =
                 fields.child("quota", QUOTA).map(child -> quota(child, cost)).or(inherited::quota);
+        if (fields.flag("unlimited", false)) {
+            if (fields.has("rate") || fields.has("burst") || fields.has("quota")) {
+                fields.mistake("unlimited", "cannot be combined with rate, burst and quota", "a limit, or unlimited");
+            }
+            return Policy.Allowance.of(0, 0);
+        }
         if (!fields.has("rate") && (!fields.has("quota") || given.isPresent())) {
             fields.missing("rate", RATE);
         }

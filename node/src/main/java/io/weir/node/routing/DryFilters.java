@@ -92,6 +92,10 @@ public final class DryFilters {
         Policy.RateLimit written = (Policy.RateLimit) entry.policy.orElseThrow();
         ConsumerPlan caller = exchange.consumer();
         Policy.RateLimit policy = caller == null ? written : written.forPlan(caller.plan());
+        if (policy.allowance().isUnlimited()) {
+            entry.note = "unlimited";
+            return Filter.Outcome.CONTINUE;
+        }
         entry.note = terms(policy);
         if (limits.isEmpty()) {
             return Filter.Outcome.CONTINUE;
