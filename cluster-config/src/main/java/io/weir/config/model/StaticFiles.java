@@ -13,7 +13,8 @@ import java.util.Optional;
  * @param fallbackFile a path below the root, served in place of a missing file
  * @param precompressed whether {@code .br}, {@code .zst} and {@code .gz} beside a file are used
  * @param cacheControl empty for none
- * @param types media types by extension in lower case, before the built-in ones
+ * @param types media types by extension in lower case, before the built-in ones; {@code *} for unknown extensions
+ * @param forbidFolders whether a folder without an index gets 403, in place of the fallback
  */
 public record StaticFiles(
         String root,
@@ -22,7 +23,8 @@ public record StaticFiles(
         Optional<String> fallbackFile,
         boolean precompressed,
         String cacheControl,
-        Map<String, String> types) {
+        Map<String, String> types,
+        boolean forbidFolders) {
     public StaticFiles {
         index = List.copyOf(index);
         suffixes = List.copyOf(suffixes);

@@ -19,7 +19,7 @@ record StaticFilesReader(StaticFiles files, Action fallback) {
     private static final Pattern FILE_NAME = Pattern.compile(SEGMENT);
     private static final Pattern FILE_PATH = Pattern.compile("(/" + SEGMENT + ")+");
     private static final Pattern SUFFIX = Pattern.compile("(\\.[A-Za-z0-9]+)+");
-    private static final Pattern EXTENSION = Pattern.compile("[A-Za-z0-9_+-]+");
+    private static final Pattern EXTENSION = Pattern.compile("[A-Za-z0-9_+-]+|\\*");
     private static final Pattern MEDIA_TYPE = Pattern.compile("[\\w.+-]+/[\\w.+-]+( ?;[\\x20-\\x7e]*[\\x21-\\x7e])?");
     private static final int NOT_FOUND = 404;
 
@@ -44,7 +44,8 @@ record StaticFilesReader(StaticFiles files, Action fallback) {
                 fields.flag("precompressed", false),
                 fields.value("cache-control", ValueParsers::nonEmptyHeaderValue, "a value such as max-age=3600")
                         .orElse(""),
-                types(fields));
+                types(fields),
+                fields.flag("forbid-folders", false));
         fields.end();
         if (isStatus(fallback) || files.fallbackFile().isPresent()) {
             int status = isStatus(fallback) ? Integer.parseInt(fallback) : NOT_FOUND;

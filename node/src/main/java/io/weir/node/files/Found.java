@@ -16,7 +16,7 @@ sealed interface Found {
 
     enum NoFile implements Found {
         MISSING,
-        /** It has an index, but the path lacks the final slash. */
+        /** It has an index or is forbidden, but the path lacks the final slash. */
         FOLDER
     }
 }

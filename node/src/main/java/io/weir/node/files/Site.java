@@ -1,11 +1,11 @@
 package io.weir.node.files;
 
 import io.weir.config.model.ContentCoding;
+import io.weir.config.model.FileTypes;
 import io.weir.config.model.StaticFiles;
 import io.weir.node.compression.CompressFilter;
 import io.weir.node.files.decide.FileHead;
 import io.weir.node.files.decide.FilePaths;
-import io.weir.node.files.decide.FileTypes;
 import io.weir.protocol.http.Problem;
 import java.io.IOException;
 import java.io.InputStream;
@@ -32,6 +32,8 @@ final class Site {
     private static final Map<ContentCoding, String> SIBLINGS =
             Map.of(ContentCoding.BROTLI, ".br", ContentCoding.ZSTD, ".zst", ContentCoding.GZIP, ".gz");
     private static final Problem UNREADABLE = Problem.of(403, "file-unreadable", "The file cannot be read");
+    private static final Problem NO_INDEX =
+            Problem.of(403, "no-file", "No such file").withDetail("The folder has no index.");
     private static final Problem FAILED = Problem.of(500, "file-failed", "Reading the file has failed");
 
     private final Path root;
@@ -85,6 +87,10 @@ final class Site {
             choice = first(folder, isFolder ? indexes(name) : spellings(name), settings.cacheControl());
             if (choice == null && !isFolder && first(folder, indexes(name), "") != null) {
                 return Found.NoFile.FOLDER;
+            }
+            RootFolder.Entry other = choice == null && settings.forbidFolders() ? folder.find(name) : null;
+            if (other != null && other.attributes().isDirectory()) {
+                return isFolder ? new Found.Failed(NO_INDEX) : Found.NoFile.FOLDER;
             }
         }
         if (choice == null && settings.fallbackFile().isPresent()) {

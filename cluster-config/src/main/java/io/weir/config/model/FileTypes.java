@@ -1,4 +1,4 @@
-package io.weir.node.files.decide;
+package io.weir.config.model;
 
 import java.util.Locale;
 import java.util.Map;
@@ -9,14 +9,19 @@ public final class FileTypes {
 
     private FileTypes() {}
 
-    /** @param own by extension in lower case */
+    /** @param own by extension in lower case; {@code *} for those that are not known */
     public static String of(String name, Map<String, String> own) {
-        int dot = name.lastIndexOf('.');
-        String extension = dot < 0 ? "" : name.substring(dot + 1).toLowerCase(Locale.ROOT);
-        return own.getOrDefault(extension, builtIn(extension));
+        String extension = extension(name);
+        return own.getOrDefault(extension, builtIn(extension, own.getOrDefault("*", "application/octet-stream")));
     }
 
-    private static String builtIn(String extension) {
+    /** Of the last segment, in lower case; empty if it has none. */
+    public static String extension(String name) {
+        int dot = name.lastIndexOf('.');
+        return dot <= name.lastIndexOf('/') ? "" : name.substring(dot + 1).toLowerCase(Locale.ROOT);
+    }
+
+    private static String builtIn(String extension, String unknown) {
         return switch (extension) {
             case "html", "htm" -> "text/html" + UTF_8;
             case "css" -> "text/css" + UTF_8;
@@ -77,7 +82,7 @@ public final class FileTypes {
             case "mov" -> "video/quicktime";
             case "mkv" -> "video/x-matroska";
             case "ts" -> "video/mp2t";
-            default -> "application/octet-stream";
+            default -> unknown;
         };
     }
 }
