@@ -4,6 +4,7 @@ import com.google.re2j.Pattern;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -139,14 +140,16 @@ public record Route(
         /**
          * @param location absolute, or a path; {@code {path}} and {@code {query}} stand for the request's own. With {@code parts}, only
          *     their description
+         * @param maps their values are parts of URLs, and each has a default
          */
-        record Redirect(int status, String location, Optional<UrlParts> parts) implements Action {
+        record Redirect(int status, String location, Optional<UrlParts> parts, Map<String, Template.Table> maps)
+                implements Action {
             /** A variable in the location; the group is its name. */
             public static final Pattern VARIABLE =
-                    Pattern.compile("\\{(path|query|path\\.\\*\\*|(?:path|match|request)\\.[\\w-]+)}");
+                    Pattern.compile("\\{(path|query|path\\.\\*\\*|(?:path|match|request|map)\\.[\\w-]+)}");
 
             public Redirect(int status, String location) {
-                this(status, location, Optional.empty());
+                this(status, location, Optional.empty(), Map.of());
             }
         }
 

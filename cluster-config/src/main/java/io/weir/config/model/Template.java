@@ -92,13 +92,15 @@ public record Template(List<Part> parts) {
             REQUEST_PORT("request.port", false),
             REQUEST_AUTHORITY("request.authority", false),
             REQUEST_ID("request.id", false),
-            /** A table of the policy's {@code maps}. */
+            /** A table of {@code maps}. */
             MAP("map.", true),
             CLIENT_ADDRESS("client.address", false),
             API_NAME("api.name", false),
             API_VERSION("api.version", false),
             RESPONSE_HEADER("response.header.", true),
-            RESPONSE_STATUS("response.status", false);
+            RESPONSE_STATUS("response.status", false),
+            /** Only in {@link AddHeadersPolicy}. */
+            CACHE_STATUS("cache.status", false);
 
             private final String word;
             private final boolean named;
@@ -121,6 +123,11 @@ public record Template(List<Part> parts) {
             /** Whether it is available only after the backend has responded. */
             public boolean requiresResponse() {
                 return this == RESPONSE_HEADER || this == RESPONSE_STATUS;
+            }
+
+            /** Whether it is available only after authentication. */
+            public boolean requiresIdentity() {
+                return this == JWT || requiresConsumer();
             }
 
             /** Whether it describes the consumer. */

@@ -1,5 +1,6 @@
 package io.weir.config.parse;
 
+import io.weir.config.model.AddHeadersPolicy;
 import io.weir.config.model.Api;
 import io.weir.config.model.Concurrency;
 import io.weir.config.model.ExtAuthzPolicy;
@@ -260,6 +261,8 @@ final class CrossChecks {
     private void checkTemplates(Policy policy, Routable taker, Map<String, Policy> byName) {
         if (policy instanceof RewritePolicy rewrite) {
             rewrites(taker, byName).check(rewrite);
+        } else if (policy instanceof AddHeadersPolicy headers) {
+            rewrites(taker, byName).check(headers);
         } else if (!policy.variables().isEmpty()) {
             rewrites(taker, byName).variables(policy);
         }

@@ -1,5 +1,6 @@
 package io.weir.config.parse;
 
+import io.weir.config.model.AddHeadersPolicy;
 import io.weir.config.model.BrowserPolicy;
 import io.weir.config.model.CodingPolicy;
 import io.weir.config.model.Concurrency;
@@ -117,6 +118,12 @@ public record PolicyKind<P extends Policy>(
                     Rule.GUARDS),
             of("fault", FaultPolicy.class, "a mapping such as { abort: 503, share: 10% }", FaultReader::read),
             of("headers", Policy.Headers.class, "a mapping with request and response", HeaderEditsReader::policy),
+            of(
+                    "add-headers",
+                    AddHeadersPolicy.class,
+                    "a mapping with response",
+                    RewriteReader::addHeaders,
+                    Rule.ONCE_PER_ROUTE),
             of("errors", Policy.Errors.class, "a mapping with pages", ErrorPolicyReader::errors, Rule.ONCE_PER_ROUTE),
             of(
                     "maintenance",

@@ -3,9 +3,11 @@ package io.weir.config.parse;
 import com.google.re2j.Matcher;
 import io.weir.config.model.Route;
 import io.weir.config.model.Route.Action;
+import io.weir.config.model.Template;
 import io.weir.config.parse.RouteReader.ActionReader;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -25,14 +27,22 @@ final class RedirectReader {
             "request.port",
             "request.authority");
     private static final List<String> BEGINNINGS = List.of(
-            "/", "{path}", "{match.", "{request.uri}", "{request.path}", "http://", "https://", "{request.scheme}://");
+            "/",
+            "{path}",
+            "{map.",
+            "{match.",
+            "{request.uri}",
+            "{request.path}",
+            "http://",
+            "https://",
+            "{request.scheme}://");
 
     private RedirectReader() {}
 
     static Optional<Action> read(MappingReader parent, Route.Match match) {
         Optional<Action.Redirect> redirect =
                 parent.child("redirect", "a mapping such as { location: /new }").map(fields -> redirect(fields, match));
-        redirect.filter(one -> one.parts().isEmpty()).ifPresent(one -> checkVariables(parent, one.location(), match));
+        redirect.filter(one -> one.parts().isEmpty()).ifPresent(one -> checkVariables(parent, one, match));
         return redirect.map(Action.class::cast);
     }
 
@@ -41,18 +51,42 @@ final class RedirectReader {
                 .orElse(302);
         Optional<String> location = fields.value("location", RedirectReader::location, LOCATION);
         Action.UrlParts parts = parts(fields, match);
+        Map<String, Template.Table> maps = TableReader.read(fields);
+        maps.forEach((name, table) -> checkValues(fields, name, table, location.orElse("")));
         fields.end();
         Optional<String> part = PARTS.stream().filter(fields::has).findFirst();
         if (part.isEmpty()) {
             if (!fields.has("location")) {
                 fields.missing("location", LOCATION + "; or some of scheme, host, port, path and prefix");
             }
-            return new Action.Redirect(status, location.orElse("/"));
+            return new Action.Redirect(status, location.orElse("/"), Optional.empty(), maps);
         }
         if (fields.has("location")) {
             fields.mistake(part.get(), "cannot be combined with location", "location, or parts of the URL");
         }
-        return new Action.Redirect(status, parts.describe(), Optional.of(parts));
+        return new Action.Redirect(status, parts.describe(), Optional.of(parts), Map.of());
+    }
+
+    /** The values become text of the location. */
+    private static void checkValues(MappingReader fields, String name, Template.Table table, String location) {
+        String variable = "{map." + name + "}";
+        boolean begins = location.startsWith(variable);
+        if (!location.contains(variable)) {
+            fields.mistake("maps", "\"" + name + "\" is not used", "a location with " + variable);
+        } else if (table.otherwise().isEmpty()) {
+            fields.mistake("maps", "\"" + name + "\" has no default", "a default for other requests");
+        }
+        Stream.of(
+                        table.exact().values().stream(),
+                        table.regexes().stream().map(Map.Entry::getValue),
+                        table.otherwise().stream())
+                .flatMap(values -> values)
+                .filter(value -> !isUrlText(value) || begins && !value.matches("(/|https?://.).*"))
+                .findFirst()
+                .ifPresent(value -> fields.mistake(
+                        "maps",
+                        "\"" + name + "\" has the value \"" + value + "\"",
+                        begins ? "a path or an http(s) URL" : "a part of a URL"));
     }
 
     private static Action.UrlParts parts(MappingReader fields, Route.Match match) {
@@ -96,8 +130,9 @@ final class RedirectReader {
         return text.chars().allMatch(c -> c > 0x20 && c < 0x7f && "\"<>\\^`{|}".indexOf(c) < 0);
     }
 
-    private static void checkVariables(MappingReader parent, String location, Route.Match match) {
+    private static void checkVariables(MappingReader parent, Action.Redirect redirect, Route.Match match) {
         List<String> known = new ArrayList<>(VARIABLES);
+        redirect.maps().keySet().forEach(name -> known.add("map." + name));
         match.groups().forEach(group -> known.add("match." + group));
         PathPattern.of(match.path()).ifPresent(path -> {
             path.parameters().forEach(name -> known.add("path." + name));
@@ -105,13 +140,20 @@ final class RedirectReader {
                 known.add("path.**");
             }
         });
-        for (Matcher variable = Action.Redirect.VARIABLE.matcher(location); variable.find(); ) {
-            if (!known.contains(variable.group(1))) {
-                parent.mistake(
-                        "redirect",
-                        "uses " + variable.group() + ", which the route's match does not provide",
-                        "one of " + String.join(", ", known));
-            }
+        List<String> used = new ArrayList<>();
+        for (Matcher variable = Action.Redirect.VARIABLE.matcher(redirect.location()); variable.find(); ) {
+            used.add(variable.group(1));
         }
+        redirect.maps().values().stream()
+                .flatMap(table -> table.from().variables())
+                .map(Template.Variable::toString)
+                .filter(name -> !name.matches("(request|query|client)\\..*"))
+                .forEach(used::add);
+        used.stream()
+                .filter(name -> !known.contains(name))
+                .forEach(name -> parent.mistake(
+                        "redirect",
+                        "uses {" + name + "}, which the route's match does not provide",
+                        "one of " + String.join(", ", known)));
     }
 }

@@ -1,8 +1,10 @@
 package io.weir.config.parse;
 
+import io.weir.config.model.AddHeadersPolicy;
 import io.weir.config.model.Credential;
 import io.weir.config.model.Policy;
 import io.weir.config.model.RewritePolicy;
+import io.weir.config.model.Template;
 import io.weir.config.model.Template.Variable;
 import java.util.List;
 import java.util.Optional;
@@ -52,6 +54,13 @@ final class RewriteChecks {
                     "a route without grpc-web and transcode, or only headers");
         }
         variables(rewrite);
+    }
+
+    void check(AddHeadersPolicy headers) {
+        headers.response().values().stream()
+                .flatMap(Template::variables)
+                .distinct()
+                .forEach(variable -> checkAvailable("\"" + headers.name() + "\"", variable));
     }
 
     /** Checks that the policy's template variables are available. */

@@ -1,5 +1,6 @@
 package io.weir.config.parse;
 
+import io.weir.config.model.AddHeadersPolicy;
 import io.weir.config.model.FieldEdits;
 import io.weir.config.model.HeaderSecret;
 import io.weir.config.model.RewritePolicy;
@@ -23,7 +24,7 @@ import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Reads {@code rewrite} of a policy. */
+/** Reads {@code rewrite} and {@code add-headers} of a policy. */
 public final class RewriteReader {
     private static final String PATH = "a path such as /users/{path.id}";
     public static final String WHEN = "a mapping such as { status: 404 }";
@@ -46,6 +47,26 @@ public final class RewriteReader {
         }
         fields.end();
         return policy;
+    }
+
+    static AddHeadersPolicy addHeaders(String name, MappingReader fields) {
+        Map<String, Template.Table> maps = TableReader.read(fields);
+        String expected = "a mapping such as { X-Cache: \"{cache.status}\" }";
+        Map<String, Template> headers = new TemplateEditsReader(fields, HeaderEditTarget.RESPONSE, Map.of(), maps)
+                .templates("response", EditKind.ADD);
+        if (!fields.has("response")) {
+            fields.missing("response", expected);
+        }
+        headers.values().stream()
+                .flatMap(Template::variables)
+                .filter(variable -> variable.kind().requiresIdentity())
+                .findFirst()
+                .ifPresent(variable -> fields.mistake(
+                        "response",
+                        "uses {" + variable + "} before the caller is known",
+                        "a rewrite policy for this header"));
+        fields.end();
+        return new AddHeadersPolicy(name, headers);
     }
 
     private static RequestEdits request(MappingReader fields, Map<String, Template.Table> maps) {
@@ -256,8 +277,14 @@ public final class RewriteReader {
                     "a mapping of names to values",
                     (name, value, place) -> {
                         if (isGood(how, name, place) && isNew(name, seen, place)) {
-                            TemplateReader.read(
-                                            mistakes(), place, value, head == HeaderEditTarget.UPSTREAM_RESPONSE, maps)
+                            (head == HeaderEditTarget.RESPONSE
+                                            ? TemplateReader.withCacheStatus(mistakes(), place, value, maps)
+                                            : TemplateReader.read(
+                                                    mistakes(),
+                                                    place,
+                                                    value,
+                                                    head == HeaderEditTarget.UPSTREAM_RESPONSE,
+                                                    maps))
                                     .filter(template -> checkLiterals(template, place))
                                     .ifPresent(template -> templates.put(name, template));
                         }

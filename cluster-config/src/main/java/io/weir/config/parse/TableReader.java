@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Reads {@code maps} of a {@code rewrite} policy. */
+/** Reads {@code maps} of a policy or a redirect. */
 final class TableReader {
     private static final String TABLE =
             "a mapping such as { name: tier, from: \"{request.header.X-Plan}\", values: { gold: \"1\" } }";

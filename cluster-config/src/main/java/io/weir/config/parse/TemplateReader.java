@@ -24,6 +24,7 @@ public final class TemplateReader {
     private final Map<String, Template.Table> maps;
     private final List<Template.Part> parts = new ArrayList<>();
     private final StringBuilder plain = new StringBuilder();
+    private boolean hasCacheStatus;
     private boolean bad;
 
     private TemplateReader(
@@ -50,12 +51,18 @@ public final class TemplateReader {
             String text,
             boolean ofResponse,
             Map<String, Template.Table> maps) {
-        TemplateReader reader = new TemplateReader(mistakes, place, text, ofResponse, maps);
-        reader.read();
-        return reader.bad ? Optional.empty() : Optional.of(new Template(reader.parts));
+        return new TemplateReader(mistakes, place, text, ofResponse, maps).read();
     }
 
-    private void read() {
+    /** With the variables of the request and {@code cache.status}. */
+    static Optional<Template> withCacheStatus(
+            Mistakes mistakes, ConfigLocation place, String text, Map<String, Template.Table> maps) {
+        TemplateReader reader = new TemplateReader(mistakes, place, text, false, maps);
+        reader.hasCacheStatus = true;
+        return reader.read();
+    }
+
+    private Optional<Template> read() {
         int at = 0;
         while (at < text.length() && !bad) {
             char c = text.charAt(at);
@@ -73,6 +80,7 @@ public final class TemplateReader {
             }
         }
         endText();
+        return bad ? Optional.empty() : Optional.of(new Template(parts));
     }
 
     private void endText() {
@@ -102,6 +110,8 @@ public final class TemplateReader {
                     "uses {" + word + "}, but there is no such map here"
                             + Suggestion.didYouMean(variable.get().name(), maps.keySet()),
                     "a name in maps of the same rewrite policy");
+        } else if (variable.get().kind() == Variable.Kind.CACHE_STATUS && !hasCacheStatus) {
+            mistake("uses {" + word + "}, which is not known here", "a header of an add-headers policy");
         } else if (isOfCookies(variable.get())) {
             mistake("uses {" + word + "}, which contains the gateway's own cookies", "another header");
         } else if (variable.get().kind().requiresResponse() && !ofResponse) {
@@ -135,7 +145,8 @@ public final class TemplateReader {
 
     private List<Variable.Kind> kinds() {
         return Arrays.stream(Variable.Kind.values())
-                .filter(kind -> ofResponse || !kind.requiresResponse())
+                .filter(kind ->
+                        kind == Variable.Kind.CACHE_STATUS ? hasCacheStatus : ofResponse || !kind.requiresResponse())
                 .toList();
     }
 

@@ -27,6 +27,7 @@ import java.util.stream.Stream;
 record WeirPolicy(ObjectKey key, String kind, Fragment fragment, Optional<Problem> problem) {
     /** A new kind is added here once it is known to reach nothing outside of its routes. */
     private static final List<String> KINDS = List.of(
+            "add-headers",
             "address",
             "authenticate",
             "authorize",

@@ -1,5 +1,6 @@
 package io.weir.node.routing;
 
+import io.weir.config.model.AddHeadersPolicy;
 import io.weir.config.model.BrowserPolicy;
 import io.weir.config.model.CodingPolicy;
 import io.weir.config.model.Concurrency;
@@ -45,6 +46,7 @@ import io.weir.node.protection.HstsFilter;
 import io.weir.node.protection.HttpsRedirectFilter;
 import io.weir.node.protection.RequestLimitsFilter;
 import io.weir.node.protection.SecurityHeaderEdits;
+import io.weir.node.rewrite.AddHeadersFilter;
 import io.weir.node.rewrite.RewriteFilter;
 import io.weir.node.routing.decide.GuardedRoute.Guards;
 import io.weir.node.routing.decide.RouteTable;
@@ -176,6 +178,7 @@ final class FilterChain implements PolicyModule.Gateway {
 
     private void addCoreFilters(FilterFactories filters) {
         BoundedWork adaptWorkers = AdaptedVersion.workers(ports.workers());
+        filters.perPolicy(Stage.CORS, AddHeadersPolicy.class, AddHeadersFilter::new);
         filters.perPolicy(Stage.CORS, BrowserPolicy.Cors.class, CorsFilter::new);
         filters.perPolicy(Stage.HTTPS, HttpsPolicy.Redirect.class, HttpsRedirectFilter::new);
         filters.perPolicy(Stage.HTTPS, HttpsPolicy.Hsts.class, HstsFilter::new);

@@ -13,6 +13,7 @@ import io.weir.protocol.http.Problem;
 import java.time.Duration;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** The context with the parts that only the node's own filters and the balancer use. */
@@ -64,6 +65,9 @@ public interface CoreContext extends FilterContext {
 
     /** Calls {@code listener} with the head of the upstream response, unless the attempt is retried. */
     void onUpstreamHead(Consumer<ParsedResponse> listener);
+
+    /** Adds header lines when the response begins. {@code lines} gets the outcome of the cache, which is empty without one. */
+    void addLinesByCacheOutcome(UnaryOperator<String> lines);
 
     /** Releases the slot when the exchange ends. */
     void releaseAtEnd(Slot slot);

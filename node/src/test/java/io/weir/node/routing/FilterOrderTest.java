@@ -28,6 +28,7 @@ class FilterOrderTest {
               - { name: security-headers, security-headers: {} }
               - { name: fault, fault: { abort: 503 } }
               - { name: compress, compress: {} }
+              - { name: add-headers, add-headers: { response: { X-A: b } } }
               - { name: headers, headers: { response: { remove: [Server] } } }
               - { name: transcode, transcode: { descriptors: "file:../policies/grpc/src/test/resources/grpc/library.pb", services: [weir.test.Library] } }
               - { name: rewrite, rewrite: { request: { method: POST } } }
@@ -109,7 +110,7 @@ class FilterOrderTest {
 
         assertThat(filters(document, "GET /"))
                 .isEqualTo(
-                        "RequestIdFilter ErrorPagesFilter CorsFilter WebCallFilter HttpsRedirectFilter HstsFilter MaintenanceFilter StripIdentityHeadersFilter RefererFilter"
+                        "RequestIdFilter ErrorPagesFilter AddHeadersFilter CorsFilter WebCallFilter HttpsRedirectFilter HstsFilter MaintenanceFilter StripIdentityHeadersFilter RefererFilter"
                                 + " AddressFilter RequestLimitsFilter WebSocketFilter CsrfFilter AuthenticateFilter AuthorizeFilter ExtAuthzFilter"
                                 + " ConcurrencyFilter RateLimitFilter RateLimitFilter DecompressFilter JsonValidationFilter GraphqlFilter CacheFilter"
                                 + " CompressFilter WebBodyFilter EntityTagFilter TransformFilter RewriteFilter TranscodeFilter"

@@ -34,6 +34,7 @@ import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** An exchange without a channel: filters act on it, and what they did can be looked at. Its loop is the caller. */
@@ -324,6 +325,11 @@ public final class TestExchange implements StubContext, CoreContext {
 
     @Override
     public void call(Call call) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public void addLinesByCacheOutcome(UnaryOperator<String> lines) {
         throw new UnsupportedOperationException();
     }
 

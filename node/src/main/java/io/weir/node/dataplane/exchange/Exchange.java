@@ -63,6 +63,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -1065,6 +1066,13 @@ public final class Exchange implements CoreContext, FilterContext.Background {
     @Override
     public void call(Call grpc) {
         UnaryCall.begin(this, traffic, grpc, 2);
+    }
+
+    @Override
+    public void addLinesByCacheOutcome(UnaryOperator<String> lines) {
+        UnaryOperator<String> earlier = response.linesByCacheOutcome;
+        response.linesByCacheOutcome =
+                earlier == null ? lines : outcome -> earlier.apply(outcome) + lines.apply(outcome);
     }
 
     @Override

@@ -2,14 +2,19 @@ package io.weir.node.dataplane.exchange;
 
 import com.google.re2j.Matcher;
 import io.weir.config.model.Route;
+import io.weir.config.model.Template;
 import io.weir.node.state.decide.LocationRewriter;
 import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.RouteMatch;
+import io.weir.policy.api.support.CompiledTemplate;
 import io.weir.policy.api.support.RequestUrl;
 import io.weir.protocol.http.Octets;
 import io.weir.protocol.http.RequestHead;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -22,12 +27,20 @@ final class RedirectTemplate {
     /** Text and names of variables in turn, beginning and ending with text. */
     private final List<String> parts = new ArrayList<>();
 
+    /** By the name of their variable. */
+    private final Map<String, CompiledTemplate> maps = new HashMap<>();
+
     private final boolean absolute;
 
     private final Route.Action.@Nullable UrlParts changes;
 
     RedirectTemplate(Route.Action.Redirect redirect) {
         changes = redirect.parts().orElse(null);
+        redirect.maps().forEach((name, table) -> {
+            Template.Variable variable = new Template.Variable(Template.Variable.Kind.MAP, name);
+            Template lookup = new Template(List.of(new Template.Filled(variable, Optional.of(""), Optional.of(table))));
+            maps.put(variable.toString(), CompiledTemplate.of(lookup, CompiledTemplate.EncodingContext.FIELD));
+        });
         String location = redirect.location();
         int from = 0;
         for (Matcher variable = Route.Action.Redirect.VARIABLE.matcher(location);
@@ -50,8 +63,19 @@ final class RedirectTemplate {
             return parts.get(0);
         }
         StringBuilder url = new StringBuilder(parts.get(0));
+        boolean hasHost = absolute;
         for (int i = 1; i < parts.size(); i += 2) {
             String name = parts.get(i);
+            CompiledTemplate map = maps.get(name);
+            if (map != null) {
+                try {
+                    url.append(map.fill(exchange)).append(parts.get(i + 1));
+                } catch (CompiledTemplate.TemplateValueException e) {
+                    return null;
+                }
+                hasHost |= url.indexOf("http") == 0;
+                continue;
+            }
             String value = value(name, exchange);
             String next = parts.get(i + 1);
             char last = url.isEmpty() ? ' ' : url.charAt(url.length() - 1);
@@ -71,7 +95,7 @@ final class RedirectTemplate {
             } else if (url.indexOf("?") >= 0) {
                 url.append(
                         name.equals("query") ? value : value.replace("&", "%26").replace("+", "%2B"));
-            } else if (absolute && url.indexOf("/", url.indexOf("//") + 2) < 0) {
+            } else if (hasHost && url.indexOf("/", url.indexOf("//") + 2) < 0) {
                 if (!fitsHost(value, last)) {
                     return null;
                 }
@@ -81,7 +105,7 @@ final class RedirectTemplate {
             }
             url.append(next);
         }
-        return absolute ? url.toString() : LocationRewriter.absolute(url.toString());
+        return hasHost ? url.toString() : LocationRewriter.absolute(url.toString());
     }
 
     private static @Nullable String changed(Route.Action.UrlParts changes, FilterContext exchange) {

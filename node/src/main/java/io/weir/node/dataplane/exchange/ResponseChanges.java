@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** The changes that filters make to a response, or the response that they send. Reused; only on its event loop. */
@@ -45,6 +46,9 @@ final class ResponseChanges implements ClientResponse {
 
     @Nullable
     String cacheOutcomeHeader;
+
+    @Nullable
+    UnaryOperator<String> linesByCacheOutcome;
 
     /** In place of the route's. */
     @Nullable
@@ -80,6 +84,7 @@ final class ResponseChanges implements ClientResponse {
         live = null;
         sessionCookie = null;
         cacheOutcomeHeader = null;
+        linesByCacheOutcome = null;
         extraLength = 0;
     }
 

@@ -16,6 +16,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** Writes response heads for clients: edited upstream heads and local ones. Confined to one loop. */
@@ -163,6 +164,10 @@ public final class ResponseHeadWriter {
                     .add(": ")
                     .add(exchange.record.cache.toUpperCase(Locale.ROOT))
                     .line();
+        }
+        UnaryOperator<String> lines = exchange.response.linesByCacheOutcome;
+        if (lines != null) {
+            out.add(lines.apply(Objects.requireNonNullElse(exchange.record.cache, "")));
         }
         out.add(edits);
         if (exchange.client().settings().http3() && !exchange.isOwnTraffic()) {

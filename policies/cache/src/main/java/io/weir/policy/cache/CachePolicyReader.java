@@ -153,7 +153,7 @@ final class CachePolicyReader {
                 true; // a map stands for the variables that it reads
             case REQUEST_URI, REQUEST_QUERY ->
                 cache.query().isEmpty() && cache.queryRules().equals(CachePolicy.QueryRules.NONE);
-            case RESPONSE_HEADER, RESPONSE_STATUS -> true;
+            case RESPONSE_HEADER, RESPONSE_STATUS, CACHE_STATUS -> true;
         };
     }
 }

@@ -287,7 +287,7 @@ public final class CompiledTemplate {
                     exchange -> IpAddress.text(exchange.head().clientAddress());
                 case API_NAME -> exchange -> exchange.route().api();
                 case API_VERSION -> exchange -> exchange.route().version();
-                case RESPONSE_HEADER, RESPONSE_STATUS ->
+                case RESPONSE_HEADER, RESPONSE_STATUS, CACHE_STATUS ->
                     throw new IllegalArgumentException("{" + variable + "} is a response variable");
             };
         }
