@@ -111,8 +111,8 @@ final class Draft {
         return com.google.re2j.Pattern.quote(literal);
     }
 
-    /** Adds an object under a valid, unused name like {@code wanted}, and returns that. */
-    String add(String section, String wanted, Statement origin, Map<String, Object> fields) {
+    /** Reserves a valid name like {@code wanted}. */
+    String unusedName(String section, String wanted) {
         String plain = wanted.replaceAll("[^A-Za-z0-9._]+", "-").replaceAll("^[-._]+|[-._]+$", "");
         String base = section.equals("consumers")
                 ? wanted
@@ -121,6 +121,12 @@ final class Draft {
         for (int i = 2; !names.add(section + " " + name); i++) {
             name = base + "-" + i;
         }
+        return name;
+    }
+
+    /** Adds an object under an unused name like {@code wanted}, and returns that. */
+    String add(String section, String wanted, Statement origin, Map<String, Object> fields) {
+        String name = unusedName(section, wanted);
         Map<String, Object> named = map("name", name);
         named.putAll(fields);
         section(section).add(new Item(named, origin.taken()));
@@ -169,7 +175,9 @@ final class Draft {
 
     int blockedRoutes() {
         return (int) section("routes").stream()
-                .filter(route -> isBlocked(route.fields))
+                .filter(route -> isBlocked(route.fields)
+                        || route.fields.get("files") instanceof Map<?, ?> files
+                                && Integer.valueOf(501).equals(files.get("fallback")))
                 .count();
     }
 

@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 final class HaproxyServers {
     private static final Pattern CONVERTED = Pattern.compile(
             "(?<!\\S)((weight|inter|rise|fall|cookie|verify|verifyhost|ca-file|proto|maxconn|resolvers|init-addr|port|check-sni) \\S+"
-                    + "|sni str\\(\\S+|on-marked-down shutdown-sessions|(no-)?(check|check-ssl|backup|ssl)|disabled|enabled|send-proxy(-v2)?) ");
+                    + "|sni str\\(\\S+|on-marked-down shutdown-sessions|(no-)?(check|check-ssl|backup|ssl)|disabled|enabled|send-proxy(-v2\\S*)?) ");
     private static final Pattern FIXED_NAME = Pattern.compile("str\\((.+)\\)");
     private static final String CLOSED = "; the backend is left out, so that no unfit server gets traffic";
 
@@ -106,7 +106,13 @@ final class HaproxyServers {
                 "limits",
                 map("connections", Draft.number(after(words, "maxconn"))),
                 "proxy-protocol",
-                words.contains("send-proxy") ? "v1" : words.contains("send-proxy-v2") ? "v2" : ""));
+                words.contains("send-proxy")
+                        ? "v1"
+                        : words.stream().anyMatch(word -> word.startsWith("send-proxy-v2")) ? "v2" : ""));
+        if (words.stream().anyMatch(word -> word.matches("send-proxy-v2-ssl.*|proxy-v2-options"))) {
+            server.impossible(
+                    "the PROXY header has the addresses only, and nothing about TLS or the client's certificate");
+        }
         String rest =
                 CONVERTED.matcher(String.join(" ", words) + " ").replaceAll("").strip();
         if (!rest.isEmpty()) {

@@ -2,13 +2,14 @@ package io.weir.config.convert;
 
 import static io.weir.config.convert.Draft.map;
 
+import io.weir.config.convert.KongScopes.Attached;
 import io.weir.protocol.hash.Sha256;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.Base64;
-import java.util.Collections;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -30,8 +31,13 @@ final class KongConsumers {
     private final Draft draft;
     private final Statement root;
 
-    /** Those that name a consumer or a group of consumers. */
-    private final List<Statement> scopedPlugins = new ArrayList<>();
+    private final KongScopes scopes;
+
+    /** The consumers that have plugins of their own, or of a group. */
+    final List<Holder> holders = new ArrayList<>();
+
+    /** Consumers with the same limits share a plan. */
+    private final Map<List<Attached>, String> plans = new HashMap<>();
 
     private final Map<String, Statement> byName = new LinkedHashMap<>();
 
@@ -40,13 +46,17 @@ final class KongConsumers {
 
     private final Set<String> variables = new HashSet<>();
 
-    KongConsumers(Draft draft, Statement root) {
+    /** @param plan empty if none of the plugins is a limit */
+    record Holder(String name, String plan, boolean hasCredentials, List<Attached> plugins) {}
+
+    KongConsumers(Draft draft, Statement root, KongScopes scopes) {
+        this.scopes = scopes;
         this.draft = draft;
         this.root = root;
     }
 
     void convert() {
-        findScopedPlugins(root);
+
         root.items("consumers").forEach(this::consumer);
     }
 
@@ -83,13 +93,32 @@ final class KongConsumers {
         List<String> groups = KongImport.of(root, consumer, "consumer", "acls").stream()
                 .map(acl -> acl.text("group", ""))
                 .toList();
-        byName.put(
-                draft.add(
-                        "consumers",
-                        name,
-                        consumer,
-                        map("groups", groups, "api-keys", keys, "basic", basic, "jwt", subjects)),
-                consumer);
+        List<Attached> own = scopes.ofConsumer(consumer);
+        String plan = plan(name, own);
+        String added = draft.add(
+                "consumers",
+                name,
+                consumer,
+                map("groups", groups, "plan", plan, "api-keys", keys, "basic", basic, "jwt", subjects));
+        byName.put(added, consumer);
+        if (!own.isEmpty()) {
+            holders.add(new Holder(added, plan, keys.size() + basic.size() + subjects.size() > 0, own));
+        }
+    }
+
+    /** It is named after the group that has the limits, or else after its first consumer. */
+    private String plan(String consumer, List<Attached> own) {
+        List<Attached> limits = own.stream()
+                .filter(one -> KongLimits.NAMES.contains(one.name()))
+                .toList();
+        if (limits.isEmpty()) {
+            return "";
+        }
+        Attached last = limits.get(limits.size() - 1);
+        String owner = last.kind().equals("consumer_group")
+                ? last.parent().child("name").value()
+                : last.plugin().texts("consumer_group").stream().findFirst().orElse(consumer);
+        return plans.computeIfAbsent(limits, any -> draft.unusedName("plans", owner));
     }
 
     /** Those that may be used and have all these fields. */
@@ -100,7 +129,9 @@ final class KongConsumers {
                     .map(field -> one.text(field, ""))
                     .anyMatch(value -> value.isEmpty() || KongTemplate.isPlaceholder(value))) {
                 one.takenWhole().impossible(UNFILLED);
-            } else if (isRestricted(consumer)) {
+            } else if (scopes.ofConsumer(consumer).stream()
+                    .map(Attached::plugin)
+                    .anyMatch(plugin -> KongPlugins.mayDeny(plugin) && !KongPlugins.terminates(plugin))) {
                 one.takenWhole()
                         .impossible("a plugin of this consumer may deny its requests; the credential is left out");
             } else {
@@ -161,31 +192,7 @@ final class KongConsumers {
 
     /** Whether the consumer, or a group of it, has a plugin of its own that can deny requests. */
     private boolean isRestricted(Statement consumer) {
-        List<String> names = consumer.child("groups").children.stream()
-                .map(group -> group.child("name").value())
-                .toList();
-        List<Statement> groups = root.child("consumer_groups").children.stream()
-                .filter(group -> names.contains(group.child("name").value())
-                        || group.child("consumers").children.stream().anyMatch(member -> member.child("username")
-                                .value()
-                                .equals(consumer.child("username").value())))
-                .toList();
-        return Stream.concat(
-                        Stream.concat(Stream.of(consumer), groups.stream())
-                                .flatMap(owner -> owner.child("plugins").children.stream()),
-                        scopedPlugins.stream()
-                                .filter(plugin -> KongImport.refers(plugin, "consumer", consumer)
-                                        || !Collections.disjoint(plugin.texts("consumer_group"), names)
-                                        || groups.stream()
-                                                .anyMatch(group -> KongImport.refers(plugin, "consumer_group", group))))
-                .anyMatch(KongPlugins::mayDeny);
-    }
-
-    private void findScopedPlugins(Statement parent) {
-        parent.child("plugins").children.stream()
-                .filter(plugin -> !plugin.all("consumer", "consumer_group").isEmpty())
-                .forEach(scopedPlugins::add);
-        parent.children.forEach(this::findScopedPlugins);
+        return scopes.ofConsumer(consumer).stream().map(Attached::plugin).anyMatch(KongPlugins::mayDeny);
     }
 
     /** The policy for all authentication plugins of a route; empty if one of them cannot be converted. */
@@ -253,7 +260,7 @@ final class KongConsumers {
         if (issuers.isEmpty() || !config.text("key_claim_name", "iss").equals("iss")) {
             plugin.takenWhole()
                     .impossible((issuers.isEmpty()
-                                    ? "no consumer has usable jwt_secrets; "
+                                    ? "no consumer has usable jwt_secrets: export the file with its consumers; "
                                     : "only the claim iss can select the key; ")
                             + Draft.BLOCKED);
             return List.of();

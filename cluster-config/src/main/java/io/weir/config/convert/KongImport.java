@@ -6,7 +6,6 @@ import io.weir.protocol.http.value.PercentEncoding;
 import java.io.IOException;
 import java.net.URL;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -24,6 +23,7 @@ final class KongImport {
 
     private final Draft draft;
     private final Statement root;
+    private final KongScopes scopes;
     private final KongConsumers consumers;
     private final KongPlugins plugins;
     private final List<RankedRoute> routes = new ArrayList<>();
@@ -58,8 +58,9 @@ final class KongImport {
     KongImport(Draft draft, Statement root) {
         this.draft = draft;
         this.root = root;
-        this.consumers = new KongConsumers(draft, root);
-        this.plugins = new KongPlugins(draft, consumers);
+        this.scopes = new KongScopes(root);
+        this.consumers = new KongConsumers(draft, root, scopes);
+        this.plugins = new KongPlugins(draft, consumers, scopes);
     }
 
     void convert() throws IOException {
@@ -86,6 +87,7 @@ final class KongImport {
                 .filter(route -> !route.child("service").isPresent())
                 .forEach(route -> route(route.taken(), route.child("service"), "", ""));
         addRoutes();
+        scopes.judgeRest();
     }
 
     private void addRoutes() {
@@ -147,6 +149,7 @@ final class KongImport {
     }
 
     private void service(Statement service) {
+        service.child("name").taken();
         Matcher url = URL.matcher(service.text(
                 "url",
                 service.text("protocol", "http") + "://" + service.text("host", "") + ":" + service.text("port", "80")
@@ -259,29 +262,6 @@ final class KongImport {
         }
     }
 
-    /** Of plugins with one name, the most specific applies. */
-    private Collection<Statement> pluginsOf(Statement route, Statement service) {
-        Map<String, Statement> byName = new LinkedHashMap<>();
-        Stream.of(
-                        root.child("plugins").children.stream()
-                                .filter(one -> one.all("service", "route").isEmpty()),
-                        of(service, "service", "plugins").stream()
-                                .filter(one -> one.all("route").isEmpty()),
-                        of(route, "route", "plugins").stream())
-                .flatMap(level -> level)
-                .forEach(plugin -> {
-                    if (plugin.text("enabled", "true").equals("false")) {
-                        plugin.notNeeded("it is disabled");
-                    } else if (!plugin.all("consumer", "consumer_group").isEmpty()) {
-                        plugin.takenWhole()
-                                .impossible("plugins of single consumers are not imported: use plans or authorize");
-                    } else {
-                        byName.put(plugin.taken().text("name", ""), plugin);
-                    }
-                });
-        return byName.values();
-    }
-
     private void route(Statement route, Statement service, String upstream, String base) {
         Map<String, Object> action = map("to", upstream);
         List<String> policies = new ArrayList<>();
@@ -293,7 +273,8 @@ final class KongImport {
                     map()));
         }
         KongTransformers transformers = new KongTransformers();
-        boolean complete = plugins.convert(pluginsOf(route, service), policies, action, transformers);
+        List<KongBots> bots = new ArrayList<>();
+        boolean complete = plugins.convert(scopes.onRoute(route, service), policies, action, transformers, bots);
         action.putAll(map("policies", policies));
         List<KongMatch> matches = KongMatch.of(route);
         if (matches.isEmpty()) {
@@ -321,7 +302,10 @@ final class KongImport {
             fields.putAll(action);
             for (String path : match.paths().isEmpty() ? List.of("/") : match.paths()) {
                 for (Map<String, Object> one : paths(route, path, base, fields, transformers.rewrite)) {
-                    routes.add(new RankedRoute(route.text("name", upstream), route, rank(route, path), one));
+                    String name = route.text("name", upstream);
+                    routes.add(new RankedRoute(name, route, rank(route, path), one));
+                    bots.forEach(rule ->
+                            routes.add(new RankedRoute(name + "-bots", route, rank(route, path), rule.before(one))));
                 }
             }
         }

@@ -3,8 +3,10 @@ package io.weir.config.convert;
 import static io.weir.config.convert.Draft.map;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.weir.config.convert.KongScopes.Attached;
 import java.util.ArrayList;
-import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -38,12 +40,15 @@ final class KongPlugins {
     /** Fields without an equivalent whose loss admits no further request. */
     private static final Pattern PRESENTATION = Pattern.compile(
             "error_code|error_message|message|status|realm|hide_client_headers|hide_groups_header|generator|echo_downstream"
-                    + "|run_on_preflight|preflight_continue|allow_origin_absent|header_name|cache_ttl|storage_ttl|cache_control|content_type|request_method|response_code|response_headers|vary_query_params|memory");
+                    + "|run_on_preflight|preflight_continue|allow_origin_absent|header_name|cache_ttl|storage_ttl|cache_control|content_type|request_method|response_code|response_headers|vary_query_params|memory|window_type|disable_penalty|retry_after_jitter_max");
 
     private final Draft draft;
     private final KongConsumers consumers;
 
-    KongPlugins(Draft draft, KongConsumers consumers) {
+    private final KongScopes scopes;
+
+    KongPlugins(Draft draft, KongConsumers consumers, KongScopes scopes) {
+        this.scopes = scopes;
         this.draft = draft;
         this.consumers = consumers;
     }
@@ -51,17 +56,25 @@ final class KongPlugins {
     /** Whether the plugin can shut a consumer out. Rate limits only slow it down. */
     static boolean mayDeny(Statement plugin) {
         String name = plugin.child("name").value();
-        return !plugin.child("enabled").value().equals("false")
-                && !OBSERVES.matcher(name).matches()
-                && !ADMITS.matcher(name).matches();
+        return !OBSERVES.matcher(name).matches() && !ADMITS.matcher(name).matches();
+    }
+
+    /** Whether the plugin rejects every request. */
+    static boolean terminates(Statement plugin) {
+        return plugin.child("name").value().equals("request-termination")
+                && !plugin.child("_config").isPresent()
+                && !plugin.child("config").child("trigger").isPresent();
     }
 
     /** Returns false if one is unknown: it may restrict access. */
     boolean convert(
-            Collection<Statement> plugins,
+            List<Attached> onRoute,
             List<String> policies,
             Map<String, Object> route,
-            KongTransformers transformers) {
+            KongTransformers transformers,
+            List<KongBots> bots) {
+        Map<String, Attached> common = scopes.select(onRoute, List.of());
+        List<Statement> plugins = common.values().stream().map(Attached::plugin).toList();
         boolean complete = true;
         List<Statement> authenticators = new ArrayList<>();
         boolean identified =
@@ -93,7 +106,9 @@ final class KongPlugins {
                 case "ip-restriction" ->
                     policies.add(draft.policy(
                             "address", plugin, map("allow", list(config, "allow"), "deny", list(config, "deny"))));
-                case "rate-limiting" -> limits(plugin, config, identified, policies);
+                case "rate-limiting", KongLimits.ADVANCED -> {} // with those of consumers, below
+                case "bot-detection" ->
+                    complete &= KongBots.of(plugin).map(bots::add).isPresent();
                 case "cors" -> {
                     Map<String, Object> cors = KongCors.convert(config);
                     if (!cors.isEmpty()) {
@@ -124,6 +139,13 @@ final class KongPlugins {
                 default -> complete &= leaveOut(plugin, name);
             }
         }
+        Map<String, Map<String, Attached>> limits = identified ? personal(onRoute, policies) : Map.of();
+        for (String name : KongLimits.NAMES) {
+            policies.addAll(new KongLimits(draft, identified)
+                    .convert(Optional.ofNullable(common.get(name)), limits.getOrDefault(name, Map.of())));
+        }
+        limits.values().forEach(byPlan -> byPlan.values()
+                .forEach(one -> remainingFields(one.plugin().child("config"))));
         if (identified) {
             Optional<String> policy =
                     authenticators.isEmpty() ? Optional.empty() : consumers.authenticate(authenticators);
@@ -136,6 +158,41 @@ final class KongPlugins {
             route.remove("request-headers");
         }
         return complete;
+    }
+
+    /** Converts the plugins of single consumers and groups, except for the limits. Returns those by their name and plan. */
+    private Map<String, Map<String, Attached>> personal(List<Attached> onRoute, List<String> policies) {
+        Map<String, Map<String, Attached>> limits = new HashMap<>();
+        Map<Object, Statement> rejected = new LinkedHashMap<>();
+        for (KongConsumers.Holder holder : consumers.holders) {
+            for (Attached one : scopes.select(onRoute, holder.plugins()).values()) {
+                Statement plugin = one.plugin();
+                if (!one.isPersonal()) {
+                    continue;
+                }
+                plugin.child("protocols").notNeeded("policies apply to all protocols");
+                if (KongLimits.NAMES.contains(one.name())) {
+                    limits.computeIfAbsent(one.name(), any -> new LinkedHashMap<>())
+                            .put(holder.plan(), one);
+                } else if (terminates(plugin)) {
+                    plugin.takenWhole().differs("the consumer gets 403, and anonymous callers get 401");
+                    if (holder.hasCredentials()) {
+                        rejected.put(map("consumer", holder.name()), plugin);
+                    }
+                } else if (OBSERVES.matcher(one.name()).matches()) {
+                    leaveOut(plugin, one.name());
+                } else {
+                    plugin.takenWhole()
+                            .impossible(
+                                    "of the plugins of consumers, only rate limits and request-termination are imported");
+                }
+            }
+        }
+        rejected.values().stream()
+                .findFirst()
+                .ifPresent(origin -> policies.add(
+                        draft.policy("authorize", origin, map("not", map("any-of", List.copyOf(rejected.keySet()))))));
+        return limits;
     }
 
     private static boolean leaveOut(Statement plugin, String name) {
@@ -157,36 +214,13 @@ final class KongPlugins {
         return draft.policy(
                 "cache",
                 plugin.differs("the backend's headers decide what is stored, and cookies are part of the key"),
-                map("heuristic", 0, "key", map("headers", headers, "consumer", identified ? (Object) true : "")));
-    }
-
-    private void limits(Statement plugin, Statement config, boolean identified, List<String> policies) {
-        String by = config.text("limit_by", "consumer");
-        String key =
-                switch (by) {
-                    case "consumer", "credential" -> identified ? "consumer" : "address";
-                    case "ip" -> "address";
-                    case "header" -> "header:" + config.text("header_name", "");
-                    default -> "route";
-                };
-        plugin.differs("counted by " + key + " over all nodes; seconds, minutes and hours refill steadily");
-        config.children.stream()
-                .filter(one -> one.name.matches("policy|redis.*|sync_rate|fault_tolerant"))
-                .forEach(one -> one.notNeeded("Weir needs no store"));
-        for (String period : List.of("second", "minute", "hour", "day", "month", "year")) {
-            String amount = config.text(period, "");
-            if (!amount.isEmpty()) {
-                Map<String, Object> limit = period.matches("day|month|year")
-                        ? map("key", key, "quota", map("requests", Draft.number(amount), "per", period))
-                        : map("key", key, "rate", amount + "/" + period.charAt(0));
-                // Equal plugins count apart, so the line is part of the name.
-                policies.add(draft.share(
-                        "policies",
-                        "per-" + period + "-" + plugin.place.replaceFirst(".*:", ""),
-                        plugin,
-                        map("rate-limit", limit)));
-            }
-        }
+                map(
+                        "heuristic",
+                        0,
+                        "status-header",
+                        "X-Cache-Status",
+                        "key",
+                        map("headers", headers, "consumer", identified ? (Object) true : "")));
     }
 
     /** Kong sets these on routes with authentication, so a backend may trust them. */
@@ -200,7 +234,7 @@ final class KongPlugins {
     }
 
     /** Kong 1 has other names for the lists. */
-    private static List<String> list(Statement config, String name) {
+    static List<String> list(Statement config, String name) {
         return Stream.concat(
                         config.texts(name).stream(),
                         config.texts(name.equals("allow") ? "whitelist" : "blacklist").stream())

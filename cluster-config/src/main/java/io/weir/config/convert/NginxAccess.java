@@ -102,7 +102,7 @@ final class NginxAccess {
                                 : copy(some).authenticate(any, content),
                         others -> any
                                 ? copy(others).authenticate(any, content)
-                                : List.of(Leaf.responding(others, 403, scope.own())));
+                                : NginxResponses.error(route.draft, route.state.copy(others), 403, scope.own()));
     }
 
     private NginxAccess copy(Requests some) {

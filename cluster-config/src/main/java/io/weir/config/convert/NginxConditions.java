@@ -126,6 +126,9 @@ final class NginxConditions {
                             ? Condition.UNKNOWN.and(compare(template, operator, start, state).condition)
                             : Condition.UNKNOWN);
         }
+        if (ofPath && !equal && operand.matches("\\^/?|(\\^/?)?\\.\\*\\$?")) {
+            return new Test(Condition.ALWAYS);
+        }
         Predicate<String> holds =
                 text -> Regexes.compile(regex.get()).matcher(text).find();
         if (ofPath) {

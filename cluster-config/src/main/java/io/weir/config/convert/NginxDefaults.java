@@ -5,7 +5,7 @@ import java.util.regex.Pattern;
 /** Gives a verdict to the directives of nginx that no route has used. */
 final class NginxDefaults {
     private static final Pattern TUNING = Pattern.compile(
-            "user|pid|env|daemon|events|pcre_jit|worker_\\w+|load_module|sendfile\\w*|aio\\w*|directio|tcp_no\\w+|types|\\w*hash_\\w*size|server_tokens"
+            "user|pid|env|daemon|events|pcre_jit|timer_resolution|worker_\\w+|load_module|sendfile\\w*|aio\\w*|directio|tcp_no\\w+|types|\\w*hash_\\w*size|server_tokens"
                     + "|\\w+_temp_\\w+|\\w*buffer\\w*|keepalive\\w*|zone|resolver\\w*|proxy_http_version|default_type|(gzip|brotli)_\\w+|brotli|gunzip"
                     + "|ssl_(session_\\w+|ciphers|prefer_server_ciphers|dhparam|protocols|ecdh_curve|stapling\\w*|trusted_certificate|early_data|verify_depth)"
                     + "|http[23]\\w*|quic_(retry|gso|bpf)|open_file_cache\\w*|reset_timedout_connection|chunked_transfer_encoding|lingering_\\w+|etag"

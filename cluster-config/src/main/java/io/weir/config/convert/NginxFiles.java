@@ -24,6 +24,9 @@ final class NginxFiles {
     private final Statement tried;
     private final Map<String, Object> files = map();
 
+    /** For the paths of folders, if their index is not a file that Weir may send. */
+    private final List<Leaf> closedFolders = new ArrayList<>();
+
     /** @param jump converts a named location for the same requests */
     NginxFiles(NginxRoute route, Function<NginxScope, List<Leaf>> jump) {
         this.route = route;
@@ -58,6 +61,11 @@ final class NginxFiles {
     }
 
     List<Leaf> convert() {
+        List<Leaf> others = serve();
+        return Stream.concat(closedFolders.stream(), others.stream()).toList();
+    }
+
+    private List<Leaf> serve() {
         List<String> items = tried.arguments.subList(0, Math.max(0, tried.arguments.size() - 1));
         String last = tried.isPresent() ? tried.argument(items.size()) : "=404";
         Optional<Statement> notFound = NginxResponses.errorPage(scope, "404")
@@ -80,7 +88,7 @@ final class NginxFiles {
             if (tried.isPresent() || !scope.all("index").isEmpty()) {
                 return List.of(route.blocked(scope.own(), "it has no root, and nginx's default depends on its build"));
             }
-            return List.of(Leaf.responding(state.requests, 404, scope.own()));
+            return NginxResponses.error(route.draft, state, 404, scope.own());
         }
         Optional<Statement> links =
                 scope.first("disable_symlinks").filter(line -> !line.argument(0).equals("off"));
@@ -90,7 +98,8 @@ final class NginxFiles {
         if (!ownPath && !items.isEmpty()) {
             state.path = new PathTemplate(state.expand(items.get(0)));
         }
-        if (!useRoot(root.get(), !ownPath)) {
+        Map<String, String> types = NginxTypes.of(scope);
+        if (!useRoot(root.get(), !ownPath, types)) {
             return List.of(route.blocked(root.get(), "it depends on a value that routes do not have"));
         }
         Optional<Statement> obstacle =
@@ -106,16 +115,17 @@ final class NginxFiles {
                                 .isPresent()
                         ? (Object) true
                         : ""));
-        files.putAll(map("types", NginxTypes.of(scope)));
+        files.putAll(map("types", types));
         scope.enabled("autoindex").ifPresent(line -> line.impossible("Weir lists no folders"));
         root.get()
                 .differs(
-                        "names that begin with a dot and links out of the folder are not served; a folder without an index gets 404, and other methods than GET and HEAD get 405 or go to the fallback's backend");
+                        "names that begin with a dot and links out of the folder are not served; other methods than GET and HEAD get 405 or go to the fallback's backend");
         route.fields.put("files", files);
         if (!files.containsKey("fallback") && named.isEmpty() && !fallback(last)) {
-            return List.of(route.blocked(
-                    tried.isPresent() ? tried : scope.own(),
-                    "its fallback is not a file below the same root, a status or a named location"));
+            files.put("fallback", 501);
+            (tried.isPresent() ? tried : scope.own())
+                    .impossible(
+                            "its fallback is not a file below the same root, a status or a named location; paths without a file get 501 until you replace it");
         }
         if (named.isEmpty()) {
             NginxAccess.limitBody(route, root.get());
@@ -127,7 +137,7 @@ final class NginxFiles {
     }
 
     /** A group in the root becomes part of the path. */
-    private boolean useRoot(Statement root, boolean fixed) {
+    private boolean useRoot(Statement root, boolean fixed, Map<String, String> types) {
         String folder = state.expand(root.value());
         boolean alias = root.name.equals("alias");
         boolean whole = alias
@@ -137,6 +147,9 @@ final class NginxFiles {
         if (whole) {
             int cut = folder.lastIndexOf('/', folder.contains("{") ? folder.indexOf('{') : folder.length());
             files.put("root", folder.substring(0, Math.max(cut, 0)));
+            if (!NginxScope.isRegex(scope.location()) && !folder.contains("{")) {
+                NginxTypes.alias(scope.path(), folder, types);
+            }
             return cut > 0 && route.usePath(new PathTemplate(folder.substring(cut)));
         }
         files.put("root", folder.replaceFirst("(?<=.)/$", ""));
@@ -193,9 +206,20 @@ final class NginxFiles {
                                             && !isStatic(inner + name)))
                     .toList();
             if (!elsewhere.isEmpty() && elsewhere.get(0).equals(index.get(0))) {
-                return Optional.of(lines.isEmpty() ? scope.own() : lines.get(0));
+                Statement origin = lines.isEmpty() ? scope.own() : lines.get(0);
+                Requests.Split split = state.requests.split(state.path.passes(
+                        RequestTest.of(RequestTest.PATH, RequestTest.Kind.REGEX, "/$"), state.requests));
+                if (!split.isExact() || split.rest().isEmpty()) {
+                    return Optional.of(origin);
+                }
+                split.matched()
+                        .forEach(some -> closedFolders.add(Leaf.blocked(
+                                some,
+                                origin,
+                                "the index of folders belongs to a location with other rules, or has a variable")));
             }
             index.removeAll(elsewhere);
+            files.put("forbid-folders", true);
         }
         boolean afterPath = !tried.isPresent() || !tried.arguments.toString().contains("$uri");
         for (String item : items) {
@@ -312,7 +336,11 @@ final class NginxFiles {
         if (path.contains("{")) {
             return Leaf.blocked(named.requests(), tried, MOVED);
         }
-        own.put("fallback", path);
+        own.put(
+                "fallback",
+                path.endsWith("/")
+                        ? path + scope.first("index").map(Statement::value).orElse("index.html")
+                        : path);
         Map<String, Object> both = new LinkedHashMap<>(route.fields);
         both.put("files", own);
         both.put(
@@ -353,7 +381,8 @@ final class NginxFiles {
                 "policies",
                 Stream.concat(
                                 route.policies.stream().filter(name -> others.stream()
-                                        .noneMatch(other -> other.startsWith("errors") && name.startsWith("errors"))),
+                                        .noneMatch(other -> Stream.of("errors", "add-headers")
+                                                .anyMatch(kind -> other.startsWith(kind) && name.startsWith(kind)))),
                                 others.stream())
                         .distinct()
                         .toList());

@@ -58,7 +58,7 @@ final class NginxPhases {
                 block.child("internal")
                         .impossible("only X-Accel-Redirect of a backend can lead here, which Weir does not follow");
             }
-            return List.of(Leaf.responding(state.requests, 404, block));
+            return NginxResponses.error(draft, state, 404, block);
         }
         Statement except = block.child("limit_except");
         List<String> methods = except.arguments.stream()
@@ -241,7 +241,10 @@ final class NginxPhases {
                                     "body",
                                     body,
                                     "content-type",
-                                    body.isEmpty() ? "" : state.scope.value("default_type")))));
+                                    body.isEmpty()
+                                            ? ""
+                                            : NginxTypes.withCharset(
+                                                    state.scope.value("default_type"), state.scope)))));
         });
     }
 

@@ -273,20 +273,6 @@ final class NginxProxy {
                 cache.value(),
                 cache.differs("64 MiB of memory; Cache-Control and Expires decide what is stored, not X-Accel-Expires"),
                 // nginx stores nothing without a lifetime.
-                map(
-                        "cache",
-                        map(
-                                "heuristic",
-                                0,
-                                "key",
-                                map("headers", List.copyOf(headers)),
-                                "bypass",
-                                names,
-                                "status-header",
-                                scope.all("add_header").stream()
-                                        .filter(NginxResponses::isCacheStatus)
-                                        .findFirst()
-                                        .map(Statement::value)
-                                        .orElse("")))));
+                map("cache", map("heuristic", 0, "key", map("headers", List.copyOf(headers)), "bypass", names))));
     }
 }

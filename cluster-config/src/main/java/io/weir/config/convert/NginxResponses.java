@@ -2,6 +2,7 @@ package io.weir.config.convert;
 
 import static io.weir.config.convert.Draft.map;
 
+import io.weir.config.convert.RouteList.Leaf;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -38,15 +39,12 @@ final class NginxResponses {
         return page.argument(page.arguments.size() - 1);
     }
 
-    static boolean isCacheStatus(Statement header) {
-        return header.argument(1).equals("$upstream_cache_status");
-    }
-
     /** In nginx, a missing value beside other text is empty. */
     static String withDefaults(String template) {
         return template.matches("\\{[^{}]+}")
                 ? template
-                : template.replaceAll("\\{((request\\.header|query|match)\\.[\\w-]+|request\\.query)}", "{$1|}");
+                : template.replaceAll(
+                        "\\{((request\\.header|query|match)\\.[\\w-]+|request\\.query|cache\\.status)}", "{$1|}");
     }
 
     /** For a route with a backend or with files. */
@@ -85,48 +83,75 @@ final class NginxResponses {
         }
     }
 
+    /** An error of nginx itself, which gets only the headers with {@code always}. */
+    static List<Leaf> error(Draft draft, NginxState before, int status, Statement origin) {
+        List<Statement> headers = before.scope.all("add_header").stream()
+                .filter(header -> header.arguments.contains("always"))
+                .toList();
+        return NginxConditions.bind(
+                before, headers.stream().map(header -> header.argument(1)).toList(), state -> {
+                    NginxRoute route = new NginxRoute(draft, state);
+                    route.fields.put("respond", map("status", status));
+                    addHeaders(route, headers, Optional.empty());
+                    return List.of(route.leaf(origin.taken()));
+                });
+    }
+
     static void addHeaders(NginxRoute route) {
+        NginxScope scope = route.state.scope;
+        addHeaders(route, scope.all("add_header"), scope.enabled("expires"));
+    }
+
+    private static void addHeaders(NginxRoute route, List<Statement> headers, Optional<Statement> expires) {
         NginxState state = route.state;
         boolean forwards = route.fields.containsKey("to");
         Map<String, String> fixed = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
         Map<String, Object> filled = map();
+        Map<String, Object> ofBackend = map();
         List<String> caching = new ArrayList<>();
-        state.scope.enabled("expires").flatMap(line -> lifetime(line, state)).ifPresent(caching::add);
+        expires.flatMap(line -> lifetime(line, state)).ifPresent(caching::add);
         boolean replaces = !caching.isEmpty();
-        for (Statement header : state.scope.all("add_header")) {
+        for (Statement header : headers) {
             String name = header.taken().value();
-            String value =
-                    state.expand(header.argument(1)).replaceAll("\\{\\?upstream_http_(\\w+)}", "{response.header.$1}");
+            String value = state.expand(header.argument(1))
+                    .replaceAll("\\{\\?upstream_http_(\\w+)}", "{response.header.$1}")
+                    .replace("{?upstream_cache_status}", "{cache.status}");
             boolean variable = value.replace("{{", "").contains("{");
-            if (isCacheStatus(header) || value.isEmpty()) {
+            if (value.isEmpty() || value.equals("{cache.status}") && !forwards) {
                 continue;
             }
-            if (variable && (!forwards || !NginxState.isKnown(value))) {
-                header.impossible(
-                        forwards
-                                ? "it has a variable without an equivalent"
-                                : "only responses of backends can get headers with variables");
+            // What auth_request_set copies is not there yet when add-headers runs.
+            boolean reads = value.contains("{response.header.")
+                    || value.contains("{request.header.")
+                            && !state.scope.all("auth_request_set").isEmpty();
+            if (!NginxState.isKnown(value) || reads && (!forwards || value.contains("{cache.status}"))) {
+                header.impossible("it has a variable without an equivalent here");
+            } else if (reads) {
+                ofBackend.put(name, withDefaults(value).replaceAll("(?<=\\{response\\.header\\.[\\w-]{1,80})_", "-"));
+            } else if (name.matches("(?i)Content-Length|Connection|Keep-Alive|Date|Alt-Svc|X-Request-Id")) {
+                header.notNeeded("Weir sets this header itself");
             } else if (variable) {
-                filled.put(name, withDefaults(value).replaceAll("(?<=\\{response\\.header\\.[\\w-]{1,80})_", "-"));
+                filled.put(name, withDefaults(value));
+                noteStatuses(header);
             } else if (name.equalsIgnoreCase("Cache-Control") && !header.arguments.contains("always")) {
                 caching.add(value);
             } else if (name.equalsIgnoreCase("Content-Type")) {
                 Draft.set(route.fields, "response-headers.set.Content-Type", value);
-            } else if (name.matches("(?i)Content-Length|Connection|Keep-Alive|Date|Alt-Svc")) {
-                header.notNeeded("Weir sets this header itself");
+
             } else if (name.equalsIgnoreCase("Set-Cookie") && fixed.containsKey(name)) {
                 header.impossible("a route can add one cookie");
             } else {
                 fixed.merge(
                         name, value.replace("{{", "{").replace("}}", "}"), (first, second) -> first + ", " + second);
-                if (!header.arguments.contains("always")) {
-                    header.differs("it is added whatever the status");
-                }
+                noteStatuses(header);
             }
+        }
+        if (!filled.isEmpty()) {
+            route.policy("add-headers", state.scope.own(), map("response", filled));
         }
         // A long lifetime must not stick to errors.
         List<Object> rules =
-                new ArrayList<>(filled.isEmpty() ? List.of() : List.of(map("headers", map("add", filled))));
+                new ArrayList<>(ofBackend.isEmpty() ? List.of() : List.of(map("headers", map("add", ofBackend))));
         if (!caching.isEmpty() && route.fields.containsKey("files")) {
             Draft.set(route.fields, "files.cache-control", String.join(", ", caching));
         } else if (!caching.isEmpty() && forwards) {
@@ -147,6 +172,12 @@ final class NginxResponses {
                 : List.of();
         map("add", new LinkedHashMap<>(fixed), "remove", hidden)
                 .forEach((edit, value) -> Draft.set(route.fields, "response-headers." + edit, value));
+    }
+
+    private static void noteStatuses(Statement header) {
+        if (!header.arguments.contains("always")) {
+            header.differs("it is added whatever the status");
+        }
     }
 
     /** The Cache-Control of {@code expires}. */

@@ -117,6 +117,7 @@ final class NginxState {
             case "uri", "document_uri" -> path.text();
             case "scheme" -> ofListeners(socket -> socket.tls ? "https" : "http", "{request.scheme}");
             case "https" -> ofListeners(socket -> socket.tls ? "on" : "", "{?https}");
+            case "ssl_early_data" -> ""; // Weir accepts none
             case "server_port" -> ofListeners(NginxImport.Socket::port, "{request.port}");
             case "server_name" ->
                 scope.server().own().all("server_name").stream()

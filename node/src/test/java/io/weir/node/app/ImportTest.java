@@ -159,6 +159,65 @@ class ImportTest {
         assertThat(result.toString()).doesNotContain("secret-of");
     }
 
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    location / { deny all; add_header X-A a always; add_header X-A b; } | / | X-A | 403 [a]
+                    location / { allow 10.0.0.1; deny all; add_header X-A a always; } | / | X-A | 403 [a]
+                    location / { internal; add_header X-A $host always; error_page 404 /; } | http://b.test/ | X-A | 404 [b.test]
+                    location / { add_header X-A $arg_a; return 204; } | /?a=1 | X-A | 204 [1]
+                    location / { add_header X-A "is $upstream_cache_status"; proxy_cache z; proxy_pass http://BACKEND; } | / | X-A | 200 [is MISS]
+                    location / { add_header X-A $upstream_cache_status; proxy_cache z; proxy_pass http://BACKEND; } | / | X-A | 200 [MISS]
+                    location / { proxy_set_header Early-Data $ssl_early_data; proxy_pass http://BACKEND; } | / | X-A | 200 []
+                    location / { try_files $uri $uri/ /index.html; } | /assets/ | Location | 403 []
+                    location / { try_files $uri $uri/ /index.html; } | /assets | Location | 301 [/assets/]
+                    location / { try_files $uri /index.html; } | /assets/ | Location | 200 []
+                    location / { try_files $uri @top; } location @top { rewrite ^ / break; } | /room | Location | 200 []
+                    location = /favicon.ico { alias ROOT/assets/a.css; } | /favicon.ico | Content-Type | 200 [image/x-icon]
+                    location = /a { alias ROOT/assets/a.css; default_type text/x-a; } | /a | Content-Type | 200 [text/x-a]
+                    default_type text/plain; charset koi8-r; | /php/index.php | Content-Type | 200 [text/plain; charset=koi8-r]
+                    location / { auth_request /a; auth_request_set $u $upstream_http_x_name; add_header X-A $u; proxy_pass http://BACKEND; } location = /a { proxy_pass http://BACKEND/check; } | / | X-A | 200 [ann]
+                    charset koi8-r; | / | Content-Type | 200 [text/html; charset=koi8-r]
+                    """)
+    void nginxResponsesKeepTheirStatusAndHeaders(String rules, String target, String header, String expected)
+            throws IOException {
+        try (TestBackend backend = backend("one")) {
+            Conversion result = convert(
+                    Format.NGINX,
+                    ("timer_resolution 1s; server { listen 8080; root ROOT; " + rules + " }")
+                            .replace(
+                                    "ROOT",
+                                    Path.of("src/test/resources/import/site")
+                                            .toAbsolutePath()
+                                            .toString())
+                            .replace("BACKEND", backend.address()));
+            try (TestGateway gateway = TestGateway.start(
+                            FakePorts.asking(
+                                    new OutboundCalls(),
+                                    FakePorts.NO_SECRETS,
+                                    new SwitchedRevocations(),
+                                    Runnable::run),
+                            result.yaml().replace("0.0.0.0:8080", "127.0.0.1:0"));
+                    WireClient client = new WireClient(gateway.address("http-8080"))) {
+                WireMessage response = client.get(target, rules.contains("auth_request") ? "Authorization: a\r\n" : "");
+
+                assertThat(result.report()).noneMatch(line -> line.verdict() == Conversion.Verdict.NOT_POSSIBLE);
+                assertThat(response.status() + " " + response.values(header)).isEqualTo(expected);
+            }
+        }
+    }
+
+    @Test
+    void aProxyHeaderIsSentEvenIfItsTlsFieldsAreLost() throws IOException {
+        Conversion result = haproxy("server a 10.0.0.1:1 send-proxy-v2-ssl-cn");
+
+        assertThat(result.yaml()).contains("proxy-protocol: v2");
+        assertThat(result.count(Conversion.Verdict.NOT_POSSIBLE)).isOne();
+        assertThat(result.report().toString()).doesNotContain("left out");
+    }
+
     @Test
     void theTypesOfALocationKeepUploadsFromRunningInBrowsers() throws IOException {
         String yaml = convert(Format.NGINX, source(Format.NGINX, "-site")).yaml();
