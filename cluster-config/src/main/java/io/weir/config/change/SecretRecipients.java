@@ -97,7 +97,12 @@ public final class SecretRecipients {
             Optional<String> host,
             Optional<Upstream.UpstreamTls> tls) {
         edits.secrets().values().forEach(secret -> upstream.endpoints()
-                .forEach(endpoint ->
-                        found.add(new Recipient(secret.from(), upstream.name(), endpoint.id(), port, host, tls))));
+                .forEach(endpoint -> found.add(new Recipient(
+                        secret.from(),
+                        upstream.name(),
+                        endpoint.id(),
+                        port.map(endpoint.probePort()::orElse),
+                        host,
+                        tls))));
     }
 }

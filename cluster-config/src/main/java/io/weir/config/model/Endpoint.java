@@ -10,8 +10,10 @@ import java.util.Optional;
  * @param weight 1 to 1000; 0 takes no new traffic
  * @param priority lower numbers are used first
  * @param zone empty if not set
+ * @param probePort takes the place of {@code health.active.port}
  */
-public record Endpoint(Kind kind, HostPort address, int weight, int priority, String zone) {
+public record Endpoint(
+        Kind kind, HostPort address, int weight, int priority, String zone, Optional<Integer> probePort) {
     /** The priority of {@code backup: true}: after all that a configuration and an SRV record can add up to. */
     public static final int BACKUP = 100_000;
 
@@ -21,6 +23,10 @@ public record Endpoint(Kind kind, HostPort address, int weight, int priority, St
         UNIX,
         /** The pods behind a port of a Kubernetes Service, {@code NAMESPACE/NAME:PORT-NAME}. */
         SERVICE
+    }
+
+    public Endpoint(Kind kind, HostPort address, int weight, int priority, String zone) {
+        this(kind, address, weight, priority, zone, Optional.empty());
     }
 
     public Endpoint(HostPort address, int weight) {

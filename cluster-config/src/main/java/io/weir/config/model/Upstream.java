@@ -365,7 +365,9 @@ public record Upstream(
         /** A line of text. */
         V1,
         /** Binary. */
-        V2
+        V2,
+        /** Binary, with the client's TLS version and the common name of its certificate. */
+        V2_TLS
     }
 
     /**

@@ -99,9 +99,12 @@ final class HealthReader {
         return active;
     }
 
+    static Optional<Integer> port(MappingReader fields, String name) {
+        return fields.value(name, text -> ValueParsers.integer(text, 1, 65_535), "a port from 1 to 65535");
+    }
+
     private static Health.Target target(MappingReader fields) {
-        Optional<Integer> port =
-                fields.value("port", text -> ValueParsers.integer(text, 1, 65_535), "a port from 1 to 65535");
+        Optional<Integer> port = port(fields, "port");
         return fields.json("tls") instanceof SyntaxNode.Mapping
                 ? new Health.Target(port, Optional.of(true), UpstreamReader.UpstreamTlsReader.read(fields))
                 : new Health.Target(port, fields.value("tls", ValueParsers::bool, TLS), Optional.empty());

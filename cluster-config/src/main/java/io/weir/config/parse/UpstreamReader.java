@@ -143,6 +143,7 @@ final class UpstreamReader {
         int priority = fields.integer("priority", backup ? Endpoint.BACKUP : 0, 0, 1000);
         String zone =
                 fields.value("zone", ValueParsers::name, ValueParsers.NAME).orElse("");
+        Optional<Integer> probePort = HealthReader.port(fields, "probe-port");
         fields.reserved("metadata")
                 .elsewhere("sni", "tls.server-name of the upstream")
                 .end();
@@ -150,7 +151,7 @@ final class UpstreamReader {
             fields.mistake(
                     "priority", "is set for a backup, which comes after all priorities", "one of backup and priority");
         }
-        return new Endpoint(address.kind(), address.address(), weight, priority, zone);
+        return new Endpoint(address.kind(), address.address(), weight, priority, zone, probePort);
     }
 
     private static Optional<Endpoint> address(String text) {
@@ -382,6 +383,14 @@ final class UpstreamReader {
             fields.mistake(
                     "health", "probes a port, but a Unix socket has none", "no active.port, or endpoints with a host");
         }
+        if (upstream.health().active().flatMap(active -> active.target().port()).isEmpty()
+                && upstream.endpoints().stream()
+                        .anyMatch(endpoint -> endpoint.probePort().isPresent())) {
+            fields.mistake(
+                    "endpoints",
+                    "has a probe-port, which overrides health.active.port, but that is not set",
+                    "health.active.port as well");
+        }
         if (grpc && upstream.forProbes().protocol() == UpstreamProtocol.HTTP_1_1) {
             fields.mistake("health", "probes with gRPC, which requires HTTP/2", "protocol: h2 as well");
         }
@@ -526,7 +535,7 @@ final class UpstreamReader {
 
         static Optional<ProxyProtocol> sends(MappingReader upstream, Health health) {
             Optional<ProxyProtocol> version = upstream.value(
-                    FIELD, text -> ValueParsers.oneOf(ProxyProtocol.values(), EnumNames::of, text), "v1 or v2");
+                    FIELD, text -> ValueParsers.oneOf(ProxyProtocol.values(), EnumNames::of, text), "v1, v2 or v2-tls");
             boolean asks = health.active()
                     .filter(active -> !(active.probe() instanceof Health.Probe.Tcp)
                             && active.target().port().isEmpty())

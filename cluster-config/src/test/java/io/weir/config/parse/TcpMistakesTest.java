@@ -74,7 +74,7 @@ class TcpMistakesTest {
         balance: { hash: "header:X" }                                | listeners[0].tcp            | is keyed by header:X
         balance: { hash: consumer }                                  | listeners[0].tcp            | is keyed by consumer
         protocol: h2                                                 | listeners[0].tcp            | protocol: h2
-        proxy-protocol: accept                                       | upstreams[0].proxy-protocol | v1 or v2
+        proxy-protocol: accept                                       | upstreams[0].proxy-protocol | v1, v2 or v2-tls
         proxy-protocol: v2, health: { active: { path: / } }          | upstreams[0].proxy-protocol | HTTP or gRPC probes
         """)
     void eachMistakeOfItsUpstreamIsFoundWhereItIs(String upstream, String where, String message) {

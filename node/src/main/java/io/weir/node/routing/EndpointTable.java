@@ -212,7 +212,11 @@ final class EndpointTable implements Supplier<EndpointPlan[]> {
                 upstream.health()
                         .active()
                         .map(active -> probe(
-                                entry, id, address, origin, active.target().port()))
+                                entry,
+                                id,
+                                address,
+                                origin,
+                                entry.endpoint.probePort().or(active.target()::port)))
                         .orElse(null));
     }
 

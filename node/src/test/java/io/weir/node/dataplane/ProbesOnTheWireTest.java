@@ -32,7 +32,11 @@ final class ProbesOnTheWireTest {
     }
 
     private static Probes.Result probe(String address, String upstream, String active) {
-        try (TestGateway gateway = TestGateway.single(document(address, upstream, active))) {
+        return probe(document(address, upstream, active));
+    }
+
+    private static Probes.Result probe(String document) {
+        try (TestGateway gateway = TestGateway.single(document)) {
             CompletableFuture<Probes.Result> result = new CompletableFuture<>();
             gateway.plane()
                     .probe(
@@ -160,6 +164,25 @@ final class ProbesOnTheWireTest {
                         .mistakes())
                 .singleElement()
                 .satisfies(mistake -> assertThat(mistake.path()).isEqualTo("upstreams[0].health." + place));
+    }
+
+    @Test
+    void theProbePortOfAnEndpointOverridesThatOfItsUpstream() {
+        try (TestBackend common = TestBackend.saying("");
+                TestBackend own = TestBackend.saying("")) {
+            String yaml = withProbePort(own.port(), "path: /, port: " + common.port());
+            assertThat(probe(yaml)).isEqualTo(HEALTHY);
+            assertThat(own.request().fields()).contains("Host: " + own.address());
+            assertThat(common.accepted()).isZero();
+        }
+        assertThat(ConfigReader.read(withProbePort(1, "path: /"), "test.yaml").mistakes())
+                .singleElement()
+                .satisfies(mistake -> assertThat(mistake.message()).contains("health.active.port"));
+    }
+
+    private static String withProbePort(int port, String active) {
+        return document("127.0.0.1:1", "", active)
+                .replaceFirst("\"?127.0.0.1:1\\b\"?", "{ address: \"127.0.0.1:1\", probe-port: " + port + " }");
     }
 
     @Test

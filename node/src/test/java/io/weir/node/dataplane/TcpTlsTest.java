@@ -16,10 +16,13 @@ import io.weir.node.testkit.TestCertificates;
 import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.WireClient;
 import io.weir.policy.api.testkit.Await;
+import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HexFormat;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -250,6 +253,50 @@ final class TcpTlsTest {
             assertThat(gateway.endedTcp().get(0).serverName()).isEqualTo("a.org");
             assertThat(gateway.endedTcp().get(0).end()).isEqualTo(TcpCloseReason.CLOSED);
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"valid, 7, 0, device-7", "none, 1, 1, ''", "forged, 1, 1, ''"})
+    void theProxyHeaderNamesAVerifiedClientOnly(String kind, int flags, int verify, String name) throws IOException {
+        Path trust = Files.writeString(folder.resolve("ca.pem"), CA.pem());
+        TestCertificates certificates =
+                new TestCertificates().put("own", CA.leaf("a.org").issue());
+        TestCa issuer = kind.equals("valid") ? CA : TestCa.root("tcp");
+        try (TestBackend backend = TestBackend.playing(connection -> {
+                    DataInputStream in = new DataInputStream(connection.socket().getInputStream());
+                    in.skipNBytes(14);
+                    connection.write(HexFormat.of().formatHex(in.readNBytes(in.readUnsignedShort())));
+                });
+                TestGateway gateway = TestGateway.start(
+                        Transport.AUTO,
+                        1,
+                        FakePorts.NO_LIMITS,
+                        certificates,
+                        ending(backend, "to: a")
+                                .replace(
+                                        "[own]",
+                                        "[own], client: { trust: \"file:" + trust + "\", mode: optional-unverified }")
+                                .replace("name: a,", "name: a, proxy-protocol: v2-tls,"));
+                WireClient client = WireClient.secure(
+                        gateway.address("public"),
+                        CA.trusting(
+                                kind.equals("none")
+                                        ? null
+                                        : issuer.leaf("device-7").client().issue()),
+                        "a.org",
+                        wishes -> {})) {
+            String texts = field(0x21, "TLSv1.3") + (name.isEmpty() ? "" : field(0x22, name));
+            assertThat(client.toTheEnd())
+                    .endsWith(field(2, "a.org")
+                            + "20%04x%02x%08x".formatted(5 + texts.length() / 2, flags, verify)
+                            + texts);
+        }
+    }
+
+    /** Type, length and value, in hexadecimal. */
+    private static String field(int type, String text) {
+        return "%02x%04x".formatted(type, text.length())
+                + HexFormat.of().formatHex(text.getBytes(StandardCharsets.UTF_8));
     }
 
     private String beginning(TestBackend backend) throws IOException {

@@ -25,6 +25,13 @@ public record ProxyHeader(byte[] source, int sourcePort, byte[] destination, int
         private static final byte TCP4 = 0x11;
         private static final byte TCP6 = 0x21;
         private static final byte AUTHORITY = 2;
+        private static final byte SSL = 0x20;
+        private static final byte SSL_VERSION = 0x21;
+        private static final byte SSL_COMMON_NAME = 0x22;
+        private static final int CLIENT_SSL = 1;
+        private static final int CERTIFICATE_IN_CONNECTION = 2;
+        private static final int CERTIFICATE_IN_SESSION = 4;
+        private static final int MAX_TLS_TEXT = 1024;
         private static final int V4 = 4;
         private static final int MAX_AUTHORITY = 255;
 
@@ -45,11 +52,16 @@ public record ProxyHeader(byte[] source, int sourcePort, byte[] destination, int
          * @param name the client's SNI name; empty if none
          */
         public static byte[] binary(ProxyHeader header, String name) {
+            return binary(header, name, new byte[0]);
+        }
+
+        /** Version 2, with further encoded fields at its end. */
+        public static byte[] binary(ProxyHeader header, String name, byte[] fields) {
             byte[] source = toCommonFamily(header.source(), header.destination());
             byte[] destination = toCommonFamily(header.destination(), header.source());
             byte[] authority = name.length() > MAX_AUTHORITY ? new byte[0] : name.getBytes(StandardCharsets.UTF_8);
             int extra = authority.length == 0 ? 0 : 3 + authority.length;
-            int size = 2 * source.length + 4 + extra;
+            int size = 2 * source.length + 4 + extra + fields.length;
             ByteBuffer out = ByteBuffer.allocate(SIGNATURE.length + 4 + size);
             out.put(SIGNATURE)
                     .put(PROXIED)
@@ -60,7 +72,41 @@ public record ProxyHeader(byte[] source, int sourcePort, byte[] destination, int
             if (extra > 0) {
                 out.put(AUTHORITY).putShort((short) authority.length).put(authority);
             }
-            return out.array();
+            return out.put(fields).array();
+        }
+
+        /**
+         * The field {@code PP2_TYPE_SSL} (PROXY protocol §2.2.6).
+         *
+         * @param version empty if the client's TLS does not end here
+         * @param verified whether the client has a certificate, which was verified
+         * @param commonName of that certificate; empty if none
+         */
+        public static byte[] tlsField(String version, boolean verified, boolean resumed, String commonName) {
+            byte[] first = textField(SSL_VERSION, version);
+            byte[] second = textField(SSL_COMMON_NAME, commonName);
+            int certificate = CERTIFICATE_IN_SESSION | (resumed ? 0 : CERTIFICATE_IN_CONNECTION);
+            int size = 5 + first.length + second.length;
+            return ByteBuffer.allocate(3 + size)
+                    .put(SSL)
+                    .putShort((short) size)
+                    .put((byte) ((version.isEmpty() ? 0 : CLIENT_SSL) | (verified ? certificate : 0)))
+                    .putInt(verified ? 0 : 1)
+                    .put(first)
+                    .put(second)
+                    .array();
+        }
+
+        /** A text that is too long is left out, since a part of it could name another client. */
+        private static byte[] textField(byte type, String text) {
+            byte[] value = text.getBytes(StandardCharsets.UTF_8);
+            return value.length == 0 || value.length > MAX_TLS_TEXT
+                    ? new byte[0]
+                    : ByteBuffer.allocate(3 + value.length)
+                            .put(type)
+                            .putShort((short) value.length)
+                            .put(value)
+                            .array();
         }
 
         /** Maps an IPv4 address to IPv6 if the other is IPv6 (RFC 4291 §2.5.5.2). */

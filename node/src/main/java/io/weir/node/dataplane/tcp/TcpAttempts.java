@@ -7,9 +7,11 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInitializer;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
+import io.weir.config.model.Credential;
 import io.weir.config.model.Upstream.ProxyProtocol;
 import io.weir.config.model.Upstream.Retry;
 import io.weir.config.model.Upstream.UpstreamTimeouts;
+import io.weir.node.auth.decide.ClientCertificateNames;
 import io.weir.node.dataplane.decide.ProxyHeader;
 import io.weir.node.dataplane.decide.ProxyHeader.ProxyHeaderWriter;
 import io.weir.node.dataplane.decide.RetryRules;
@@ -19,13 +21,16 @@ import io.weir.node.dataplane.loop.LoopContext;
 import io.weir.node.dataplane.loop.LoopCounters.Outcome;
 import io.weir.node.dataplane.loop.Sockets;
 import io.weir.node.dataplane.tls.EndpointTls;
+import io.weir.node.dataplane.tls.TlsConnection;
 import io.weir.node.dataplane.tls.TlsFailure;
 import io.weir.node.dataplane.upstream.Handshakes;
 import io.weir.node.state.EndpointPlan;
 import io.weir.node.state.TcpRecord.TcpCloseReason;
 import io.weir.node.state.UpstreamPlan;
+import io.weir.policy.api.ClientTls;
 import io.weir.protocol.http.Method;
 import java.net.InetSocketAddress;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Tries endpoints in turn until one connects. Failed attempts sent no data, so retrying is always safe. Confined to its loop. */
@@ -275,7 +280,7 @@ final class TcpAttempts {
         private UpstreamProxyHeader() {}
 
         /** The header describing {@code client}; empty if the upstream does not use the PROXY protocol. */
-        static byte[] of(UpstreamPlan upstream, Channel client, String serverName) {
+        static byte[] of(UpstreamPlan upstream, Channel client, String serverName, @Nullable TlsConnection tls) {
             ProxyProtocol version = upstream.model().proxyProtocol().orElse(null);
             if (version != null
                     && ProxiedAddresses.client(client) instanceof InetSocketAddress from
@@ -285,11 +290,27 @@ final class TcpAttempts {
                         from.getPort(),
                         to.getAddress().getAddress(),
                         to.getPort());
-                return version == ProxyProtocol.V1
-                        ? ProxyHeaderWriter.line(header)
-                        : ProxyHeaderWriter.binary(header, serverName);
+                return switch (version) {
+                    case V1 -> ProxyHeaderWriter.line(header);
+                    case V2 -> ProxyHeaderWriter.binary(header, serverName);
+                    case V2_TLS -> ProxyHeaderWriter.binary(header, serverName, tlsField(tls));
+                };
             }
             return NONE;
+        }
+
+        private static byte[] tlsField(@Nullable TlsConnection tls) {
+            ClientTls client = tls == null ? null : tls.client();
+            if (tls == null || client == null) {
+                return ProxyHeaderWriter.tlsField("", false, false, "");
+            }
+            boolean verified = !client.clientChain().isEmpty();
+            List<String> names = verified
+                    ? ClientCertificateNames.of(
+                            Credential.By.SUBJECT_CN, client.clientChain().get(0))
+                    : List.of();
+            return ProxyHeaderWriter.tlsField(
+                    client.protocol(), verified, tls.isResumed(), names.size() == 1 ? names.get(0) : "");
         }
 
         /** Writes the header on a new connection, before any handler sees it become active. */

@@ -210,7 +210,7 @@ public final class TcpConnection implements OpenConnection {
                 traffic,
                 upstream,
                 summary.clientAddress(),
-                UpstreamProxyHeader.of(upstream, client.channel(), serverName));
+                UpstreamProxyHeader.of(upstream, client.channel(), serverName, tls));
         attempts = begun;
         summary.upstream = upstream;
         summary.attempts = begun;

@@ -43,6 +43,7 @@ public final class TlsConnection {
     private @Nullable SiteTable sites;
     private String site = "";
     private boolean challenge;
+    private boolean resumedSession;
     private boolean ended;
 
     public TlsConnection(ListenerTlsContext front, TrafficRecorder recorder) {
@@ -125,6 +126,7 @@ public final class TlsConnection {
         }
         end(resumed ? TlsHandshakeOutcome.RESUMED : TlsHandshakeOutcome.FULL);
         client = tls;
+        resumedSession = resumed;
         if (front.settings().client().filter(terms -> terms.forward()).isPresent()) {
             requestLines = ClientCertificateLines.of(tls.clientChain());
         }
@@ -134,6 +136,11 @@ public final class TlsConnection {
     /** Null before the handshake is over. */
     public @Nullable ClientTls client() {
         return client;
+    }
+
+    /** Valid after the handshake. */
+    public boolean isResumed() {
+        return resumedSession;
     }
 
     /** Header lines that forward the client certificate (RFC 9440); empty if it is not forwarded. */
