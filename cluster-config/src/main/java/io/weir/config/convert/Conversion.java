@@ -52,7 +52,7 @@ public record Conversion(String yaml, List<Line> report, int routes, int blocked
         Statement source =
                 switch (format) {
                     case NGINX -> NginxParser.parse(file, options.fill());
-                    case HAPROXY -> HaproxyParser.parse(options.read(file), file.toString());
+                    case HAPROXY -> HaproxyParser.parse(file, options);
                     case KONG -> Statement.ofYaml(KongTemplate.read(file, options), file.toString());
                     case OPENAPI -> Statement.ofYaml(options.read(file), file.toString());
                 };

@@ -1,6 +1,7 @@
 package io.weir.config.convert;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -27,14 +28,20 @@ final class HaproxyParser {
     /** For each open {@code .if}: what becomes of its lines. */
     private final List<Branch> open = new ArrayList<>();
 
-    private record Branch(Statement start, boolean decided, boolean skipped) {}
+    private final HaproxyPredicate predicates;
 
-    private HaproxyParser(String file) {
+    /** @param done whether this branch or an earlier one of its block holds */
+    private record Branch(Statement start, boolean decided, boolean skipped, boolean done) {}
+
+    private HaproxyParser(String file, HaproxyPredicate predicates) {
+        this.predicates = predicates;
         root = new Statement(file + ":1", List.of(""));
     }
 
-    static Statement parse(String text, String file) throws IOException {
-        HaproxyParser parser = new HaproxyParser(file);
+    static Statement parse(Path file, ImportOptions options) throws IOException {
+        String text = options.read(file);
+        HaproxyParser parser =
+                new HaproxyParser(file.toString(), new HaproxyPredicate(name -> options.variable(name, file)));
         int number = 0;
         for (String line : text.split("\n", -1)) {
             String place = file + ":" + ++number;
@@ -64,8 +71,13 @@ final class HaproxyParser {
                 throw new IOException(line.place + ": has no .if before it");
             }
             Branch last = open.remove(open.size() - 1);
-            if (!line.name.equals(".endif")) {
-                open.add(new Branch(last.start, last.decided, last.decided));
+            if (line.name.equals(".elif") && last.decided && !last.done) {
+                add(new Statement(
+                        line.place,
+                        Stream.concat(Stream.of(UNDECIDED), line.arguments.stream())
+                                .toList()));
+            } else if (!line.name.equals(".endif")) {
+                open.add(new Branch(last.start, last.decided, last.done, last.decided));
             }
             return;
         }
@@ -74,20 +86,16 @@ final class HaproxyParser {
                 .findFirst();
         boolean opens = SECTION.matcher(line.name).matches();
         if (line.name.equals(UNDECIDED)) {
-            boolean decided = line.arguments.size() == 1 && line.value().matches("(feature|version_atleast)\\(.*");
-            open.add(new Branch(line, decided, false));
-            if (decided) {
-                line.differs("it is taken to hold");
-            } else {
-                line.takenWhole();
-            }
+            Optional<Boolean> holds = predicates.decide(line.takenWhole());
+            open.add(new Branch(line, holds.isPresent(), !holds.orElse(true), holds.orElse(false)));
         }
         if (closed.isPresent()) {
             closed.filter(branch -> !branch.decided && !line.name.startsWith("."))
                     .ifPresent(branch -> {
                         branch.start.children.add(line);
-                        branch.start.impossible("its condition is not known, so its lines are left out"
-                                + (line.name.equals("bind") ? "; " + Draft.NO_LISTENER : ""));
+                        branch.start.impossible(
+                                "its condition is not known (--env reads variables), so its lines are left out"
+                                        + (line.name.equals("bind") ? "; " + Draft.NO_LISTENER : ""));
                     });
         } else if (opens || root.children.isEmpty() && line.name.startsWith(".")) {
             root.children.add(line);

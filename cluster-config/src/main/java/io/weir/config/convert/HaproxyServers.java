@@ -48,8 +48,9 @@ final class HaproxyServers {
                                 inherited.stream(),
                                 line.taken().arguments.stream().skip(line.name.equals("server") ? 2 : 3))
                         .toList();
-                endpoints.add(endpoint(line, words, allBackups));
-                options(line, words, upstream);
+                Map<String, Object> endpoint = endpoint(line, words, allBackups);
+                endpoints.add(endpoint);
+                options(line, words, endpoint, upstream);
             }
         }
         return complete;
@@ -89,7 +90,8 @@ final class HaproxyServers {
         return endpoint;
     }
 
-    private void options(Statement server, List<String> words, Map<String, Object> upstream) {
+    private void options(
+            Statement server, List<String> words, Map<String, Object> endpoint, Map<String, Object> upstream) {
         Map<String, Object> own = map();
         if (isOn(words, "ssl")) {
             own.put("tls", tls(server, words, ""));
@@ -98,6 +100,7 @@ final class HaproxyServers {
             close(server, "track and agent-check have no equivalent");
         } else if (isOn(words, "check")) {
             own.put("health", health(server, words));
+            moveProbePort(own, endpoint, upstream);
         }
         adopt(server, own, upstream);
         upstream.putAll(map(
@@ -106,17 +109,37 @@ final class HaproxyServers {
                 "limits",
                 map("connections", Draft.number(after(words, "maxconn"))),
                 "proxy-protocol",
-                words.contains("send-proxy")
-                        ? "v1"
-                        : words.stream().anyMatch(word -> word.startsWith("send-proxy-v2")) ? "v2" : ""));
-        if (words.stream().anyMatch(word -> word.matches("send-proxy-v2-ssl.*|proxy-v2-options"))) {
-            server.impossible(
-                    "the PROXY header has the addresses only, and nothing about TLS or the client's certificate");
-        }
+                proxyProtocol(server, words)));
         String rest =
                 CONVERTED.matcher(String.join(" ", words) + " ").replaceAll("").strip();
         if (!rest.isEmpty()) {
             server.differs("left out: " + rest);
+        }
+    }
+
+    private static String proxyProtocol(Statement server, List<String> words) {
+        if (words.contains("proxy-v2-options")) {
+            server.impossible("the fields of the PROXY header cannot be chosen; see proxy-protocol: v2-tls");
+        }
+        if (words.contains("send-proxy-v2-ssl-cn") || words.contains("send-proxy-v2-ssl")) {
+            server.differs(
+                    "the PROXY header has the common name of the client's certificate if that has exactly one, and no ALPN");
+            return "v2-tls";
+        }
+        return words.contains("send-proxy") ? "v1" : words.contains("send-proxy-v2") ? "v2" : "";
+    }
+
+    /** The port of the first check is that of the upstream. Another one belongs to its endpoint. */
+    private static void moveProbePort(
+            Map<String, Object> own, Map<String, Object> endpoint, Map<String, Object> upstream) {
+        Map<String, Object> probe = Draft.nested(own, "health.active");
+        Object port = probe.get("port");
+        Object common = upstream.containsKey("health")
+                ? Draft.nested(upstream, "health.active").get("port")
+                : null;
+        if (port != null && common != null && !port.equals(common)) {
+            endpoint.put("probe-port", port);
+            probe.put("port", common);
         }
     }
 
@@ -128,7 +151,7 @@ final class HaproxyServers {
         }
         if (own.containsKey("health") && upstream.containsKey("health")) {
             if (!request(own).equals(request(upstream))) {
-                close(server, "its check has another port or TLS than that of an earlier server");
+                close(server, "its check differs from that of an earlier server in TLS, or in whether it has a port");
             } else if (!own.get("health").equals(upstream.get("health"))) {
                 server.differs("its check has the timing of the first one");
             }

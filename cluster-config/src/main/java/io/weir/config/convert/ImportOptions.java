@@ -2,6 +2,7 @@ package io.weir.config.convert;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.function.BinaryOperator;
 
 /**
@@ -19,6 +20,12 @@ public record ImportOptions(
 
     String read(Path file) throws IOException {
         return filled(Conversion.read(file), file);
+    }
+
+    /** Empty if it is not set, or if variables are not filled in. */
+    Optional<String> variable(String name, Path file) {
+        String reference = "${" + name + "}";
+        return Optional.of(filled(reference, file)).filter(value -> !value.equals(reference));
     }
 
     String filled(String text, Path file) {

@@ -195,6 +195,25 @@ final class KongConsumers {
         return scopes.ofConsumer(consumer).stream().map(Attached::plugin).anyMatch(KongPlugins::mayDeny);
     }
 
+    /** Whether one of a route's authentication plugins requires a token, and the file has no secret for any. */
+    boolean admitsNobody(List<Statement> plugins) {
+        Optional<Statement> jwt = plugins.stream()
+                .filter(plugin -> plugin.child("name").value().equals("jwt"))
+                .filter(plugin ->
+                        plugin.child("config").child("anonymous").value().isEmpty())
+                .findFirst();
+        if (jwt.isEmpty()
+                || Stream.concat(Stream.of(root), root.child("consumers").children.stream())
+                        .anyMatch(owner -> owner.child("jwt_secrets").isPresent())) {
+            return false;
+        }
+        plugins.forEach(Statement::takenWhole);
+        jwt.get()
+                .differs("the file has no jwt_secrets, so all its requests get 401, as in Kong;"
+                        + " if Kong has consumers in its database, export them and import again");
+        return true;
+    }
+
     /** The policy for all authentication plugins of a route; empty if one of them cannot be converted. */
     Optional<String> authenticate(List<Statement> plugins) {
         List<List<Object>> each = plugins.stream().map(this::accepted).toList();

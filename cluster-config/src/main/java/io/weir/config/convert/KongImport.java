@@ -157,7 +157,9 @@ final class KongImport {
         if (!url.matches() || url.group(2).matches(":.*|.*[${].*") || KongTemplate.isPlaceholder(url.group())) {
             service.takenWhole()
                     .impossible(
-                            "only HTTP and gRPC services with a fixed address are imported; --env fills in variables");
+                            service.all("url", "host").isEmpty()
+                                    ? "it has neither url nor host, which Kong rejects too; services of one name are not merged"
+                                    : "only HTTP and gRPC services with a fixed address are imported; --env fills in variables");
             // Their requests must not fall to another route.
             of(service, "service", "routes").stream()
                     .filter(route -> route.texts("protocols").stream().noneMatch(name -> name.matches("tcp|udp|tls.*")))
@@ -274,7 +276,8 @@ final class KongImport {
         }
         KongTransformers transformers = new KongTransformers();
         List<KongBots> bots = new ArrayList<>();
-        boolean complete = plugins.convert(scopes.onRoute(route, service), policies, action, transformers, bots);
+        boolean complete =
+                plugins.convert(scopes.onRoute(route, service), policies, action, transformers, bots, host(service));
         action.putAll(map("policies", policies));
         List<KongMatch> matches = KongMatch.of(route);
         if (matches.isEmpty()) {
@@ -312,6 +315,13 @@ final class KongImport {
         if (!otherFields(route, base) || !complete) {
             routes.subList(first, routes.size()).forEach(one -> Draft.block(one.fields));
         }
+    }
+
+    private static String host(Statement service) {
+        Matcher url = URL.matcher(service.child("url").value());
+        return url.matches()
+                ? url.group(2).replaceFirst(":\\d+$", "")
+                : service.child("host").value();
     }
 
     private static Map<String, Object> headers(Statement route) {

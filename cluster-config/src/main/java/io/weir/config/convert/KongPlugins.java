@@ -66,17 +66,24 @@ final class KongPlugins {
                 && !plugin.child("config").child("trigger").isPresent();
     }
 
-    /** Returns false if one is unknown: it may restrict access. */
+    /**
+     * Returns false if one is unknown: it may restrict access.
+     *
+     * @param host that of the route's service
+     */
     boolean convert(
             List<Attached> onRoute,
             List<String> policies,
             Map<String, Object> route,
             KongTransformers transformers,
-            List<KongBots> bots) {
+            List<KongBots> bots,
+            String host) {
         Map<String, Attached> common = scopes.select(onRoute, List.of());
         List<Statement> plugins = common.values().stream().map(Attached::plugin).toList();
         boolean complete = true;
         List<Statement> authenticators = new ArrayList<>();
+        List<Statement> functions = new ArrayList<>();
+        List<String> beforeAuthentication = new ArrayList<>(policies);
         boolean identified =
                 plugins.stream().anyMatch(plugin -> plugin.child("name").value().matches("key-auth|basic-auth|jwt"));
         for (Statement plugin : plugins) {
@@ -90,6 +97,7 @@ final class KongPlugins {
             }
             switch (name) {
                 case "key-auth", "basic-auth", "jwt" -> authenticators.add(plugin);
+                case "pre-function", "post-function" -> functions.add(plugin);
                 case "acl" ->
                     policies.add(draft.policy(
                             "authorize",
@@ -112,7 +120,9 @@ final class KongPlugins {
                 case "cors" -> {
                     Map<String, Object> cors = KongCors.convert(config);
                     if (!cors.isEmpty()) {
-                        policies.add(draft.policy("cors", plugin, cors));
+                        String policy = draft.policy("cors", plugin, cors);
+                        policies.add(policy);
+                        beforeAuthentication.add(policy);
                     }
                 }
                 case "request-size-limiting" ->
@@ -146,12 +156,38 @@ final class KongPlugins {
         }
         limits.values().forEach(byPlan -> byPlan.values()
                 .forEach(one -> remainingFields(one.plugin().child("config"))));
-        if (identified) {
+        if (!transformers.body.isEmpty() && route.containsKey("to")) {
+            policies.add(draft.policy(
+                    "transform",
+                    common.values().stream()
+                            .filter(one -> one.name().equals("request-transformer"))
+                            .findFirst()
+                            .orElseThrow()
+                            .plugin(),
+                    map("request", map("body", transformers.body))));
+        }
+        if (consumers.admitsNobody(authenticators)) {
+            policies.retainAll(beforeAuthentication);
+            route.remove("to");
+            route.put(
+                    "respond",
+                    map(
+                            "status",
+                            401,
+                            "body",
+                            "{\"message\":\"Unauthorized\"}",
+                            "content-type",
+                            "application/json; charset=utf-8"));
+            Draft.nested(route, "response-headers.set").put("WWW-Authenticate", "Bearer");
+        } else if (identified) {
             Optional<String> policy =
                     authenticators.isEmpty() ? Optional.empty() : consumers.authenticate(authenticators);
             policy.ifPresent(policies::add);
             complete &= policy.isPresent();
             removeIdentityHeaders(route);
+        }
+        for (Statement plugin : functions) {
+            complete &= new KongFunctions(route, transformers, host).convert(plugin);
         }
         plugins.forEach(plugin -> remainingFields(plugin.child("config")));
         if (!route.containsKey("to")) {

@@ -22,9 +22,9 @@ final class KongTemplate {
         Matcher found = VARIABLE.matcher(Conversion.read(file));
         StringBuilder text = new StringBuilder();
         while (found.find()) {
-            String usual = "${" + found.group(found.group(1) == null ? 2 : 1) + "}";
-            boolean set = !options.filled(usual, file).equals(usual);
-            found.appendReplacement(text, Matcher.quoteReplacement(set ? usual : found.group()));
+            String name = found.group(found.group(1) == null ? 2 : 1);
+            boolean set = options.variable(name, file).isPresent();
+            found.appendReplacement(text, Matcher.quoteReplacement(set ? "${" + name + "}" : found.group()));
         }
         return options.filled(found.appendTail(text).toString(), file);
     }

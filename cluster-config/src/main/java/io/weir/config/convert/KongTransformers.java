@@ -11,10 +11,14 @@ import java.util.regex.Pattern;
 /** Converts the plugins request-transformer and response-transformer of one route. */
 final class KongTransformers {
     private static final Pattern EXPRESSION =
-            Pattern.compile("\\$\\((uri_captures|headers|query_params)(?:\\.(\\w+)|\\[[\"']?([\\w-]+)[\"']?])\\)");
+            Pattern.compile("\\$\\((uri_captures|headers|query_params)(?:\\.(\\w+)|\\[[\"']?([\\w-]+)[\"']?])"
+                    + "(?: or ([\"'])([\\w .:/-]+)\\4)?\\)");
 
     /** The field {@code request} of the route's policy {@code rewrite}. */
     final Map<String, Object> rewrite = map();
+
+    /** The steps of the route's policy {@code transform}. */
+    final List<Object> body = new ArrayList<>();
 
     private boolean complete = true;
 
@@ -54,6 +58,7 @@ final class KongTransformers {
         }
         if (request) {
             requestLine(config);
+            requestBody(config);
         }
         for (Statement verb : config.children) {
             verb.children.stream()
@@ -78,6 +83,42 @@ final class KongTransformers {
                 map("method", config.text("http_method", ""), "path", template(replace.text("uri", ""), replace)));
     }
 
+    /** A patch cannot test that a member is absent, so {@code add} needs a {@code remove} or an equal {@code replace}. */
+    private void requestBody(Statement config) {
+        List<String> removed = config.child("remove").texts("body");
+        Map<String, String> replaced = pairs(config.child("replace"), "body");
+        Map<String, String> added = pairs(config.child("add"), "body");
+        removed.forEach(name ->
+                body.add(map("patch", List.of(map("op", "remove", "path", pointer(name))), "on-failure", "skip")));
+        replaced.forEach((name, value) -> {
+            if (!added.containsKey(name)) {
+                body.add(map("patch", patch("replace", name, value, config), "on-failure", "skip"));
+            }
+        });
+        added.forEach((name, value) -> {
+            if (!removed.contains(name) && !value.equals(replaced.get(name))) {
+                lose(config.child("add"), "a member of a body can be set, but not added only where it is absent");
+            }
+            body.add(map("patch", patch("add", name, value, config)));
+        });
+        if (!body.isEmpty()) {
+            config.differs(
+                    "JSON and forms of up to 1 MiB (max-body) are edited; multipart and plain text get 415, and an empty body stays empty");
+        }
+    }
+
+    private List<Object> patch(String operation, String name, String value, Statement origin) {
+        if (value.isEmpty() || value.contains("$(")) {
+            lose(origin, "only fixed texts are put into bodies");
+        }
+        return List.of(map("op", operation, "path", pointer(name), "value", template(value, origin)));
+    }
+
+    /** RFC 6901 §3. */
+    private static String pointer(String member) {
+        return "/" + member.replace("~", "~0").replace("/", "~1");
+    }
+
     private Map<String, String> pairs(Statement edits, String field) {
         Map<String, String> pairs = new LinkedHashMap<>();
         for (String pair : edits.texts(field)) {
@@ -97,7 +138,8 @@ final class KongTransformers {
                 .replaceAll(found -> "{"
                         + Map.of("uri_captures", "match.", "headers", "request.header.")
                                 .getOrDefault(found.group(1), "query.")
-                        + found.group(found.group(2) == null ? 3 : 2) + "}");
+                        + found.group(found.group(2) == null ? 3 : 2)
+                        + (found.group(5) == null ? "" : "|" + found.group(5)) + "}");
         if (template.contains("$(")) {
             lose(origin, "Lua is not imported");
         }

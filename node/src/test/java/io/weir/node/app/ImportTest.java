@@ -210,12 +210,35 @@ class ImportTest {
     }
 
     @Test
-    void aProxyHeaderIsSentEvenIfItsTlsFieldsAreLost() throws IOException {
-        Conversion result = haproxy("server a 10.0.0.1:1 send-proxy-v2-ssl-cn");
-
+    void aProxyHeaderIsSentEvenIfItsChosenFieldsAreLost() throws IOException {
+        Conversion result = haproxy("server a 10.0.0.1:1 send-proxy-v2 proxy-v2-options crc32c");
         assertThat(result.yaml()).contains("proxy-protocol: v2");
         assertThat(result.count(Conversion.Verdict.NOT_POSSIBLE)).isOne();
-        assertThat(result.report().toString()).doesNotContain("left out");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '#',
+            textBlock =
+                    """
+            .if defined(A); server a one:1; .else; server a two:1; .endif # one
+            .if !defined(A); server a one:1; .else; server a two:1; .endif # two
+            .if streq("$A",b); server a one:1; .elif streq("${A}",a); server a two:1; .else; server a three:1; .endif # two
+            .if streq("$A",a); server a one:1; .elif defined(A); server a two:1; .else; server a three:1; .endif # one
+            .if strneq("$A",a) && defined(A) || streq(b,c); server a one:1; .elif !defined(A); .else; server a three:1; .endif # three
+            .if !defined(A); .if defined(A); server a one:1; .endif; .endif; server a two:1 # two
+            .if !defined(A); server a one:1; .elif defined(UNSET); server a two:1; .else; server a three:1; .endif # ''
+            """)
+    void haproxyBlocksAreDecidedByVariablesThatAreSet(String lines, String server) throws IOException {
+        Conversion result = Conversion.of(
+                Format.HAPROXY,
+                Files.writeString(folder.resolve("source"), ("listen db; bind :5432; " + lines).replace(';', '\n')),
+                new ImportOptions(new EnvironmentText(Map.of("A", "a"))::fillKnown, "", "", "", false));
+        assertThat(Stream.of("one", "two", "three")
+                        .filter(name -> result.yaml().contains(name + ":1"))
+                        .collect(Collectors.joining()))
+                .isEqualTo(server);
+        assertThat(result.count(Conversion.Verdict.NOT_POSSIBLE) > 0).isEqualTo(server.isEmpty());
     }
 
     @Test
@@ -313,6 +336,8 @@ class ImportTest {
             textBlock =
                     """
             option httpchk; server a 10.0.0.1:1 check port 8008 | path: /, method: OPTIONS, port: 8008,
+            option httpchk; server a 10.0.0.1:1 check port 8008; server b 10.0.0.1:2 check port 8009 | probe-port: 8009 health:
+            server a 10.0.0.1:1 send-proxy-v2-ssl-cn | proxy-protocol: v2-tls
             server a 10.0.0.1:1 check | panic-threshold: 0% passive: {consecutive-failures: 0}
             default-server on-marked-down shutdown-sessions; default-server check; server a 10.0.0.1:1 | close-connections: true
             option httpchk GET /healthz; server a 10.0.0.1:1 check check-ssl verify none | path: /healthz tls: {verify: false}
@@ -340,7 +365,7 @@ class ImportTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "option httpchk; server a 10.0.0.1:1 check port 8008; server b 10.0.0.1:2 check port 8009",
+                "option httpchk; server a 10.0.0.1:1 check port 8008; server b 10.0.0.1:2 check",
                 "server a 10.0.0.1:1 check addr 10.0.0.2",
                 "server a 10.0.0.1:1 track other/a",
                 "server a 10.0.0.1:1 check agent-check agent-port 9",
