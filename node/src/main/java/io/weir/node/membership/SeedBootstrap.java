@@ -91,8 +91,8 @@ final class SeedBootstrap extends AbstractBehavior<SeedBootstrap.Command> {
 
         record Replied(SeedMessage.Reply reply) implements Command {}
 
-        /** @param state waiting if the seed supports {@link SeedMessage} */
-        record Identified(HostPort seed, ClusterFormation.Seed state) implements Command {}
+        /** @param listens whether the seed has its actor for {@link SeedMessage} yet */
+        record Identified(HostPort seed, boolean listens) implements Command {}
 
         /** The result of checking whether a silent seed has stopped. */
         record Looked(HostPort seed, boolean ended) implements Command {}
@@ -199,27 +199,22 @@ final class SeedBootstrap extends AbstractBehavior<SeedBootstrap.Command> {
         decide();
     }
 
-    /** Checks that the seed supports {@link SeedMessage} before sending it one. */
+    /** Unlike a {@link SeedMessage}, this has a timeout, after which the seed is checked. */
     private void identify(HostPort seed) {
         ActorSelection there = Adapter.toClassic(getContext().getSystem())
                 .actorSelection(SystemActors.path(Membership.addressOf(seed), NAME));
         getContext()
                 .pipeToSelf(
                         Patterns.ask(there, new Identify(seed.toString()), REPLY_BOUND),
-                        (reply, failure) -> reply instanceof ActorIdentity identity
-                                ? new Command.Identified(
-                                        seed,
-                                        identity.getActorRef().isPresent()
-                                                ? ClusterFormation.Seed.WAITING
-                                                : ClusterFormation.Seed.OLDER)
-                                : new Command.Identified(seed, ClusterFormation.Seed.SILENT));
+                        (reply, failure) -> new Command.Identified(
+                                seed,
+                                reply instanceof ActorIdentity identity
+                                        && identity.getActorRef().isPresent()));
     }
 
     private void identified(Command.Identified identified) {
-        if (identified.state() == ClusterFormation.Seed.WAITING) {
+        if (identified.listens()) {
             ask(identified.seed(), "");
-        } else if (identified.state() != ClusterFormation.Seed.SILENT) {
-            heard.put(identified.seed(), new Heard(identified.state(), System.nanoTime()));
         } else if (seeds.get(0).equals(self) || heard.containsKey(identified.seed())) {
             checkIfStopped(identified.seed());
         }
@@ -277,7 +272,7 @@ final class SeedBootstrap extends AbstractBehavior<SeedBootstrap.Command> {
                         Map.Entry::getKey, one -> one.getValue().at(now)));
         Duration waited = Duration.ofNanos(now - begun);
         candidate = false;
-        if (known.containsValue(ClusterFormation.Seed.MEMBER) || known.containsValue(ClusterFormation.Seed.OLDER)) {
+        if (known.containsValue(ClusterFormation.Seed.MEMBER)) {
             join();
         }
         switch (ClusterFormation.step(self, seeds, known, waited, formAfter)) {
@@ -374,9 +369,7 @@ final class SeedBootstrap extends AbstractBehavior<SeedBootstrap.Command> {
             /** It looks for a cluster as well. */
             WAITING,
             /** It is a cluster member. */
-            MEMBER,
-            /** It runs release 0.1.0, which leaves forming to the first seed and does not vote. */
-            OLDER
+            MEMBER
         }
 
         /** The next step of a seed that has not found a cluster. */
@@ -402,9 +395,7 @@ final class SeedBootstrap extends AbstractBehavior<SeedBootstrap.Command> {
             if (!seeds.contains(self) || heard.containsValue(Seed.MEMBER) || heard.containsValue(Seed.SLOW)) {
                 return Step.WAIT;
             }
-            if (heard.containsValue(Seed.OLDER)) {
-                return seeds.get(0).equals(self) && patient ? Step.FORM : Step.WAIT;
-            }
+
             if (patient
                     && seeds.get(0).equals(self)
                     && heard.containsValue(Seed.ENDED)
