@@ -38,7 +38,8 @@ public final class ClusterMembers implements ClusterView {
                         Members.configuredName(member).orElse(""),
                         Members.hostPort(member.address()),
                         member.status().toString().toLowerCase(Locale.ROOT),
-                        members.isReachable(member),
+                        // An edge node whose process has ended is removed before it is reported as unreachable.
+                        members.isReachable(member) && !members.ended().contains(Members.id(member)),
                         members.isSelf(member),
                         members.isLeader(member),
                         Members.isCore(member)))

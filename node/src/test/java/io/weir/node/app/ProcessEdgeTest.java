@@ -291,6 +291,10 @@ class ProcessEdgeTest {
         assertThat(get(CORE, "/change", "").body()).isEqualTo("alone");
         Await.until(() -> "they are removed", () -> roles(CORE).size() == 1);
         assertThat(change(CORE, "complete")).isEmpty();
+        Await.until(() -> "usage names both crashes", () -> json(cluster.get(CORE, "/v1/usage"))
+                .path("crashes")
+                .findValuesAsText("node")
+                .containsAll(List.of("node-1", "node-2")));
     }
 
     private int claimed() {
