@@ -93,6 +93,9 @@ public class ExchangeRecord implements FilterContext.Log {
     /** Whether the backend's response is a stream: an event stream, or a body of unknown length that has not ended with its head. */
     public boolean streamed;
 
+    /** Whether the client left while the backend was holding back the rest of its response. */
+    public boolean stalled;
+
     public long endNanos;
     /** Body bytes from the client. */
     public long bytesIn;
@@ -153,7 +156,7 @@ public class ExchangeRecord implements FilterContext.Log {
 
     /** The latency of a WebSocket or a stream ends with its head. Undefined if {@link #startNanos} is 0. */
     public long latencyNanos() {
-        return (status == 101 || streamed ? upstreamHeadNanos : endNanos) - startNanos;
+        return (status == 101 || streamed && !stalled ? upstreamHeadNanos : endNanos) - startNanos;
     }
 
     /** Keeps the first cause, because the later ones follow from it. */
@@ -189,6 +192,7 @@ public class ExchangeRecord implements FilterContext.Log {
         upstreamHeadNanos = 0;
         onHold = false;
         streamed = false;
+        stalled = false;
         bytesOut = 0;
         problem = null;
         reset = null;

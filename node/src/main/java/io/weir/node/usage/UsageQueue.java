@@ -107,7 +107,7 @@ final class UsageQueue implements Consumer<ExchangeRecord> {
         texts[at + 3] = endpoint == null ? "" : endpoint.id();
         texts[at + 4] = exchange.consumer == null ? "" : exchange.consumer.name();
         texts[at + 5] = exchange.head == null ? "" : exchange.head.method().name();
-        texts[at + 6] = CLASSES[Math.min(5, status / 100)];
+        texts[at + 6] = exchange.stalled ? "" : CLASSES[Math.min(5, status / 100)];
         texts[at + 7] = exchange.apiKey == null ? "" : exchange.apiKey;
         texts[at + 8] = outcome.word;
     }

@@ -6,6 +6,7 @@ import io.weir.node.testkit.Documents;
 import io.weir.node.testkit.TestBackend;
 import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.WireClient;
+import io.weir.policy.api.testkit.Await;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -36,6 +37,31 @@ class StreamLatencyTest {
             headSeen.complete(null);
 
             assertThat(measured.get(1, TimeUnit.MINUTES)).isEqualTo(expected);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "application/json, Connection: close, true",
+        "application/json, Content-Length: 2, true",
+        "text/event-stream, Connection: close, false"
+    })
+    void aClientThatGivesUpOnASilentBackendIsNoticed(String type, String framing, boolean stalled) throws Exception {
+        CompletableFuture<Boolean> recorded = new CompletableFuture<>();
+        try (TestBackend backend = TestBackend.playing(connection -> {
+                    connection.request();
+                    connection.write("HTTP/1.1 200 OK\r\nContent-Type: " + type + "\r\n" + framing + "\r\n\r\na");
+                    recorded.join();
+                });
+                TestGateway gateway = TestGateway.single(Documents.to(backend).toString())) {
+            gateway.observe(record -> recorded.complete(record.stalled));
+            try (WireClient client = gateway.client()) {
+                long start = System.nanoTime();
+                client.send("GET / HTTP/1.1\r\nHost: a\r\n\r\n").head();
+                // The silence must be the greater part of the exchange.
+                Await.sleep(250 + 2 * TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start));
+            }
+            assertThat(recorded.get(1, TimeUnit.MINUTES)).isEqualTo(stalled);
         }
     }
 }

@@ -291,6 +291,15 @@ class ClusterUsageTest {
         }
     }
 
+    @Test
+    void aStalledResponseCountsAsAbandoned() throws IOException {
+        Node node = start("a");
+        ExchangeRecord stalled = request("r", "", 200, 1);
+        stalled.stalled = true;
+        node.loop.accept(stalled);
+        assertThat(report(node).total().abandoned()).isOne();
+    }
+
     @ParameterizedTest
     @CsvSource({"UPSTREAM_CLOSED, 1", "UPSTREAM_TIMEOUT, 1", "CLIENT_CLOSED, 0"})
     void aResponseThatTheBackendCutsOffIsAnError(ExchangeRecord.Reset cause, long errors) throws IOException {

@@ -44,7 +44,7 @@ public record UsageReport(
      * @param forwarded sent to a backend
      * @param denied rejected by the gateway with 4xx
      * @param cached served from the cache
-     * @param abandoned the client left before the response; these may have been forwarded
+     * @param abandoned the client left before the response, or while the backend had stalled in it; these may have been forwarded
      * @param cost of the requests that were not denied, as their limits count it
      * @param unrouted those of the denied that had a route until a recent change
      * @param unclassified counted by release 0.2.0, so missing from forwarded, denied, cached and cost

@@ -813,6 +813,7 @@ public final class Exchange implements CoreContext, FilterContext.Background {
             forwarding.onClientWritable();
             return;
         }
+        record.stalled = at == Phase.RESPOND && forwarding.isStalled();
         serving.clear();
         forwarding.abandon();
         enter(Phase.DONE);

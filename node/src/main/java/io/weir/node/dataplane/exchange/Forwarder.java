@@ -41,6 +41,8 @@ final class Forwarder implements ConnectionRequester, RequestSource, ResponseSin
     /** Grace period for responses of unknown length, which may be streams. Most finish much sooner. */
     private static final long TO_FINISH_MILLIS = 60_000;
 
+    private static final long MIN_STALL_NANOS = 200_000_000;
+
     private enum ResponseLength {
         KNOWN,
         UNKNOWN,
@@ -79,6 +81,11 @@ final class Forwarder implements ConnectionRequester, RequestSource, ResponseSin
     private boolean busy;
     /** When this attempt's request was sent completely; 0 before that. */
     private long sentNanos;
+
+    /** Of a response that has begun; 0 while the client holds it up. */
+    private long silentSinceNanos;
+
+    private boolean eventStream;
 
     private ResponseLength responseLength = ResponseLength.KNOWN;
     private @Nullable WebSocketTunnel tunnel;
@@ -441,7 +448,8 @@ final class Forwarder implements ConnectionRequester, RequestSource, ResponseSin
             length(head);
         }
         exchange.record.status = head.status();
-        exchange.record.streamed = !ended && (head.headers().contentLength() < 0 || EventStream.is(head));
+        eventStream = !ended && EventStream.is(head);
+        exchange.record.streamed = eventStream || !ended && head.headers().contentLength() < 0;
         exchange.record.bytesOut = length;
         try {
             exchange.client().sendHead(head, framing, in, start, length, ended);
@@ -589,7 +597,9 @@ final class Forwarder implements ConnectionRequester, RequestSource, ResponseSin
             if (translated == null) {
                 taken.setReading(takesMore);
             }
-            setDeadline(System.nanoTime() + idleTimeout(takesMore));
+            long now = System.nanoTime();
+            silentSinceNanos = takesMore ? now : 0;
+            setDeadline(now + idleTimeout(takesMore));
         }
     }
 
@@ -606,8 +616,20 @@ final class Forwarder implements ConnectionRequester, RequestSource, ResponseSin
             translation.resume();
         } else if (taken != null) {
             taken.setReading(true);
-            setDeadline(System.nanoTime() + rules().idleNanos);
+            silentSinceNanos = System.nanoTime();
+            setDeadline(silentSinceNanos + rules().idleNanos);
         }
+    }
+
+    /** Whether the backend has sent nothing for most of the exchange, although its response has begun. Events and calls may pause. */
+    boolean isStalled() {
+        long now = System.nanoTime();
+        long silent = now - silentSinceNanos;
+        return connection != null
+                && silentSinceNanos != 0
+                && !eventStream
+                && !exchange.call.isActive()
+                && silent >= Math.max(MIN_STALL_NANOS, (now - exchange.record.startNanos) / 2);
     }
 
     private EndpointPlan endpoint() {
