@@ -74,8 +74,9 @@
       <!-- The version that lmdbjava brings. -->
       <dependency><groupId>org.ow2.asm</groupId><artifactId>asm</artifactId><version>9.7.1</version></dependency>
       <dependency><groupId>com.datadoghq</groupId><artifactId>sketches-java</artifactId><version>0.8.3</version></dependency>
-      <!-- Only the scripts in these four are used. DashboardFiles has the versions of the first three in its paths. -->
+      <!-- Only the scripts in these five are used. DashboardFiles has the versions of the first four in its paths. -->
       <dependency><groupId>org.mvnpm</groupId><artifactId>htm</artifactId><version>3.1.1</version></dependency>
+      <dependency><groupId>org.webjars.npm</groupId><artifactId>preact</artifactId><version>10.26.9</version></dependency>
       <dependency><groupId>org.webjars.npm</groupId><artifactId>codemirror</artifactId><version>5.65.21</version></dependency>
       <dependency><groupId>org.webjars.npm</groupId><artifactId>uplot</artifactId><version>1.6.30</version></dependency>
       <dependency><groupId>com.deque.html.axe-core</groupId><artifactId>selenium</artifactId><version>4.10.1</version>

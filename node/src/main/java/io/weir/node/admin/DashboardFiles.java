@@ -27,6 +27,7 @@ final class DashboardFiles {
             "text/css; charset=UTF-8",
             "svg",
             "image/svg+xml");
+    private static final String PREACT = "/META-INF/resources/webjars/preact/10.26.9/";
     private static final String UPLOT = "/META-INF/resources/webjars/uplot/1.6.30/dist/";
     private static final String CODEMIRROR = "/META-INF/resources/webjars/codemirror/5.65.21/";
     private static final Map<String, String> LIBRARIES = Map.of(
@@ -38,8 +39,12 @@ final class DashboardFiles {
             CODEMIRROR + "addon/hint/show-hint.js",
             "vendor/codemirror-yaml.js",
             CODEMIRROR + "mode/yaml/yaml.js",
-            "vendor/preact.js",
-            "/META-INF/resources/_static/htm/3.1.1/preact/standalone.module.js",
+            "vendor/htm.js",
+            "/META-INF/resources/_static/htm/3.1.1/dist/htm.module.js",
+            "vendor/preact-core.js",
+            PREACT + "dist/preact.umd.js",
+            "vendor/preact-hooks.js",
+            PREACT + "hooks/dist/hooks.umd.js",
             "vendor/uplot.js",
             UPLOT + "uPlot.esm.js",
             "vendor/uplot.css",

@@ -12,8 +12,14 @@ class DashboardFilesTest {
         try (AdminClient admin = AdminClient.of(new FakeNode())) {
             assertThat(admin.send(admin.anonymous("/")).headers().firstValue("Location"))
                     .hasValue("ui/");
-            for (String file :
-                    List.of("", "pages/usage.js", "vendor/preact.js", "vendor/uplot.js", "vendor/uplot.css")) {
+            for (String file : List.of(
+                    "",
+                    "pages/usage.js",
+                    "vendor/htm.js",
+                    "vendor/preact-core.js",
+                    "vendor/preact-hooks.js",
+                    "vendor/uplot.js",
+                    "vendor/uplot.css")) {
                 HttpResponse<String> response = admin.send(admin.anonymous("/ui/" + file));
                 assertThat(response.statusCode()).as(file).isEqualTo(200);
                 assertThat(response.headers()

@@ -39,6 +39,7 @@ final class ProcessDashboardTest {
     /** {@code -Dweir.pictures} saves each page in {@code target/dashboard}. */
     private static final boolean PICTURES = Boolean.getBoolean("weir.pictures");
 
+    private static final int OWN_SCRIPTS = 3;
     private static final String SELECT_ALL = "\uE009a\uE000";
     private static final String CONFIGURATION =
             """
@@ -195,7 +196,7 @@ final class ProcessDashboardTest {
         browser.click("//option[.='Rejections (4xx)']");
         browser.click("//td[contains(., '400 · ')]/a");
         browser.awaitText("Samples");
-        assertThat(browser.run("return document.scripts.length").asInt()).isOne();
+        assertThat(browser.run("return document.scripts.length").asInt()).isEqualTo(OWN_SCRIPTS);
     }
 
     /** No requests are sent meanwhile, so every page has the same figures as the API. */
@@ -503,6 +504,10 @@ final class ProcessDashboardTest {
     /** Checks the current page in three looks. */
     private void inspect(String name) throws IOException {
         Await.until(browser::text, () -> !browser.text().contains("Loading…"));
+        if (browser.run("return !!document.querySelector('main > .card ~ * h1, main > .grid ~ * h1')")
+                .asBoolean()) {
+            flaws.add(name + ": content above the heading");
+        }
         Path pictures = Files.createDirectories(Path.of("target", "dashboard"));
         int turn = inspected++;
         for (String look : List.of("phone", "dark", "light")) {
@@ -525,7 +530,7 @@ final class ProcessDashboardTest {
                 flaws.add(name + ", " + look + ": wider than the window");
             }
         }
-        assertThat(browser.run("return document.scripts.length").asInt()).isOne();
+        assertThat(browser.run("return document.scripts.length").asInt()).isEqualTo(OWN_SCRIPTS);
         flaws.addAll(browser.consoleErrors());
     }
 

@@ -40,7 +40,7 @@ export const GroupTable = ({ groups, consumer, brief, empty }) => html`<${Table}
   !brief && { title: consumer ? 'Last hour, all consumers' : 'Last hour', wide: true, cell: trend },
   brief && !consumer && { title: 'In period', number: true, cell: ({ countInPeriod }) => (countInPeriod == null ? format.NONE : format.count(countInPeriod)) },
   !(brief && !consumer) && { title: consumer ? 'This consumer, in total' : 'Total', number: true, cell: (group) => countOf(group, consumer) },
-  !(brief && consumer) && { title: 'Last seen', number: true, wide: true, cell: (group) => html`<${Time} value=${group.last} />` },
+  { title: 'Last seen', number: true, wide: true, cell: (group) => html`<${Time} value=${group.countOfConsumer ? group.consumers[0].last : group.last} />` },
 ]} />`;
 
 /** A card with the failures and rejections of one route, upstream or consumer that occurred in a period. */

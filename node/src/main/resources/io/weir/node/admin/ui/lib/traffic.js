@@ -28,6 +28,15 @@ export const ABANDONED = {
   cell: ({ figures: { abandoned, requests } }) => (abandoned ? html`<span class=${alarm(abandoned, requests)}>${format.count(abandoned)}</span>` : Zero),
 };
 
+const backendRejections = ({ clientErrors = 0, denied }) => Math.max(0, clientErrors - denied);
+const BACKEND_4XX = {
+  title: 'Backend 4xx',
+  number: true,
+  wide: true,
+  cell: ({ figures }) => (backendRejections(figures) ? html`<span class=${backendRejections(figures) >= 0.2 * figures.requests ? 'doubtful' : ''}>${format.count(backendRejections(figures))}</span>` : Zero),
+};
+const hasBackendRejections = (report) => report?.rows.some((row) => backendRejections(row.figures));
+
 const hasAny = (report, name) => report?.rows.some((row) => row.figures[name] > 0);
 
 /** Leads to the error groups of the row in the report's period. */
@@ -53,9 +62,9 @@ export function timesOf(report, step) {
 /** A result of useData: the report with a row for each step that has requests. */
 export const useSeries = (filters, { range, step }) => useData(() => get('usage', { ...filters, ...range, step }), [filters, range, step], step === 'minute' ? 5 : 60);
 
-/** `report` is from useSeries. `latencies(times)` gives a series for each endpoint, in place of the percentiles. */
-export function TrafficCharts({ report, step, filters = {}, status, latencies }) {
-  const marks = useMarks(filters, status);
+/** `report` is from useSeries. `latencies(times)` gives a series for each endpoint, in place of the percentiles. With `revision`, no other is marked. */
+export function TrafficCharts({ report, step, filters = {}, status, latencies, revision }) {
+  const marks = useMarks(filters, status).filter(({ label }) => !revision || !label || label === `r${revision}`);
   if (!report.rows.length) return null;
   const rows = new Map(report.rows.map((row) => [Date.parse(row.time), row]));
   const times = timesOf(report, step);
@@ -93,6 +102,7 @@ export function Totals({ report: { total }, filters }) {
     <${Stat} label="Errors (5xx)" value=${format.count(total.errors)} tone=${alarm(total.errors, total.requests)} note=${share(total.errors)} />
     ${!filters.upstream && html`<${Stat} label="Denied" value=${format.count(total.denied)} tone=${total.denied > 0.2 * total.requests && 'doubtful'}
       note=${total.unrouted ? `${format.count(total.unrouted)} had lost their route` : share(total.denied)} />`}
+    ${backendRejections(total) > 0 && html`<${Stat} label="Backend 4xx" value=${format.count(backendRejections(total))} tone=${backendRejections(total) > 0.2 * total.requests && 'doubtful'} note=${share(backendRejections(total))} />`}
     <${Stat} label="Abandoned by clients" value=${format.count(total.abandoned)} tone=${alarm(total.abandoned, total.requests)} note=${share(total.abandoned)} />
     <${Stat} label="Latency p99" value=${latency(total)} note=${total.requests > 0 && `Median ${latency(total, 'p50Millis')}`} />
   </div>`;
@@ -115,7 +125,7 @@ export function Top({ by, filters = {}, period }) {
   return html`<${Card} title=${title} aside=${html`<a href=${all}>All ${by}s</a>`}>
     <${Loaded} result=${result}>${(report) => html`
       <${Table} label=${title} rows=${report.rows} rowKey=${(row) => row.key[by]} empty="No requests in this period."
-        columns=${[name, REQUESTS, errorsColumn(report, filters), hasAny(report, 'denied') ? DENIED : hasAny(report, 'abandoned') && ABANDONED, P99]} />`}
+        columns=${[name, REQUESTS, errorsColumn(report, filters), hasBackendRejections(report) && BACKEND_4XX, hasAny(report, 'denied') ? DENIED : hasAny(report, 'abandoned') && ABANDONED, P99]} />`}
     <//>
   <//>`;
 }
@@ -136,6 +146,7 @@ export const trafficColumns = (report) => [
   { ...REQUESTS, value: (row) => row.figures.requests },
   { ...errorsColumn(report ?? {}), value: (row) => row.figures.errors },
   { ...DENIED, sort: 'denied', value: (row) => row.figures.denied },
+  hasBackendRejections(report) && { ...BACKEND_4XX, sort: 'backend-4xx', value: (row) => backendRejections(row.figures) },
   hasAny(report, 'abandoned') && { ...ABANDONED, sort: 'abandoned', value: (row) => row.figures.abandoned },
   { ...P99, value: (row) => row.figures.p99Millis },
 ].filter(Boolean).map(awaiting(report));

@@ -57,12 +57,14 @@ function History({ status, user }) {
     <//></section>`;
 }
 
-/** The traffic of the minutes before and after a revision. */
-function Effect({ at, query, status }) {
+/** The traffic of the minutes before and after a revision: of its route or API if it has changed only that one. */
+function Effect({ at, row: { id, objects = [] }, query, status }) {
+  const by = objects.length === 1 && { routes: 'route', apis: 'api' }[objects[0].section];
+  const filters = by ? { [by]: objects[0].name } : {};
   const start = at - (at % STEP_MILLIS.minute);
   const period = query.from && query.to ? periodOf(query, '1h') : { ...between(start - AROUND_MILLIS, start + AROUND_MILLIS), zoomed: false };
-  return html`${period.zoomed && html`<div class="row"><${Zoomed} period=${period} /></div>`}
-    <${Loaded} result=${useSeries({}, period)}>${(report) => html`<${TrafficCharts} step=${period.step} ...${{ report, status }} />`}<//>`;
+  return html`<div class="row spread"><h2>Traffic of ${by ? objects[0].name : 'all routes'}</h2>${period.zoomed && html`<${Zoomed} period=${period} />`}</div>
+    <${Loaded} result=${useSeries(filters, period)}>${(report) => html`<${TrafficCharts} step=${period.step} revision=${id} ...${{ report, filters, status }} />`}<//>`;
 }
 
 function Revision({ id, query, status, user }) {
@@ -80,7 +82,7 @@ function Revision({ id, query, status, user }) {
     <//>
     ${undo.overlay}
     <${ProblemsOf} status=${status} filters=${{ revision: id }} />
-    ${Date.now() - at < 22 * STEP_MILLIS.hour && html`<${Effect} ...${{ at, query, status }} />`}
+    ${Date.now() - at < 22 * STEP_MILLIS.hour && html`<${Effect} ...${{ at, row, query, status }} />`}
     <${Card} title="What it changed"><div class="stack"><${Loaded} result=${result}>${(report) => html`<${Changes} report=${report} />`}<//></div><//>`;
 }
 
