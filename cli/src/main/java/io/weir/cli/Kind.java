@@ -32,7 +32,7 @@ enum Kind {
             "endpoint",
             "upstreams",
             "upstreams",
-            "upstream endpoint usable draining weight IN-FLIGHT=inFlight reasons | probers",
+            "upstream endpoint usable draining weight IN-FLIGHT=inFlight reasons problem | probers",
             "upstream",
             "endpoint"),
     CONSUMERS(
@@ -171,6 +171,16 @@ enum Kind {
                 || this == TOKENS && Json.text(item, "name").equals(name);
     }
 
+    /** An endpoint that is usable may still hang, fail or be slow. */
+    private static void addProblems(List<JsonNode> endpoints, JsonNode problems) {
+        for (JsonNode problem : problems) {
+            endpoints.stream()
+                    .filter(endpoint -> Json.text(problem, "kind").equals("endpoint")
+                            && Json.text(problem, "name").equals(ENDPOINTS.nameOf(endpoint)))
+                    .forEach(endpoint -> ((ObjectNode) endpoint).set("problem", problem.get("text")));
+        }
+    }
+
     boolean isBad(JsonNode item) {
         return switch (this) {
             case NODES ->
@@ -180,7 +190,7 @@ enum Kind {
                 item.path("usable").asInt() == 0
                         || Json.list(item.path("endpoints")).stream().anyMatch(ENDPOINTS::isBad);
             case ENDPOINTS ->
-                !item.path("usable").asBoolean() || item.path("draining").asBoolean();
+                !item.path("usable").asBoolean() || item.path("draining").asBoolean() || item.has("problem");
             case CERTIFICATES ->
                 !Json.text(item, "problem").isEmpty()
                         || Json.text(item, "order/state").equals("failed")
@@ -202,8 +212,10 @@ enum Kind {
     List<JsonNode> list(Invocation call) {
         List<JsonNode> items = new ArrayList<>();
         switch (this) {
-            case ENDPOINTS ->
+            case ENDPOINTS -> {
                 UPSTREAMS.list(call).forEach(upstream -> items.addAll(below(upstream, upstream.path("endpoints"))));
+                addProblems(items, call.api().get("/v1/status").path("problems"));
+            }
             case VERSIONS -> APIS.list(call).forEach(api -> items.addAll(fetchBelow(call, api)));
             case SESSIONS -> {
                 for (JsonNode upstream : call.api().get("/v1/config/upstreams").path("objects")) {

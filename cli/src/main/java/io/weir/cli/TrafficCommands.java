@@ -297,6 +297,9 @@ final class TrafficCommands {
                         "limit"));
         return call.show(report, () -> {
             for (JsonNode group : report.path("groups")) {
+                if (group.has("countOfConsumer")) {
+                    ((ObjectNode) group).set("last", group.at("/consumers/0/last"));
+                }
                 List<String> names = group.path("consumers").findValuesAsText("consumer");
                 ((ObjectNode) group)
                         .put(

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.ToLongFunction;
 
-/** Requests, and those among them that got 500 or more, or have lost their route. */
+/** Requests, and those among them that have failed: unless stated otherwise, they got 500 or more, or have lost their route. */
 public record ErrorRate(long requests, long errors) {
     public static final ErrorRate NONE = new ErrorRate(0, 0);
 
@@ -14,6 +14,9 @@ public record ErrorRate(long requests, long errors) {
     private static final double MIN_RISE = 0.02;
     /** Standard deviations. High, because the test is repeated every few seconds. */
     private static final double Z = 3;
+
+    private static final int MIN_BASELINE = 10;
+    private static final double FAR = 0.2;
 
     /** @param routes of {@link AffectedRoutes} */
     public static ErrorRate of(UsageReport byRoute, List<String> routes) {
@@ -23,6 +26,11 @@ public record ErrorRate(long requests, long errors) {
     /** Before a change. Requests that an earlier change has cut off do not excuse the next one. */
     public static ErrorRate baseline(UsageReport byRoute, List<String> routes) {
         return of(byRoute, routes, UsageReport.Figures::errors);
+    }
+
+    /** The responses with 4xx that the gateway has only passed on. */
+    public static ErrorRate ofBackendRejections(UsageReport byRoute, List<String> routes) {
+        return of(byRoute, routes, figures -> Math.max(0, figures.clientErrors() - figures.denied()));
     }
 
     private static ErrorRate of(UsageReport byRoute, List<String> routes, ToLongFunction<UsageReport.Figures> errors) {
@@ -41,6 +49,15 @@ public record ErrorRate(long requests, long errors) {
     /** Whether the rise is too large for chance, by the Wilson score intervals, and large enough to matter. */
     public boolean isClearlyAbove(ErrorRate before) {
         return errors >= MIN_ERRORS && bound(-Z) > (before.errors == 0 ? 0 : before.bound(Z)) + MIN_RISE;
+    }
+
+    /** For responses that clients can cause, whose share varies by itself. */
+    public boolean isFarAbove(ErrorRate before) {
+        return before.requests >= MIN_BASELINE && isClearlyAbove(before) && share() >= before.share() + FAR;
+    }
+
+    public double share() {
+        return (double) errors / Math.max(1, requests);
     }
 
     private double bound(double z) {

@@ -9,14 +9,18 @@ import io.weir.node.admin.ConfigService.Live;
 import io.weir.node.admin.ConfigService.Outcome;
 import io.weir.node.cluster.NodeCalls;
 import io.weir.node.usage.ClusterUsage;
+import io.weir.protocol.admin.UsageReport;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,6 +34,9 @@ final class AutomaticRollback {
 
     private static final Logger LOG = LoggerFactory.getLogger(AutomaticRollback.class);
     private static final Duration SAMPLE = Duration.ofSeconds(2);
+    private static final Duration BASELINE = Duration.ofMinutes(2);
+    private static final ClusterUsage.Selection BY_ROUTE =
+            ClusterUsage.Selection.of(Map.of(), ClusterUsage.Dimension.ROUTE);
     private static final int MAX_SAMPLES = 150;
     private static final long RETRY_MILLIS = 2_000;
 
@@ -38,15 +45,32 @@ final class AutomaticRollback {
     private final NodeCalls calls;
     private final InstantSource clock;
     /** Newest first. */
-    private final Deque<ErrorRate> samples = new ArrayDeque<>();
+    private final Deque<Sample> samples = new ArrayDeque<>();
 
     private Optional<Pending> watched = Optional.empty();
-    private @Nullable CompletableFuture<ErrorRate> sampling;
+    private @Nullable CompletableFuture<Sample> sampling;
+    /** The backends' 4xx before the change. */
+    private @Nullable CompletableFuture<Sample> baseline;
     /** Why the watched change has to be rolled back; empty while it may stay. */
     private String reason = "";
 
     private String loggedFailure = "";
     private long notBeforeMillis;
+
+    private record Sample(ErrorRate failed, ErrorRate rejected) {
+        static final Sample NONE = new Sample(ErrorRate.NONE, ErrorRate.NONE);
+
+        static CompletableFuture<Sample> of(CompletionStage<UsageReport> byRoute, List<String> routes) {
+            return byRoute.thenApply(report ->
+                            new Sample(ErrorRate.of(report, routes), ErrorRate.ofBackendRejections(report, routes)))
+                    .exceptionally(failure -> NONE)
+                    .toCompletableFuture();
+        }
+
+        Sample plus(Sample other) {
+            return new Sample(failed.plus(other.failed), rejected.plus(other.rejected));
+        }
+    }
 
     AutomaticRollback(ConfigService config, ClusterUsage usage, NodeCalls calls, InstantSource clock) {
         this.config = config;
@@ -67,6 +91,7 @@ final class AutomaticRollback {
                 watched = pending;
                 samples.clear();
                 sampling = null;
+                baseline = null;
                 reason = "";
                 loggedFailure = "";
             }
@@ -103,16 +128,26 @@ final class AutomaticRollback {
                 samples.removeLast();
             }
         }
-        sampling = usage.watch(ClusterUsage.Selection.of(Map.of(), ClusterUsage.Dimension.ROUTE), SAMPLE)
-                .thenApply(report -> ErrorRate.of(report, pending.routes()))
-                .exceptionally(failure -> ErrorRate.NONE)
-                .toCompletableFuture();
-        ErrorRate before = new ErrorRate(pending.requests(), pending.errors());
-        ErrorRate recent = ErrorRate.NONE;
-        for (ErrorRate sample : samples) {
+        if (baseline == null) {
+            Instant since = Instant.ofEpochMilli(pending.sinceMillis());
+            baseline = Sample.of(
+                    usage.stored(
+                            new ClusterUsage.Query(since.minus(BASELINE), since, BY_ROUTE, Optional.empty(), false)),
+                    pending.routes());
+        }
+        sampling = Sample.of(usage.watch(BY_ROUTE, SAMPLE), pending.routes());
+        Sample before =
+                new Sample(new ErrorRate(pending.requests(), pending.errors()), baseline.getNow(Sample.NONE).rejected);
+        Sample recent = Sample.NONE;
+        for (Sample sample : samples) {
             recent = recent.plus(sample);
-            if (recent.isClearlyAbove(before)) {
-                return recent + " requests failed or lost their route, and " + before + " before the change";
+            if (recent.failed.isClearlyAbove(before.failed)) {
+                return recent.failed + " requests failed or lost their route, and " + before.failed
+                        + " before the change";
+            }
+            if (recent.rejected.isFarAbove(before.rejected)) {
+                return recent.rejected + " requests got 4xx from a backend, and " + before.rejected
+                        + " before the change";
             }
         }
         return "";

@@ -172,7 +172,7 @@ public final class ClusterErrors implements AutoCloseable {
                             .filter(group -> group.matches(query, now))
                             .sorted(Comparator.comparing(
                                             (ErrorGroup group) -> group.key().byClient())
-                                    .thenComparingLong(group -> -group.last().time()))
+                                    .thenComparingLong(group -> -group.lastOf(query.consumer())))
                             .toList();
                     return new ErrorsReport(
                             found.stream()

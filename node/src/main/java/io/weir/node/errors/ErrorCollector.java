@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 /** Counts the errors of one event loop. A repeated error costs two look-ups and no allocation. Another thread takes the counts of the cells that have changed. */
 final class ErrorCollector implements Consumer<ExchangeRecord> {
     private static final int MAX_CELLS = 512;
+    private static final String UPSTREAM_RESPONSE = "upstream-response";
     private static final long CLEAR_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final String node;
@@ -58,14 +59,18 @@ final class ErrorCollector implements Consumer<ExchangeRecord> {
                     reset == Reset.CLIENT_CLOSED || reset == Reset.CLIENT_STALLED || reset == Reset.CREDENTIAL_ENDED,
                     "reset",
                     0,
-                    resetCause(reset));
+                    exchange.stalled
+                            ? "The client left while the upstream had stalled in its response"
+                            : resetCause(reset));
         } else if (code != null && code.httpStatus() >= 500) {
             count(exchange, false, responseType(exchange), code.httpStatus(), code.name());
+        } else if (exchange.upstreamHeadNanos != 0 && exchange.effectiveStatus() >= 400) {
+            count(exchange, true, UPSTREAM_RESPONSE, exchange.effectiveStatus(), code == null ? "" : code.name());
         }
     }
 
     private static String responseType(ExchangeRecord exchange) {
-        return exchange.endpoint == null ? "local-response" : "upstream-response";
+        return exchange.endpoint == null ? "local-response" : UPSTREAM_RESPONSE;
     }
 
     private static String problemCause(ExchangeRecord exchange) {
@@ -150,7 +155,8 @@ final class ErrorCollector implements Consumer<ExchangeRecord> {
             }
             String route = exchange.route == null ? "" : exchange.route.name();
             String upstream = upstream(exchange);
-            String endpoint = endpoint(exchange);
+            // A backend's 4xx concern the request, and a group for each endpoint would displace other rejections.
+            String endpoint = status < 500 && type.equals(UPSTREAM_RESPONSE) ? "" : endpoint(exchange);
             int hash = ((type.hashCode() + status) * 31 + route.hashCode()) * 8191
                     + endpoint.hashCode()
                     + cause.hashCode();

@@ -307,6 +307,15 @@ record ErrorGroup(
                 && occurred(query.from().toEpochMilli(), query.to().toEpochMilli(), now);
     }
 
+    /** The time of a consumer's latest error, or of the group's if that is unknown. */
+    long lastOf(String consumer) {
+        return tallies.values().stream()
+                .flatMap(tally -> Stream.ofNullable(tally.consumers().get(consumer)))
+                .mapToLong(Share::last)
+                .max()
+                .orElse(last.time());
+    }
+
     private boolean affects(String consumer, Instant from, Instant to) {
         return tallies.values().stream()
                         .flatMap(tally -> Stream.ofNullable(tally.consumers().get(consumer)))
@@ -362,9 +371,7 @@ record ErrorGroup(
 
     /** @param inPeriod of the query, if it is known */
     ErrorsReport.Group report(long now, Optional<Long> inPeriod) {
-        Map<String, Long> consumers = new TreeMap<>();
-        tallies.values().forEach(tally -> tally.consumers()
-                .forEach((name, share) -> consumers.merge(name, share.count(), Long::sum)));
+        Map<String, Share> consumers = sharesOf(List.of(this));
         return new ErrorsReport.Group(
                 key.id(),
                 key.type(),
@@ -381,7 +388,10 @@ record ErrorGroup(
                 returned == null ? "" : text(returned.time()),
                 text(mute(now).map(Note::until).orElse(0L)),
                 consumers.entrySet().stream()
-                        .map(entry -> new ErrorsReport.Affected(entry.getKey(), entry.getValue()))
+                        .map(entry -> new ErrorsReport.Affected(
+                                entry.getKey(),
+                                entry.getValue().count(),
+                                text(entry.getValue().last())))
                         .sorted(Comparator.comparingLong(affected -> -affected.count()))
                         .toList(),
                 trend(Tally::minutes, now),
@@ -393,15 +403,19 @@ record ErrorGroup(
 
     /** The consumers with errors after a time, by the number of all their errors. */
     static List<String> consumersSince(List<ErrorGroup> groups, long time) {
-        Map<String, Share> all = new TreeMap<>();
-        groups.forEach(group -> group.tallies.values().forEach(tally -> tally.consumers()
-                .forEach((name, share) -> all.merge(name, share, Share::plus))));
-        return all.entrySet().stream()
+        return sharesOf(groups).entrySet().stream()
                 .filter(consumer -> consumer.getValue().last() > time)
                 .sorted(Comparator.comparingLong(
                         consumer -> -consumer.getValue().count()))
                 .map(Map.Entry::getKey)
                 .toList();
+    }
+
+    private static Map<String, Share> sharesOf(List<ErrorGroup> groups) {
+        Map<String, Share> all = new TreeMap<>();
+        groups.forEach(group -> group.tallies.values().forEach(tally -> tally.consumers()
+                .forEach((name, share) -> all.merge(name, share, Share::plus))));
+        return all;
     }
 
     ErrorsReport.Detail detail(long now, List<String> missing) {

@@ -1,8 +1,10 @@
 package io.weir.node.routing;
 
 import io.weir.config.model.EnumNames;
+import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.Policy;
 import io.weir.config.parse.PolicyKind;
+import io.weir.config.parse.Suggestion;
 import io.weir.config.parse.Units;
 import io.weir.node.auth.AuthenticateFilter;
 import io.weir.node.limits.LimitQuery;
@@ -25,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 /** Runs the filters of one request without their effects, and notes what each policy does. Confined to the request's loop. */
 public final class DryFilters {
     private final RouteInspector inspector;
+    private final GatewayConfig document;
     private final String consumer;
     private final Optional<LimitQuery> limits;
     private final List<Entry> entries = new ArrayList<>();
@@ -48,6 +51,7 @@ public final class DryFilters {
      */
     public DryFilters(Snapshot snapshot, String consumer, Optional<LimitQuery> limits) {
         this.inspector = RouteInspector.of(snapshot);
+        this.document = snapshot.document();
         this.consumer = consumer;
         this.limits = limits;
     }
@@ -72,7 +76,7 @@ public final class DryFilters {
 
     private Filter.Outcome run(Filter filter, Entry entry, FilterContext exchange) {
         if (filter instanceof AuthenticateFilter authenticate && !consumer.isEmpty()) {
-            entry.note = "assumed to be " + consumer
+            entry.note = "assumed to be " + consumer + (limits.isPresent() ? unlessConfigured() : "")
                     + (inspector.consumers.hasOnlyInvalidKeys(consumer)
                             ? ", but none of its API keys is valid now"
                             : "");
@@ -86,6 +90,15 @@ public final class DryFilters {
         return stateful && limits.isEmpty()
                 ? Filter.Outcome.CONTINUE
                 : filter.explain(exchange, note -> entry.note = note);
+    }
+
+    /** Tokens can name any consumer, so this is no error. */
+    private String unlessConfigured() {
+        List<String> names =
+                document.consumers().stream().map(one -> one.name()).toList();
+        return names.contains(consumer)
+                ? ""
+                : ", but no such consumer is configured" + Suggestion.didYouMean(consumer, names);
     }
 
     private Filter.Outcome limit(RateLimitFilter filter, Entry entry, FilterContext exchange) {

@@ -80,7 +80,9 @@ final class Findings {
                 "confirmation",
                 String.join(", ", pending.parts()),
                 "change by " + pending.by() + " not confirmed: "
-                        + (overdue ? "the rollback is overdue; see the log" : "it will be rolled back at " + deadline),
+                        + (overdue
+                                ? "the rollback is overdue; see the log"
+                                : "it will be rolled back at " + deadline.truncatedTo(ChronoUnit.SECONDS)),
                 Instant.ofEpochMilli(pending.sinceMillis()).toString(),
                 "");
     }
@@ -244,23 +246,25 @@ final class Findings {
                 .filter(group -> group.state().equals("open") || group.state().equals("regressed"))
                 .filter(group -> Instant.parse(group.last()).isAfter(now.minus(RECENT_ERROR)))
                 .limit(MAX_ERRORS)
-                .map(Findings::ofError)
+                .map(group -> ofError(group, now))
                 .toList();
     }
 
-    private static Finding ofError(ErrorsReport.Group group) {
+    private static Finding ofError(ErrorsReport.Group group, Instant now) {
+        long quietMinutes = Duration.between(Instant.parse(group.last()), now).toMinutes();
         boolean regressed = group.state().equals("regressed");
         String text = (regressed
                         ? "failing again with revision " + group.revision()
                         : count(group.count(), "failed request") + " in all")
-                + ": " + (group.cause().isEmpty() ? "status " + group.status() : group.cause())
+                + ": " + cause(group)
                 + (group.endpoint().isEmpty() ? "" : " (" + group.endpoint() + ")")
                 + group.consumers().stream()
                         .filter(affected -> affected.count() == group.count()
                                 && !affected.consumer().isEmpty())
                         .map(affected -> ", only for " + affected.consumer())
                         .findFirst()
-                        .orElse("");
+                        .orElse("")
+                + (quietMinutes >= 2 ? "; none for " + quietMinutes + " minutes" : "");
         return new Finding(
                 WARNING,
                 "error",
@@ -268,6 +272,14 @@ final class Findings {
                 text,
                 regressed ? group.regressedAt() : group.first(),
                 group.id());
+    }
+
+    /** A cause of one word names a policy or a reason, and means little without the type. */
+    private static String cause(ErrorsReport.Group group) {
+        if (group.cause().isEmpty()) {
+            return "status " + group.status();
+        }
+        return group.cause().contains(" ") ? group.cause() : group.type() + ", " + group.cause();
     }
 
     private static String count(long number, String noun) {

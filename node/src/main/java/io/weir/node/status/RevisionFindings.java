@@ -12,8 +12,8 @@ import java.util.Optional;
 
 /** What recent changes of the configuration have caused. Pure. */
 final class RevisionFindings {
-    private static final Duration RECENT = Duration.ofMinutes(15);
-    private static final int MAX_ROUTES = 5;
+    static final Duration RECENT = Duration.ofMinutes(15);
+    static final int MAX_ROUTES = 5;
 
     private RevisionFindings() {}
 

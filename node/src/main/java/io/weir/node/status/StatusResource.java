@@ -52,6 +52,7 @@ public final class StatusResource implements AdminExtension {
     private static final NodeCalls.Topic<Integer, NodeFigures> RESOURCES =
             new NodeCalls.Topic<>("resources", Integer.class, NodeFigures.class);
     private static final Duration RESOURCES_TIMEOUT = Duration.ofSeconds(1);
+    private static final int MAX_WATCHED_ROUTES = 200;
     private static final Duration TICK = Duration.ofMillis(250);
     private static final Duration MAX_AGE = Duration.ofSeconds(2);
     private static final Duration PART_TIMEOUT = Duration.ofSeconds(5);
@@ -66,6 +67,7 @@ public final class StatusResource implements AdminExtension {
             20);
 
     private final InstantSource clock;
+    private final ClusterUsage usage;
     private final HealthService health;
     private final CertificateService certificates;
     private volatile List<ConfigService.Revision> history = List.of();
@@ -91,6 +93,7 @@ public final class StatusResource implements AdminExtension {
         this.rollouts = new Part<>(rollouts);
         checks.put("resources", new Part<>(() -> resources.get().thenApply(Findings::ofResources)));
         this.clock = clock;
+        this.usage = usage;
         this.health = health;
         this.certificates = certificates;
         lastMinute = new Part<>(() -> readLastMinute(usage, clock.instant()));
@@ -111,6 +114,8 @@ public final class StatusResource implements AdminExtension {
                 .thenApply(all -> RevisionFindings.ofRollback(all, clock.instant()).stream()
                         .toList())));
         checks.put(
+                "effects of changes", new Part<>(() -> history(ports.config()).thenCompose(this::brokenRoutes)));
+        checks.put(
                 "certificates",
                 new Part<>(() -> CompletableFuture.completedFuture(certificates.list().stream()
                         .flatMap(certificate -> Findings.ofCertificate(certificate, clock.instant()).stream())
@@ -130,6 +135,19 @@ public final class StatusResource implements AdminExtension {
                     call.caller().roleWord(),
                     call.caller().part()));
         });
+    }
+
+    private CompletionStage<List<Finding>> brokenRoutes(List<ConfigService.Revision> all) {
+        Instant now = clock.instant();
+        List<ConfigService.Revision> recent = BrokenRoutes.recent(all, now);
+        if (recent.isEmpty()) {
+            return CompletableFuture.completedFuture(List.of());
+        }
+        ClusterUsage.Selection busiest = new ClusterUsage.Selection(
+                List.of(Dimension.ROUTE), Map.of(), ClusterUsage.Sort.REQUESTS, MAX_WATCHED_ROUTES);
+        return usage.stored(new ClusterUsage.Query(
+                        BrokenRoutes.from(recent), now, busiest, Optional.of(ClusterUsage.Step.MINUTE), false))
+                .thenApply(report -> BrokenRoutes.of(recent, report, now));
     }
 
     /** Reads the disk once for each revision. */

@@ -101,6 +101,9 @@ class ProcessCliTest {
             Await.briefly();
         }
         String response = TestBackend.ok(name).replaceFirst("\r\n", "\r\nCache-Control: max-age=600\r\n");
+        if (request.target().startsWith("/moved")) {
+            return response.replace("200 OK", "404 Not Found");
+        }
         return request.toString().contains("/hello/broken") ? response.replace("200 OK", "500 Broken") : response;
     }
 
@@ -420,6 +423,26 @@ class ProcessCliTest {
                 () -> "an automatic rollback", () -> statuses("/search/c", "").equals(List.of(200, 200, 200)));
         awaitOutput("status", "is an automatic rollback: .* lost their route");
         assertThat(run(2, "confirm").err()).contains("was rolled back: ");
+    }
+
+    @Test
+    void rollsBackAChangeAfterWhichTheBackendFindsNothing() throws IOException {
+        String part = "weir: 1\nupstreams: [{ name: store, endpoints: ['" + one.address()
+                + "'] }]\nroutes: [{ name: store, match: { path: /store/** }, to: store }]\n";
+        write("store.yaml", part);
+        change("apply store.yaml --part store");
+        for (int i = 0; i < 10; i++) {
+            assertThat(statuses("/store/moved", "")).containsOnly(200);
+        }
+        assertThat(weir("usage --route store -o csv")).contains("store,30,");
+        write("store.yaml", part.replace("to: store", "path-rewrite: { strip-prefix: /store }, to: store"));
+
+        change("apply store.yaml --yes --confirm 10m");
+
+        Await.until(() -> "an automatic rollback", () -> statuses("/store/moved", "")
+                .equals(List.of(200, 200, 200)));
+        awaitOutput("status", "is an automatic rollback: .* got 4xx from a backend");
+        assertThat(weir("errors --route store")).containsPattern("404 +upstream-response");
     }
 
     @Test

@@ -23,7 +23,6 @@ import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
@@ -139,15 +138,16 @@ class ClusterErrorsTest {
                 .hasSize(11);
         assertThat(detail.of("acme").samples()).hasSize(1);
         assertThat(detail.of("acme").group().consumers().get(0))
-                .isEqualTo(new ErrorsReport.Affected(
-                        "acme", Objects.requireNonNull(detail.of("acme").group().countOfConsumer())));
+                .extracting("consumer", "count")
+                .containsExactly("acme", detail.of("acme").group().countOfConsumer());
         assertThat(detail.group().minutes()).hasSize(60).endsWith(0L, 42L);
 
         callsOfA.remove();
         ClusterErrors restarted = open(callsOfA.join("b"));
         fail(restarted, "zeta", 1);
         assertThat(groups(restarted).get(0).consumers())
-                .containsExactly(new ErrorsReport.Affected("acme", 30), new ErrorsReport.Affected("zeta", 13));
+                .map(one -> one.consumer() + " " + one.count())
+                .containsExactly("acme 30", "zeta 13");
     }
 
     @Test
@@ -272,6 +272,11 @@ class ClusterErrorsTest {
                         .groups()
                         .isEmpty()))
                 .containsExactly("later");
+        ErrorsReport.Group group = groups(a).get(0);
+        assertThat(group.consumers())
+                .containsExactly(
+                        new ErrorsReport.Affected("earlier", 1, group.first()),
+                        new ErrorsReport.Affected("later", 1, group.last()));
     }
 
     @Test

@@ -41,7 +41,7 @@ class ErrorGroupTest {
         for (ErrorGroup core : cores) {
             ErrorsReport.Group report = core.report(now, Optional.empty());
             assertThat(report.count()).isEqualTo(2005);
-            assertThat(report.consumers()).containsExactly(new ErrorsReport.Affected("acme", 2005));
+            assertThat(report.consumers()).containsExactly(new ErrorsReport.Affected("acme", 2005, report.last()));
             assertThat(report.hours()).containsOnly(40L);
             assertThat(core.tallies()).hasSizeLessThan(45);
         }

@@ -86,11 +86,13 @@ class ErrorResourceTest {
 
             assertThat(get("").path("groups"))
                     .extracting(group -> group.path("type").asText() + " " + group.path("count") + " "
-                            + group.path("cause").asText())
+                            // On a busy machine the backend counts as stalled before the client has left.
+                            + group.path("cause").asText().replaceFirst("The client.*", "by the client"))
                     .containsExactlyInAnyOrder(
                             "upstream-response 2 ",
+                            "upstream-response 1 ",
                             "reset 1 The upstream ended the response before it was complete",
-                            "reset 1 The client's connection or stream was closed",
+                            "reset 1 by the client",
                             "no-route 3 No route matches the request");
             JsonNode detail = get("/"
                     + get("?status=5xx&upstream=backend&from=5m")

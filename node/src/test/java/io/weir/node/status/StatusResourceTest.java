@@ -201,9 +201,10 @@ class StatusResourceTest {
 
     @ParameterizedTest
     @CsvSource({
-        "500, open, 1, 3, '3 failed requests in all: why (b:80), only for acme'",
-        "0, open, 1, 4, 4 failed requests in all: why (b:80)",
-        "502, regressed, 1, 4, failing again with revision 7: why (b:80)",
+        "500, open, 1, 3, '3 failed requests in all: type, why (b:80), only for acme'",
+        "0, open, 1, 4, '4 failed requests in all: type, why (b:80)'",
+        "502, regressed, 1, 4, 'failing again with revision 7: type, why (b:80)'",
+        "0, open, 5, 4, '4 failed requests in all: type, why (b:80); none for 5 minutes'",
         "500, open, 16, 3,",
         "500, muted, 1, 3,",
         "500, resolved, 1, 3,",
@@ -226,7 +227,7 @@ class StatusResourceTest {
                 7,
                 time,
                 "",
-                List.of(new ErrorsReport.Affected("acme", 3)),
+                List.of(new ErrorsReport.Affected("acme", 3, "")),
                 List.of(),
                 List.of(),
                 status == 404,

@@ -86,7 +86,8 @@ public record ErrorsReport(List<Group> groups, int total, List<String> missing, 
         }
     }
 
-    public record Affected(String consumer, long count) {}
+    /** @param last when its latest error occurred */
+    public record Affected(String consumer, long count, String last) {}
 
     /**
      * {@code GET /v1/errors/{id}}, and the response to {@code POST /v1/errors/{id}/resolve}, {@code …/reopen}, {@code …/mute}
