@@ -39,6 +39,12 @@ final class KongScopes {
                     : !isBoundTo(wanted) || KongImport.refers(plugin, wanted, entity);
         }
 
+        private String group() {
+            return kind.equals("consumer_group")
+                    ? parent.child("name").value()
+                    : String.join(" ", plugin.texts("consumer_group"));
+        }
+
         /** More bindings win, then the later kind. */
         private int precedence() {
             return KINDS.stream()
@@ -51,7 +57,9 @@ final class KongScopes {
     KongScopes(Statement root) {
         this.root = root;
         collect(root, "");
-        all.sort(Comparator.comparingInt(Attached::precedence));
+        // Among the groups of one consumer, the first in the alphabet wins.
+        all.sort(Comparator.comparingInt(Attached::precedence)
+                .thenComparing(Attached::group, Comparator.reverseOrder()));
         root.items("consumer_groups")
                 .forEach(group -> group.all("name", "consumers").forEach(Statement::takenWhole));
         root.child("consumer_group_consumers").takenWhole();

@@ -44,7 +44,9 @@ class ImportLimitsTest {
             consumer_groups:
               - { name: gold, consumers: [{ username: listed }], plugins: [{ name: rate-limiting, config: { minute: 100 } }] }
               - { name: silver, plugins: [{ name: rate-limiting-advanced, config: { limit: [20], window_size: [60] } }] }
+              - { name: tin, plugins: [{ name: rate-limiting, config: { minute: 7 } }] }
             consumers:
+              - { username: both, keyauth_credentials: [{ key: both }], groups: [{ name: tin }, { name: gold }] }
               - { username: plain, keyauth_credentials: [{ key: plain }] }
               - { username: listed, keyauth_credentials: [{ key: listed }] }
               - { username: member, keyauth_credentials: [{ key: member }], groups: [{ name: silver }] }
@@ -78,6 +80,7 @@ class ImportLimitsTest {
         "plain, /advanced, q=3;w=30",
         "listed, /free, q=100;w=60",
         "listed, /metered, q=100;w=60",
+        "both, /free, q=100;w=60",
         "member, /free, ''",
         "member, /metered, q=2;w=1 q=10;w=60",
         "member, /advanced, q=20;w=60",
