@@ -23,7 +23,31 @@
           <plugin>
             <artifactId>maven-javadoc-plugin</artifactId>
             <version>3.11.2</version>
-            <configuration><doclint>reference</doclint><quiet>true</quiet></configuration>
+            <configuration>
+              <doclint>reference</doclint>
+              <quiet>true</quiet>
+              <!-- Also the types of other modules that plugins use, and the test kit. -->
+              <sourcepath>src/main/java:src/test/java:../cluster-config/src/main/java:../protocols/src/main/java</sourcepath>
+              <sourceFileIncludes>
+                <include>io/weir/policy/api/*.java</include>
+                <include>io/weir/policy/api/support/*.java</include>
+                <include>io/weir/policy/api/testkit/PolicyTester.java</include>
+                <include>io/weir/policy/api/testkit/StubContext.java</include>
+                <include>io/weir/policy/api/testkit/TestExchange.java</include>
+                <include>io/weir/config/model/Policy.java</include>
+                <include>io/weir/config/parse/MappingReader.java</include>
+                <include>io/weir/config/parse/PolicyKind.java</include>
+                <include>io/weir/config/parse/ValueParsers.java</include>
+                <include>io/weir/protocol/http/HeaderName.java</include>
+                <include>io/weir/protocol/http/Method.java</include>
+                <include>io/weir/protocol/http/ParsedResponse.java</include>
+                <include>io/weir/protocol/http/Problem.java</include>
+                <include>io/weir/protocol/http/RequestHead.java</include>
+              </sourceFileIncludes>
+              <sourceFileExcludes><exclude>**/*Test.java</exclude></sourceFileExcludes>
+              <!-- All other types come from the class path: Javadoc 17 fails on sealed types that it finds in sources. -->
+              <additionalOptions>-sourcepath ${project.basedir}/src/main/java</additionalOptions>
+            </configuration>
             <executions><execution><goals><goal>jar</goal></goals></execution></executions>
           </plugin>
         </plugins>

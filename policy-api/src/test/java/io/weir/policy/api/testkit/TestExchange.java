@@ -6,10 +6,13 @@ import io.weir.protocol.http.ParsedRequest;
 import io.weir.protocol.http.Problem;
 import io.weir.protocol.http.RequestHead;
 import io.weir.protocol.http.RequestParser;
+import io.weir.protocol.http.value.QueryParameter;
+import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Executor;
@@ -25,6 +28,7 @@ public final class TestExchange implements StubContext {
     private final BlockingQueue<Runnable> tasks = new LinkedBlockingQueue<>();
     private Filter.Outcome outcome = Filter.Outcome.CONTINUE;
     private int status;
+    private String query;
 
     TestExchange(String method, String target, List<String> headers) {
         headers.forEach(line -> requestHeaders.put(line.split(": ", 2)[0], line.split(": ", 2)[1]));
@@ -35,6 +39,7 @@ public final class TestExchange implements StubContext {
             throw new IllegalArgumentException("not a valid request: " + text);
         }
         head.from(new byte[] {127, 0, 0, 1}, "test");
+        query = head.text(head.queryStart(), head.queryEnd());
     }
 
     /** Acts as the event loop while the filter waits. */
@@ -118,9 +123,21 @@ public final class TestExchange implements StubContext {
         return head.text(head.pathStart(), head.pathEnd());
     }
 
+    /** As the backend would get it. */
     @Override
     public String query() {
-        return head.text(head.queryStart(), head.queryEnd());
+        return query;
+    }
+
+    @Override
+    public void removeQueryParameter(String name) {
+        StringJoiner kept = new StringJoiner("&");
+        for (QueryParameter parameter : QueryParameter.in(query)) {
+            if (!URLDecoder.decode(parameter.name(), StandardCharsets.UTF_8).equals(name)) {
+                kept.add(parameter.raw());
+            }
+        }
+        query = kept.toString();
     }
 
     @Override
