@@ -92,6 +92,7 @@ final class WeirNode implements RejoinLoop.Node {
     /** Starts after coordinated shutdown, whose phases have their own timeouts. */
     private static final int LAST_GRACE_SECONDS = 2;
 
+    private static final int MAX_LOOP_STOP_SECONDS = 10;
     private static final int MAX_SHUTDOWN_SECONDS = 50;
 
     private final AtomicBoolean stopRequested = new AtomicBoolean();
@@ -233,7 +234,13 @@ final class WeirNode implements RejoinLoop.Node {
                     () -> recordContact(own),
                     own.system().dispatchers().lookup(DispatcherSelector.blocking()));
             ended.join();
-            dataPlane.stop().toCompletableFuture().join();
+            // A plugin that blocks an event loop for good must not keep the process alive.
+            dataPlane
+                    .stop()
+                    .toCompletableFuture()
+                    .copy()
+                    .completeOnTimeout(null, MAX_LOOP_STOP_SECONDS, SECONDS)
+                    .join();
         }
     }
 
