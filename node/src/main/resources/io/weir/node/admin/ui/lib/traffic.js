@@ -29,11 +29,12 @@ export const ABANDONED = {
 };
 
 const backendRejections = ({ clientErrors = 0, denied }) => Math.max(0, clientErrors - denied);
+const isOftenRejected = (figures) => backendRejections(figures) >= Math.max(5, 0.2 * figures.requests);
 const BACKEND_4XX = {
   title: 'Backend 4xx',
   number: true,
   wide: true,
-  cell: ({ figures }) => (backendRejections(figures) ? html`<span class=${backendRejections(figures) >= 0.2 * figures.requests ? 'doubtful' : ''}>${format.count(backendRejections(figures))}</span>` : Zero),
+  cell: ({ figures }) => (backendRejections(figures) ? html`<span class=${isOftenRejected(figures) ? 'doubtful' : ''}>${format.count(backendRejections(figures))}</span>` : Zero),
 };
 const hasBackendRejections = (report) => report?.rows.some((row) => backendRejections(row.figures));
 
@@ -102,8 +103,8 @@ export function Totals({ report: { total }, filters }) {
     <${Stat} label="Errors (5xx)" value=${format.count(total.errors)} tone=${alarm(total.errors, total.requests)} note=${share(total.errors)} />
     ${!filters.upstream && html`<${Stat} label="Denied" value=${format.count(total.denied)} tone=${total.denied > 0.2 * total.requests && 'doubtful'}
       note=${total.unrouted ? `${format.count(total.unrouted)} had lost their route` : share(total.denied)} />`}
-    ${backendRejections(total) > 0 && html`<${Stat} label="Backend 4xx" value=${format.count(backendRejections(total))} tone=${backendRejections(total) > 0.2 * total.requests && 'doubtful'} note=${share(backendRejections(total))} />`}
-    <${Stat} label="Abandoned by clients" value=${format.count(total.abandoned)} tone=${alarm(total.abandoned, total.requests)} note=${share(total.abandoned)} />
+    ${backendRejections(total) > 0 && html`<${Stat} label="Backend 4xx" value=${format.count(backendRejections(total))} tone=${isOftenRejected(total) && 'doubtful'} note=${share(backendRejections(total))} />`}
+    <${Stat} label="Abandoned" value=${format.count(total.abandoned)} tone=${alarm(total.abandoned, total.requests)} note=${share(total.abandoned)} />
     <${Stat} label="Latency p99" value=${latency(total)} note=${total.requests > 0 && `Median ${latency(total, 'p50Millis')}`} />
   </div>`;
 }
@@ -125,7 +126,8 @@ export function Top({ by, filters = {}, period }) {
   return html`<${Card} title=${title} aside=${html`<a href=${all}>All ${by}s</a>`}>
     <${Loaded} result=${result}>${(report) => html`
       <${Table} label=${title} rows=${report.rows} rowKey=${(row) => row.key[by]} empty="No requests in this period."
-        columns=${[name, REQUESTS, errorsColumn(report, filters), hasBackendRejections(report) && BACKEND_4XX, hasAny(report, 'denied') ? DENIED : hasAny(report, 'abandoned') && ABANDONED, P99]} />`}
+        columns=${[name, REQUESTS, errorsColumn(report, filters), hasAny(report, 'denied') ? DENIED : hasAny(report, 'abandoned') && ABANDONED,
+          report.rows.some(({ figures }) => isOftenRejected(figures)) ? BACKEND_4XX : P99]} />`}
     <//>
   <//>`;
 }
