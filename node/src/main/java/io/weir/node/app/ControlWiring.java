@@ -4,6 +4,7 @@ import io.weir.config.controller.ControllerProblem;
 import io.weir.config.formation.NodeSettings;
 import io.weir.config.formation.NodeSettings.IsolationMode;
 import io.weir.config.model.EnumNames;
+import io.weir.config.model.GatewayConfig;
 import io.weir.config.parse.Configuration;
 import io.weir.node.admin.AdminIssuer;
 import io.weir.node.admin.AdminServer;
@@ -46,6 +47,7 @@ import io.weir.node.state.Secrets;
 import io.weir.node.state.Snapshots;
 import io.weir.node.state.UpstreamPlan;
 import io.weir.node.status.DiagnosticsResource;
+import io.weir.node.status.NodeFigures;
 import io.weir.node.status.StatusResource;
 import io.weir.node.support.PeriodicWork;
 import io.weir.node.telemetry.Telemetry;
@@ -171,15 +173,19 @@ final class ControlWiring {
         return kubernetes == null ? registered : kubernetes.whenCaughtUp().thenCompose(done -> registered);
     }
 
+    private Optional<String> pluginMismatch(GatewayConfig document) {
+        Map<String, Set<String>> roles = new HashMap<>();
+        Members.of(system).expected().forEach(member -> roles.put(Members.name(member), member.getRoles()));
+        return Plugins.mismatch(document, roles);
+    }
+
     /** A revision that is decided is staged in any case, so that nodes can get a new jar one after the other. */
     private Stager checkingPlugins(Stager stager) {
         if (Plugins.roles().isEmpty()) {
             return stager;
         }
         return (revision, hash, document, decided) -> {
-            Map<String, Set<String>> roles = new HashMap<>();
-            Members.of(system).expected().forEach(member -> roles.put(Members.name(member), member.getRoles()));
-            Optional<String> mismatch = decided ? Optional.empty() : Plugins.mismatch(document, roles);
+            Optional<String> mismatch = decided ? Optional.empty() : pluginMismatch(document);
             return mismatch.isPresent()
                     ? CompletableFuture.failedStage(new StagingException(mismatch.get()))
                     : stager.stage(revision, hash, document, decided);
@@ -255,9 +261,12 @@ final class ControlWiring {
                 dataPlane.explainer(limits, telemetry.recentRequests(), calls, stager::candidate),
                 StatusResource.share(
                         calls,
-                        dataPlane::resources,
-                        this::controllerProblem,
-                        settings.dataDir(),
+                        () -> NodeFigures.read(
+                                dataPlane.resources(),
+                                settings.dataDir(),
+                                pluginMismatch(config.live().document()),
+                                config.failure(),
+                                controllerProblem()),
                         system.dispatchers().lookup(DispatcherSelector.blocking())),
                 new DiagnosticsResource(
                         calls,

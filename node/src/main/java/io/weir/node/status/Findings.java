@@ -139,7 +139,10 @@ final class Findings {
         List<Finding> found = new ArrayList<>();
         byNode.forEach((node, figures) -> {
             ofDisk(node, figures).ifPresent(found::add);
-            figures.blockingPlugins().forEach(plugin -> found.add(ofNode(WARNING, node, plugin)));
+            figures.pluginProblems().forEach(plugin -> found.add(ofNode(WARNING, node, plugin)));
+            if (!figures.configFailure().isEmpty()) {
+                found.add(ofConfigFailure(node, figures.configFailure()));
+            }
             figures.controller()
                     .ifPresent(problem -> found.add(new Finding(
                             WARNING,
@@ -186,6 +189,13 @@ final class Findings {
     private static Optional<Finding> ofShare(String node, long used, long max, String text) {
         String severity = used >= max - max / 8 ? CRITICAL : WARNING;
         return used > max - max / 4 ? Optional.of(ofNode(severity, node, text.formatted(used, max))) : Optional.empty();
+    }
+
+    static Finding ofConfigFailure(String node, String reason) {
+        return ofNode(
+                CRITICAL,
+                node,
+                "configuration not applied: " + reason.lines().findFirst().orElse(""));
     }
 
     static Finding ofNode(String severity, String name, String text) {

@@ -6,11 +6,13 @@ import io.weir.node.state.NodeResources;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * What one node reports for the status.
  *
  * @param diskBytes the size of the data directory's file system; 0 if unknown
+ * @param configFailure why the node cannot apply the live revision; empty if it can
  * @param controller the problem of the Kubernetes controller, if this node runs it
  */
 public record NodeFigures(
@@ -18,16 +20,24 @@ public record NodeFigures(
         String dataDir,
         long freeDiskBytes,
         long diskBytes,
-        List<String> blockingPlugins,
+        List<String> pluginProblems,
+        String configFailure,
         Optional<ControllerProblem> controller) {
     /** Blocks on the disk, but needs no file descriptor. */
-    static NodeFigures read(NodeResources dataPlane, Path dataDir, Optional<ControllerProblem> controller) {
+    public static NodeFigures read(
+            NodeResources dataPlane,
+            Path dataDir,
+            Optional<String> pluginMismatch,
+            String configFailure,
+            Optional<ControllerProblem> controller) {
         return new NodeFigures(
                 dataPlane,
                 dataDir.toAbsolutePath().toString(),
                 dataDir.toFile().getUsableSpace(),
                 dataDir.toFile().getTotalSpace(),
-                Plugins.blocking(),
+                Stream.concat(Plugins.blocking().stream(), pluginMismatch.stream())
+                        .toList(),
+                configFailure,
                 controller);
     }
 }

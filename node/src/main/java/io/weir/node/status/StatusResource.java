@@ -1,6 +1,5 @@
 package io.weir.node.status;
 
-import io.weir.config.controller.ControllerProblem;
 import io.weir.config.parse.Parts;
 import io.weir.node.admin.AdminExtension;
 import io.weir.node.admin.AdminResponses;
@@ -16,7 +15,6 @@ import io.weir.node.concurrency.HoldService;
 import io.weir.node.errors.ClusterErrors;
 import io.weir.node.health.HealthService;
 import io.weir.node.state.FormerRoutes;
-import io.weir.node.state.NodeResources;
 import io.weir.node.usage.ClusterUsage;
 import io.weir.node.usage.ClusterUsage.Dimension;
 import io.weir.protocol.admin.ClusterReport;
@@ -25,7 +23,6 @@ import io.weir.protocol.admin.StatusReport;
 import io.weir.protocol.admin.StatusReport.Finding;
 import io.weir.protocol.admin.StatusReport.LastMinute;
 import io.weir.protocol.admin.UsageReport;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -160,15 +157,8 @@ public final class StatusResource implements AdminExtension {
 
     /** Serves this node's figures, and returns a reader for those of all nodes that reply, by name. */
     public static Supplier<CompletionStage<Map<String, NodeFigures>>> share(
-            NodeCalls calls,
-            Supplier<NodeResources> own,
-            Supplier<Optional<ControllerProblem>> controller,
-            Path dataDir,
-            Executor blocking) {
-        calls.serve(
-                RESOURCES,
-                request -> CompletableFuture.supplyAsync(
-                        () -> NodeFigures.read(own.get(), dataDir, controller.get()), blocking));
+            NodeCalls calls, Supplier<NodeFigures> own, Executor blocking) {
+        calls.serve(RESOURCES, request -> CompletableFuture.supplyAsync(own, blocking));
         return () -> calls.callAll(RESOURCES, 0, RESOURCES_TIMEOUT).thenApply(NodeCalls.Replies::byNode);
     }
 
@@ -197,10 +187,7 @@ public final class StatusResource implements AdminExtension {
         List<Finding> problems =
                 new ArrayList<>(Findings.ofCluster(members, ports.cluster().lost()));
         if (!ports.config().failure().isEmpty()) {
-            problems.add(Findings.ofNode(
-                    Findings.CRITICAL,
-                    self,
-                    "configuration not applied: " + ports.config().failure()));
+            problems.add(Findings.ofConfigFailure(self, ports.config().failure()));
         } else if (revision == 0) {
             problems.add(Findings.ofNode(Findings.WARNING, self, "no configuration: send one with PUT /v1/config"));
         }
@@ -222,7 +209,7 @@ public final class StatusResource implements AdminExtension {
                 ports.node().version(),
                 revision,
                 members.members(),
-                problems,
+                problems.stream().distinct().toList(),
                 lastMinute.latest.orElse(null),
                 known.stream()
                         .filter(rollout -> rollout.state().equals("running"))

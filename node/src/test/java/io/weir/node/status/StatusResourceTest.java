@@ -62,6 +62,7 @@ class StatusResourceTest {
                 freeMib << 20,
                 totalMib << 20,
                 List.of(),
+                "",
                 Optional.empty());
         assertThat(Findings.ofResources(Map.of("a", figures)))
                 .map(finding -> finding.severity() + " " + finding.name() + ": " + finding.text())
@@ -79,6 +80,7 @@ class StatusResourceTest {
                                 0,
                                 0,
                                 List.of(),
+                                "",
                                 Optional.empty()),
                 "crowded",
                         new NodeFigures(
@@ -87,6 +89,7 @@ class StatusResourceTest {
                                 0,
                                 0,
                                 List.of(),
+                                "",
                                 Optional.empty()),
                 "full",
                         new NodeFigures(
@@ -95,6 +98,7 @@ class StatusResourceTest {
                                 0,
                                 0,
                                 List.of(),
+                                "",
                                 Optional.empty())));
         assertThat(Findings.ofResources(nodes))
                 .map(finding -> finding.severity() + " " + finding.name() + ": " + finding.text())
@@ -108,10 +112,31 @@ class StatusResourceTest {
     void reportsTheProblemOfTheControllerWithItsStart() {
         ControllerProblem problem = new ControllerProblem("unreachable", Instant.parse("2026-01-02T03:04:05.678Z"));
         NodeFigures figures = new NodeFigures(
-                new NodeResources(0, 1L << 30, 0, 100, 0, 100, false), "/data", 0, 0, List.of(), Optional.of(problem));
+                new NodeResources(0, 1L << 30, 0, 100, 0, 100, false),
+                "/data",
+                0,
+                0,
+                List.of(),
+                "",
+                Optional.of(problem));
         assertThat(Findings.ofResources(Map.of("a", figures)))
                 .map(finding -> finding.name() + ": " + finding.text() + " since " + finding.since())
                 .containsExactly("a: unreachable since 2026-01-02T03:04:05Z");
+    }
+
+    @Test
+    void namesAnotherNodeThatCannotApplyTheConfiguration() {
+        NodeFigures figures = new NodeFigures(
+                new NodeResources(0, 1L << 30, 0, 100, 0, 100, false),
+                "/data",
+                0,
+                0,
+                List.of(),
+                "no plugin",
+                Optional.empty());
+        assertThat(Findings.ofResources(Map.of("b", figures)))
+                .map(finding -> finding.severity() + " " + finding.name() + ": " + finding.text())
+                .containsExactly("critical b: configuration not applied: no plugin");
     }
 
     @Test
