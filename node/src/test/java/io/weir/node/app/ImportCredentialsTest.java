@@ -20,6 +20,7 @@ import io.weir.node.testkit.TestBackend;
 import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.TestIssuer;
 import io.weir.node.testkit.WireClient;
+import io.weir.policy.api.testkit.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -140,6 +141,10 @@ class ImportCredentialsTest {
                             .status())
                     .isEqualTo(401);
             assertThat(client.get("/jwt", "").status()).isEqualTo(401);
+            // On a busy machine, hashing the password can take longer than a request may wait.
+            Await.until(
+                    () -> "a decision",
+                    () -> client.get("/basic", basic("anna:secret-of-anna")).status() != 503);
             assertThat(client.get("/basic", basic("anna:secret-of-anna")).body())
                     .isEqualTo("ann");
             assertThat(client.get("/key", "apikey: secret-of-bob\r\n").body()).isEqualTo("bob");
