@@ -2,6 +2,7 @@ package io.weir.node.membership;
 
 import com.typesafe.config.Config;
 import java.io.Closeable;
+import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
@@ -15,6 +16,7 @@ import org.apache.pekko.actor.AbstractScheduler;
 import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.actor.Scheduler;
 import org.apache.pekko.actor.SchedulerException;
+import org.apache.pekko.dispatch.ExecutionContexts;
 import org.apache.pekko.event.LoggingAdapter;
 import org.jspecify.annotations.Nullable;
 import scala.concurrent.ExecutionContext;
@@ -27,8 +29,9 @@ import scala.concurrent.duration.FiniteDuration;
 public final class TicklessScheduler extends AbstractScheduler implements Closeable {
     /** Waking a thread costs more than most timers do, so repeating ones run together at multiples of this. */
     private static final long GRID_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
-    /** Pekko repeats a task by scheduling a class of its own once after each run. */
-    private static final String REPEATING = Scheduler.class.getName() + "$";
+
+    /** Pekko repeats a task by scheduling an object of this class once after each run. Its other classes are for single timers, which must not be early. */
+    private @Nullable Class<?> repeating;
 
     private final long startNanos = System.nanoTime();
     private final ScheduledThreadPoolExecutor thread;
@@ -40,6 +43,11 @@ public final class TicklessScheduler extends AbstractScheduler implements Closea
         this.log = log;
         thread = new ScheduledThreadPoolExecutor(1, threads);
         thread.setRemoveOnCancelPolicy(true);
+        scheduleWithFixedDelay(
+                Duration.ZERO,
+                Duration.ofDays(1),
+                () -> {},
+                ExecutionContexts.fromExecutor(task -> repeating = task.getClass()));
     }
 
     @Override
@@ -57,8 +65,8 @@ public final class TicklessScheduler extends AbstractScheduler implements Closea
         return timer.start(() -> thread.schedule(timer::fire, wait, TimeUnit.NANOSECONDS));
     }
 
-    static boolean isRepeating(Runnable task) {
-        return task.getClass().getName().startsWith(REPEATING);
+    boolean isRepeating(Runnable task) {
+        return task.getClass() == repeating;
     }
 
     /** Never longer than the delay: failure detection relies on the longest time between two heartbeats. */

@@ -8,6 +8,7 @@ import io.weir.policy.api.testkit.Await;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.actor.Scheduler;
 import org.apache.pekko.dispatch.ExecutionContexts;
@@ -16,7 +17,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import scala.Function0;
 import scala.concurrent.ExecutionContext;
+import scala.concurrent.duration.FiniteDuration;
+import scala.runtime.BoxedUnit;
 
 class TicklessSchedulerTest {
     private static final Duration SOON = Duration.ofMillis(1);
@@ -60,17 +64,18 @@ class TicklessSchedulerTest {
                 .isEqualTo(waitMillis * 1_000_000);
     }
 
-    /** Fails when a version of Pekko repeats its tasks in another way. */
+    /** A timeout that came early would end a wait that others rely on. */
     @Test
     void onlyRepeatingTasksAreRecognized() {
         List<Boolean> repeating = new CopyOnWriteArrayList<>();
-        ExecutionContext noting =
-                ExecutionContexts.fromExecutor(task -> repeating.add(TicklessScheduler.isRepeating(task)));
+        ExecutionContext noting = ExecutionContexts.fromExecutor(task -> repeating.add(scheduler.isRepeating(task)));
 
         scheduler.scheduleOnce(Duration.ZERO, () -> {}, noting);
+        scheduler.scheduleOnce(Duration.ZERO, ActorRef.noSender(), "message", noting, ActorRef.noSender());
+        scheduler.scheduleOnce(FiniteDuration.fromNanos(0L), (Function0<BoxedUnit>) () -> BoxedUnit.UNIT, noting);
         scheduler.scheduleWithFixedDelay(Duration.ZERO, NEVER, () -> {}, noting);
 
-        assertThat(repeating).containsExactly(false, true);
+        assertThat(repeating).containsExactly(false, false, false, true);
     }
 
     @Test
