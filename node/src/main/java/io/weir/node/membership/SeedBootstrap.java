@@ -91,8 +91,8 @@ final class SeedBootstrap extends AbstractBehavior<SeedBootstrap.Command> {
 
         record Replied(SeedMessage.Reply reply) implements Command {}
 
-        /** @param listens whether the seed has its actor for {@link SeedMessage} yet */
-        record Identified(HostPort seed, boolean listens) implements Command {}
+        /** @param state waiting if the seed supports {@link SeedMessage} */
+        record Identified(HostPort seed, ClusterFormation.Seed state) implements Command {}
 
         /** The result of checking whether a silent seed has stopped. */
         record Looked(HostPort seed, boolean ended) implements Command {}
@@ -199,22 +199,27 @@ final class SeedBootstrap extends AbstractBehavior<SeedBootstrap.Command> {
         decide();
     }
 
-    /** Unlike a {@link SeedMessage}, this has a timeout, after which the seed is checked. */
+    /** Checks that the seed supports {@link SeedMessage} before sending it one. */
     private void identify(HostPort seed) {
         ActorSelection there = Adapter.toClassic(getContext().getSystem())
                 .actorSelection(SystemActors.path(Membership.addressOf(seed), NAME));
         getContext()
                 .pipeToSelf(
                         Patterns.ask(there, new Identify(seed.toString()), REPLY_BOUND),
-                        (reply, failure) -> new Command.Identified(
-                                seed,
-                                reply instanceof ActorIdentity identity
-                                        && identity.getActorRef().isPresent()));
+                        (reply, failure) -> reply instanceof ActorIdentity identity
+                                ? new Command.Identified(
+                                        seed,
+                                        identity.getActorRef().isPresent()
+                                                ? ClusterFormation.Seed.WAITING
+                                                : ClusterFormation.Seed.OLDER)
+                                : new Command.Identified(seed, ClusterFormation.Seed.SILENT));
     }
 
     private void identified(Command.Identified identified) {
-        if (identified.listens()) {
+        if (identified.state() == ClusterFormation.Seed.WAITING) {
             ask(identified.seed(), "");
+        } else if (identified.state() != ClusterFormation.Seed.SILENT) {
+            heard.put(identified.seed(), new Heard(identified.state(), System.nanoTime()));
         } else if (seeds.get(0).equals(self) || heard.containsKey(identified.seed())) {
             checkIfStopped(identified.seed());
         }
@@ -272,7 +277,7 @@ final class SeedBootstrap extends AbstractBehavior<SeedBootstrap.Command> {
                         Map.Entry::getKey, one -> one.getValue().at(now)));
         Duration waited = Duration.ofNanos(now - begun);
         candidate = false;
-        if (known.containsValue(ClusterFormation.Seed.MEMBER)) {
+        if (known.containsValue(ClusterFormation.Seed.MEMBER) || known.containsValue(ClusterFormation.Seed.OLDER)) {
             join();
         }
         switch (ClusterFormation.step(self, seeds, known, waited, formAfter)) {
@@ -369,7 +374,9 @@ final class SeedBootstrap extends AbstractBehavior<SeedBootstrap.Command> {
             /** It looks for a cluster as well. */
             WAITING,
             /** It is a cluster member. */
-            MEMBER
+            MEMBER,
+            /** It runs but does not vote: it was started without seeds, or is of release 0.1.0. */
+            OLDER
         }
 
         /** The next step of a seed that has not found a cluster. */
@@ -395,7 +402,9 @@ final class SeedBootstrap extends AbstractBehavior<SeedBootstrap.Command> {
             if (!seeds.contains(self) || heard.containsValue(Seed.MEMBER) || heard.containsValue(Seed.SLOW)) {
                 return Step.WAIT;
             }
-
+            if (heard.containsValue(Seed.OLDER)) {
+                return seeds.get(0).equals(self) && patient ? Step.FORM : Step.WAIT;
+            }
             if (patient
                     && seeds.get(0).equals(self)
                     && heard.containsValue(Seed.ENDED)

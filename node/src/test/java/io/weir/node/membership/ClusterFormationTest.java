@@ -43,7 +43,7 @@ class ClusterFormationTest {
                 .isEqualTo(members(seeds));
     }
 
-    /** Seeds 1, 2, 3 ...: {@code s} silent, {@code l} slow, {@code w} waits, {@code m} is a member, {@code e} has ended, {@code x} this node. */
+    /** Seeds 1, 2, 3 ...: {@code s} silent, {@code l} slow, {@code w} waits, {@code m} is a member, {@code e} has ended, {@code o} of the old release, {@code x} this node. */
     @ParameterizedTest(name = "{3}")
     @CsvSource(
             delimiter = '|',
@@ -66,8 +66,11 @@ class ClusterFormationTest {
             x   | 0  | ASK_FOR_VOTES | of a cluster of one
             sxm | 99 | WAIT          | there is a cluster
             xlw | 99 | WAIT          | a seed that has only stopped replying may have formed a cluster
-            lxw | 99 | WAIT          | also if the others are a majority
-            xmw | 99 | WAIT          | there is a cluster, wherever it was formed
+                    lxw | 99 | WAIT          | also if the others are a majority
+                    xmw | 99 | WAIT          | there is a cluster, wherever it was formed
+            xow | 10 | FORM          | nodes of release 0.1.0 wait for the first seed
+            xow | 9  | WAIT          | but not for less than they always did
+            oxw | 99 | WAIT          | a first seed of release 0.1.0 forms the cluster by itself
             """)
     void aMajorityOfTheSeedsFormsTheCluster(String seeds, int waitedSeconds, ClusterFormation.Step step, String why) {
         List<HostPort> all = new ArrayList<>();
@@ -82,6 +85,7 @@ class ClusterFormationTest {
                 case 'm' -> heard.put(seed, ClusterFormation.Seed.MEMBER);
                 case 'l' -> heard.put(seed, ClusterFormation.Seed.SLOW);
                 case 'e' -> heard.put(seed, ClusterFormation.Seed.ENDED);
+                case 'o' -> heard.put(seed, ClusterFormation.Seed.OLDER);
                 default -> {}
             }
         }
