@@ -27,6 +27,7 @@ import org.apache.pekko.cluster.Member;
 import org.apache.pekko.cluster.typed.Cluster;
 import org.apache.pekko.cluster.typed.Leave;
 import org.apache.pekko.serialization.jackson.JacksonObjectMapperProvider;
+import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -75,7 +76,8 @@ class ClusterLimitsTest {
     }
 
     /** The added node has the roles of release 0.2.0. */
-    @Test
+    /** Repeated, because only warm code is quick enough for a denial to overtake the last token. */
+    @RepeatedTest(3)
     void groupsAreSplitWithTheirBucketsWhenAnOlderReleaseJoins(@TempDir Path directory) {
         Policy.RateLimit slow = policy("slow", 0.001, 2, WhenOwnerLost.SHARE);
         List<ClusterLimits> nodes = new ArrayList<>();

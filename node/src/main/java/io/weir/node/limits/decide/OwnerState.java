@@ -349,6 +349,11 @@ public final class OwnerState {
                 && mayBeEmptyByCaution(ask, decision.pauseNanos(), nowNanos)) {
             decision = new OwnerBucket.Decision(decision.tokens(), -decision.pauseNanos());
         }
+        if (decision.tokens() == 0 && limit.isSlow() && bucket.hasUnseenLease(ask)) {
+            // The last token is on its way to this node. A denial could overtake it, or its return if it comes too
+            // late.
+            return Optional.empty();
+        }
         if (decision.tokens() == 0) {
             return Optional.of(grant(ask, 0, decision, 0, 0));
         }
@@ -374,7 +379,6 @@ public final class OwnerState {
      */
     private boolean mayBeEmptyByCaution(Ask ask, long pauseNanos, long nowNanos) {
         LimitSpec limit = ask.key().limit();
-
         boolean isWorthWaiting = limit.ratePerSecond() * LimitCell.MAX_WAIT_NANOS >= 1e9;
         boolean isNew = nowNanos - grantsSince < (isFirst ? FIRST_WARM_UP_NANOS : WARM_UP_NANOS)
                 && (isWorthWaiting || !isFirst);
