@@ -114,10 +114,7 @@ final class KongConsumers {
         if (limits.isEmpty()) {
             return "";
         }
-        Attached last = limits.get(limits.size() - 1);
-        String owner = last.kind().equals("consumer_group")
-                ? last.parent().child("name").value()
-                : last.plugin().texts("consumer_group").stream().findFirst().orElse(consumer);
+        String owner = limits.get(limits.size() - 1).group().orElse(consumer);
         return plans.computeIfAbsent(limits, any -> draft.unusedName("plans", owner));
     }
 

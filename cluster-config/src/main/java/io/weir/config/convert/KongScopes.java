@@ -6,6 +6,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -39,10 +40,11 @@ final class KongScopes {
                     : !isBoundTo(wanted) || KongImport.refers(plugin, wanted, entity);
         }
 
-        private String group() {
+        /** The name of its consumer group, if it has one. */
+        Optional<String> group() {
             return kind.equals("consumer_group")
-                    ? parent.child("name").value()
-                    : String.join(" ", plugin.texts("consumer_group"));
+                    ? Optional.of(parent.child("name").value())
+                    : plugin.texts("consumer_group").stream().findFirst();
         }
 
         /** More bindings win, then the later kind. */
@@ -59,7 +61,7 @@ final class KongScopes {
         collect(root, "");
         // Among the groups of one consumer, the first in the alphabet wins.
         all.sort(Comparator.comparingInt(Attached::precedence)
-                .thenComparing(Attached::group, Comparator.reverseOrder()));
+                .thenComparing(one -> one.group().orElse(""), Comparator.reverseOrder()));
         root.items("consumer_groups")
                 .forEach(group -> group.all("name", "consumers").forEach(Statement::takenWhole));
         root.child("consumer_group_consumers").takenWhole();
