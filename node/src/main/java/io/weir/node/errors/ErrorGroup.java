@@ -309,16 +309,18 @@ record ErrorGroup(
 
     /** The time of a consumer's latest error, or of the group's if that is unknown. */
     long lastOf(String consumer) {
+        return consumer.isEmpty()
+                ? last.time()
+                : shares(consumer).mapToLong(Share::last).max().orElse(last.time());
+    }
+
+    private Stream<Share> shares(String consumer) {
         return tallies.values().stream()
-                .flatMap(tally -> Stream.ofNullable(tally.consumers().get(consumer)))
-                .mapToLong(Share::last)
-                .max()
-                .orElse(last.time());
+                .flatMap(tally -> Stream.ofNullable(tally.consumers().get(consumer)));
     }
 
     private boolean affects(String consumer, Instant from, Instant to) {
-        return tallies.values().stream()
-                        .flatMap(tally -> Stream.ofNullable(tally.consumers().get(consumer)))
+        return shares(consumer)
                         .anyMatch(share -> share.last() >= from.toEpochMilli() && share.first() < to.toEpochMilli())
                 || samples.stream()
                         .filter(sample -> sample.consumer().equals(consumer))
