@@ -174,6 +174,9 @@ final class ControlWiring {
     }
 
     private Optional<String> pluginMismatch(GatewayConfig document) {
+        if (Plugins.roles().isEmpty()) {
+            return Optional.empty();
+        }
         Map<String, Set<String>> roles = new HashMap<>();
         Members.of(system).expected().forEach(member -> roles.put(Members.name(member), member.getRoles()));
         return Plugins.mismatch(document, roles);
@@ -181,9 +184,7 @@ final class ControlWiring {
 
     /** A revision that is decided is staged in any case, so that nodes can get a new jar one after the other. */
     private Stager checkingPlugins(Stager stager) {
-        if (Plugins.roles().isEmpty()) {
-            return stager;
-        }
+
         return (revision, hash, document, decided) -> {
             Optional<String> mismatch = decided ? Optional.empty() : pluginMismatch(document);
             return mismatch.isPresent()
