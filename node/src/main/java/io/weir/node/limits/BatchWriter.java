@@ -157,7 +157,7 @@ final class BatchWriter {
 
     private void segment(HandoverState.Aged aged) {
         number(aged.ageNanos()).list(aged.silent(), silent -> {
-            text(silent.member()).list(silent.told(), this::text);
+            text(silent.member()).list(silent.members(), this::text);
             number(silent.gainsForNanos());
         });
     }

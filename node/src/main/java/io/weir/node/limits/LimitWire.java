@@ -85,7 +85,7 @@ final class LimitWire {
                         aged.ageNanos(),
                         aged.silent().stream()
                                 .map(silent -> new LimitCarry.Member(
-                                        silent.member(), silent.told(), Math.max(1, silent.gainsForNanos())))
+                                        silent.member(), silent.members(), Math.max(1, silent.gainsForNanos())))
                                 .toList()))
                 .toList();
     }

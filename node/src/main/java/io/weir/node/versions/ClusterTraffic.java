@@ -74,13 +74,13 @@ public final class ClusterTraffic implements TrafficService {
     private static Behavior<TrafficMessage> wire(VersionCallers own) {
         return Behaviors.receive(TrafficMessage.class)
                 .onMessage(TrafficMessage.Ask.class, ask -> {
-                    ask.replyTo().tell(told(own));
+                    ask.replyTo().tell(reply(own));
                     return Behaviors.same();
                 })
                 .build();
     }
 
-    private static Told told(VersionCallers own) {
+    private static Told reply(VersionCallers own) {
         // Most recent callers first.
         List<TrafficMessage.Caller> callers = own.callers().stream()
                 .map(caller -> new TrafficMessage.Caller(
@@ -107,8 +107,8 @@ public final class ClusterTraffic implements TrafficService {
         @Override
         public CompletionStage<CursorPull.Page<String>> pull(String node, String cursor, int page) {
             return calls.<TrafficMessage, Told>ask(node, WIRE, TrafficMessage.Ask::new, BOUND)
-                    .thenApply(told -> {
-                        last.put(node, told);
+                    .thenApply(reply -> {
+                        last.put(node, reply);
                         return new CursorPull.Page<>(cursor, false);
                     });
         }
@@ -127,14 +127,14 @@ public final class ClusterTraffic implements TrafficService {
     }
 
     private Traffic concluded(List<String> missing) {
-        last.put(calls.self(), told(own));
+        last.put(calls.self(), reply(own));
         List<String> members = calls.members();
         List<NodeTraffic> nodes = new ArrayList<>();
-        last.forEach((name, told) -> nodes.add(new NodeTraffic(
+        last.forEach((name, reply) -> nodes.add(new NodeTraffic(
                 name,
-                Instant.ofEpochMilli(told.sinceMillis()),
+                Instant.ofEpochMilli(reply.sinceMillis()),
                 members.contains(name),
-                told.callers().stream().map(ClusterTraffic::caller).toList())));
+                reply.callers().stream().map(ClusterTraffic::caller).toList())));
         return new Traffic(nodes, missing);
     }
 

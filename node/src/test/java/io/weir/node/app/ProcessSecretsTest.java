@@ -107,17 +107,17 @@ class ProcessSecretsTest {
                     .path("secret")
                     .asText();
             List<Integer> statuses = new ArrayList<>();
-            StringBuilder told = new StringBuilder();
+            StringBuilder responses = new StringBuilder();
             for (String field : shown.values()) {
                 for (String path : List.of("/open", "/closed", "/open?key=" + WRONG_KEY)) {
                     WireMessage response = ask(cluster, path, field);
                     statuses.add(response.status());
-                    told.append(response);
+                    responses.append(response);
                 }
             }
             assertThat(statuses).contains(200, 401, 403, 429);
-            backend.requests().forEach(told::append);
-            told.append(everythingThatCanBeRead(cluster));
+            backend.requests().forEach(responses::append);
+            responses.append(everythingThatCanBeRead(cluster));
             assertThat(cluster.post(0, "/v1/tokens", "{}", "wrong-token-0123456789")
                             .statusCode())
                     .isEqualTo(401);
@@ -127,7 +127,7 @@ class ProcessSecretsTest {
             Map<String, String> files = files();
             for (String secret : secrets) {
                 assertThat(secret).hasSizeGreaterThan(12);
-                assertThat(told.toString()).doesNotContain(secret);
+                assertThat(responses.toString()).doesNotContain(secret);
                 files.forEach((name, text) -> assertThat(text.contains(secret))
                         .as("%s in %s", secret, name)
                         .isFalse());

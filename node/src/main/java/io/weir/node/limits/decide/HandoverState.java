@@ -63,7 +63,7 @@ public record HandoverState(
         long size = 0;
         for (Aged aged : timeline) {
             for (Silent silent : aged.silent()) {
-                size += 60L + 50L * silent.told().size();
+                size += 60L + 50L * silent.members().size();
             }
             size += 30;
         }
@@ -82,9 +82,9 @@ public record HandoverState(
      *
      * @param gainsForNanos how long its share may have gained tokens
      */
-    public record Silent(String member, List<String> told, long gainsForNanos) {
+    public record Silent(String member, List<String> members, long gainsForNanos) {
         public Silent {
-            told = List.copyOf(told);
+            members = List.copyOf(members);
         }
     }
 

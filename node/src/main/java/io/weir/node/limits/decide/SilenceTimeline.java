@@ -22,11 +22,11 @@ final class SilenceTimeline {
     /**
      * A member that may be using its share.
      *
-     * @param told the smallest membership view it may have
+     * @param members the smallest membership view it may have
      * @param gainsFromNanos its share is empty until then; {@link #LONG_AGO} before the start if unknown. It precedes
      *     activation by one lease lifetime, so that current grants leave room for the share's gains
      */
-    record Silent(String member, Collection<String> told, long gainsFromNanos) {}
+    record Silent(String member, Collection<String> members, long gainsFromNanos) {}
 
     /** The members that were silent from this time until the next segment. */
     record Segment(long fromNanos, List<Silent> silent) {}
@@ -47,7 +47,7 @@ final class SilenceTimeline {
         aged.forEach(segment -> timeline.segments.add(new Segment(
                 nowNanos - segment.ageNanos(),
                 segment.silent().stream()
-                        .map(silent -> new Silent(silent.member(), silent.told(), nowNanos - silent.gainsForNanos()))
+                        .map(silent -> new Silent(silent.member(), silent.members(), nowNanos - silent.gainsForNanos()))
                         .toList())));
         return timeline;
     }
@@ -60,7 +60,7 @@ final class SilenceTimeline {
                         segment.silent().stream()
                                 .map(silent -> new HandoverState.Silent(
                                         silent.member(),
-                                        List.copyOf(silent.told()),
+                                        List.copyOf(silent.members()),
                                         nowNanos - silent.gainsFromNanos()))
                                 .toList()))
                 .toList();
@@ -172,7 +172,7 @@ final class SilenceTimeline {
         for (Silent one : silent) {
             double gained =
                     key.limit().ratePerSecond() * LimitTimes.longer(Math.max(0, nanos - one.gainsFromNanos())) / 1e9;
-            sum += StandingShares.of(key, one.member(), one.told()) * Math.min(burst, gained);
+            sum += StandingShares.of(key, one.member(), one.members()) * Math.min(burst, gained);
         }
         return Math.min(burst, sum);
     }
@@ -185,7 +185,7 @@ final class SilenceTimeline {
         }
         double sum = 0;
         for (Silent one : silent) {
-            sum += StandingShares.of(key, one.member(), one.told());
+            sum += StandingShares.of(key, one.member(), one.members());
         }
         // Thirds do not add up to 1 exactly.
         return sum > 1 - 1e-9 ? 1 : sum;
