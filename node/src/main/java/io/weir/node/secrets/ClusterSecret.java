@@ -15,12 +15,10 @@ import java.util.List;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import javax.crypto.Cipher;
+import javax.crypto.Mac;
 import javax.crypto.SecretKey;
 import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
-import org.bouncycastle.crypto.digests.SHA256Digest;
-import org.bouncycastle.crypto.generators.HKDFBytesGenerator;
-import org.bouncycastle.crypto.params.HKDFParameters;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -179,12 +177,20 @@ public final class ClusterSecret implements Sealer {
                     purpose, word -> new SecretKeySpec(derive(bytes, "weir 1 key " + word, SECRET_BYTES), "AES"));
         }
 
+        /** The first block of HKDF without a salt. Bouncy Castle has it too, but verifying its jar would slow each start. */
         private static byte[] derive(byte[] secret, String label, int length) {
-            HKDFBytesGenerator generator = new HKDFBytesGenerator(new SHA256Digest());
-            generator.init(new HKDFParameters(secret, null, label.getBytes(StandardCharsets.US_ASCII)));
-            byte[] derived = new byte[length];
-            generator.generateBytes(derived, 0, length);
-            return derived;
+            byte[] extracted = hmac(new byte[SECRET_BYTES], secret);
+            return Arrays.copyOf(hmac(extracted, (label + '\1').getBytes(StandardCharsets.US_ASCII)), length);
+        }
+
+        private static byte[] hmac(byte[] key, byte[] message) {
+            try {
+                Mac mac = Mac.getInstance("HmacSHA256");
+                mac.init(new SecretKeySpec(key, mac.getAlgorithm()));
+                return mac.doFinal(message);
+            } catch (GeneralSecurityException e) {
+                throw new IllegalStateException("every JDK has HMAC-SHA-256", e);
+            }
         }
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.node.testkit.JvmChild;
 import io.weir.node.testkit.Ports;
+import io.weir.node.testkit.Secret;
 import io.weir.policy.api.testkit.Await;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -79,8 +80,12 @@ class ProcessStartTest {
                 routes: [{ name: app, to: app }]
                 """
                         .formatted(ports.get(0), ports.get(1)));
+        Path secret = Files.writeString(folder.resolve("secret"), Secret.text(1));
         Stream<String> settings = Stream.of(
-                        "node.data-dir=" + folder.resolve("data"), "node.document=" + document, "admin.port=0")
+                        "node.data-dir=" + folder.resolve("data"),
+                        "node.document=" + document,
+                        "cluster.secret-file=" + secret,
+                        "admin.port=0")
                 .map(setting -> "--set=weir." + setting);
         Path classes = folder.resolve("classes");
         try (JvmChild node = JvmChild.startListingClasses(

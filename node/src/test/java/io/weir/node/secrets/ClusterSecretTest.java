@@ -48,6 +48,15 @@ final class ClusterSecretTest {
     }
 
     @Test
+    void opensWhatEarlierReleasesHaveSealed() throws IOException {
+        byte[] sealed = HexFormat.of()
+                .parseHex("017427575097010270aa92121cf9cea8f0741f3d0c60df2955debf83047df41a9bf2c496eb65b7638ee1a8");
+
+        assertArrayEquals(
+                "stored".getBytes(StandardCharsets.UTF_8), of("01".repeat(32)).open("p", "n", sealed));
+    }
+
+    @Test
     void hexAndBase64AreTheSameSecret() throws IOException {
         String hex = HexFormat.of().formatHex(Base64.getDecoder().decode(A));
         String url = A.replace('+', '-').replace('/', '_').replace("=", "");
