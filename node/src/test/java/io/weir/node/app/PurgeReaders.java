@@ -24,7 +24,7 @@ import java.util.stream.IntStream;
 
 /** Clients of all nodes, all the time, who know what they must not get any more, and that a node that is well does not fail. */
 final class PurgeReaders implements AutoCloseable {
-    private static final int READERS_OF_A_NODE = 2;
+    private static final int READERS_OF_A_NODE = Scale.of(1, 2);
     private static final long PAUSE_NANOS = Scale.of(20_000_000, 2_000_000);
 
     /** An answer that never comes is a failure; one that waits for a machine that stands still is none. */
