@@ -15,7 +15,7 @@ import java.util.function.Supplier;
 
 /**
  * Copies what each node produces to the core nodes. A node announces that it has changes, and repeats that until each core node
- * has pulled them. Core nodes also pull from each other when one starts, and when a node is gone that may have reached only some
+ * has pulled them. An edge node announces to one core node only, if that can pass the changes on. Core nodes also pull from each other when one starts, and when a node is gone that may have reached only some
  * of them. Nodes of release 0.2.0 announce nothing and are polled. Thread-safe, never blocks.
  *
  * @param <C> a position in the changes of one node
@@ -41,8 +41,10 @@ public final class CursorPull<C> {
      * @param start the cursor before all changes
      * @param interval between two announcements
      * @param timeout how long a report or a node that leaves waits for another node
+     * @param relayed whether a pull from a core node also returns what it has pulled from others
      */
-    public record Settings<C>(String name, String sync, C start, Duration interval, Duration timeout) {}
+    public record Settings<C>(
+            String name, String sync, C start, Duration interval, Duration timeout, boolean relayed) {}
 
     private final Settings<C> settings;
     private final Topic<String, Boolean> changedTopic;
@@ -62,7 +64,7 @@ public final class CursorPull<C> {
         timer = new OnDemandTask(settings.name() + "-copy", settings.interval(), scheduler, this::tick);
         changedTopic = new Topic<>(settings.name() + "-changed", String.class, Boolean.class);
         syncTopic = new Topic<>(settings.sync(), String.class, Boolean.class);
-        calls.serve(changedTopic, node -> peer(node).pull().whenComplete((done, failure) -> wake()));
+        calls.serve(changedTopic, node -> peer(node).pull().whenComplete((done, failure) -> pulled(node)));
         calls.serve(syncTopic, node -> (calls.isCore() ? peer(node).pull() : done())
                 .thenCompose(pulled -> store.save())
                 .thenApply(saved -> true));
@@ -76,6 +78,13 @@ public final class CursorPull<C> {
     /** This node has produced something. */
     public void changed() {
         changed.set(true);
+        wake();
+    }
+
+    private void pulled(String node) {
+        if (settings.relayed() && !calls.cores().contains(node)) {
+            changed.set(true);
+        }
         wake();
     }
 
@@ -138,7 +147,9 @@ public final class CursorPull<C> {
                 wake();
             }
         });
+        List<Node> receivers = receivers(nodes);
         boolean polls = false;
+
         for (Node node : nodes) {
             if (node.name().equals(calls.self())) {
                 continue;
@@ -146,9 +157,12 @@ public final class CursorPull<C> {
             Peer peer = peer(node.name());
             boolean isNew = !node.id().equals(peer.id);
             peer.id = node.id();
-            if (node.core() && node.quiet() && (produced || isNew && !isCore)) {
+            boolean receives = receivers.contains(node);
+            if (receives && (produced || !isCore && (isNew || !peer.receives))) {
                 peer.announcement.due.set(true);
             }
+            peer.receives = receives;
+
             if (isCore && (!node.quiet() || node.core() && (isNew || anyGone))) {
                 peer.catchUp.due.set(true);
             }
@@ -159,6 +173,16 @@ public final class CursorPull<C> {
             }
         }
         return polls;
+    }
+
+    /** The nodes that get this node's announcements. */
+    private List<Node> receivers(List<Node> nodes) {
+        List<Node> cores =
+                nodes.stream().filter(node -> node.core() && node.quiet()).toList();
+        List<Node> reachable = cores.stream().filter(Node::reachable).toList();
+        return calls.isCore() || !settings.relayed() || reachable.isEmpty()
+                ? cores
+                : List.of(reachable.get(Math.floorMod(calls.self().hashCode(), reachable.size())));
     }
 
     private Peer peer(String node) {
@@ -201,8 +225,9 @@ public final class CursorPull<C> {
         private CompletableFuture<Boolean> last = done();
         private C cursor = settings.start();
 
-        /** Only used by {@link #tick}. */
+        // Only used by tick().
         String id = "";
+        boolean receives;
 
         Peer(String node) {
             this.node = node;

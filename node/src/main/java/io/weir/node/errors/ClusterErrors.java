@@ -70,7 +70,7 @@ public final class ClusterErrors implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
     private static final CursorPull.Settings<Cursor> COPY = new CursorPull.Settings<>(
-            "errors", "errors-store", Cursor.START, Duration.ofSeconds(3), Duration.ofSeconds(3));
+            "errors", "errors-store", Cursor.START, Duration.ofSeconds(3), Duration.ofSeconds(3), true);
 
     private final Worker worker = new Worker("weir-errors");
     private final Queue<ErrorCollector.Cell> changed = new ConcurrentLinkedQueue<>();

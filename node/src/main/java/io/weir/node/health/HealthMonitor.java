@@ -60,6 +60,9 @@ final class HealthMonitor extends AbstractBehavior<HealthCommand> {
     /** Lengthens the interval in large clusters, so that a node sends at most 50 loads a second. */
     private static final Duration LOAD_INTERVAL_PER_PEER = Duration.ofMillis(20);
 
+    /** For a load that is only shown in reports. */
+    private static final Duration REPORTED_LOAD_INTERVAL = Duration.ofSeconds(1);
+
     private static final Duration OUTLIER_INTERVAL = Duration.ofSeconds(1);
     private static final Duration DIGEST_INTERVAL = Duration.ofSeconds(10);
     private static final Duration OLD_NODES_INTERVAL = Duration.ofSeconds(1);
@@ -99,6 +102,8 @@ final class HealthMonitor extends AbstractBehavior<HealthCommand> {
 
     private boolean observationsChanged;
     private boolean concluding;
+    private boolean decidesByLoad;
+
     private long probedNanos = System.nanoTime();
     private long nextLoadNanos = System.nanoTime();
     private HealthView judgedBy = new HealthView(Map.of(), Set.of(), Set.of());
@@ -185,10 +190,12 @@ final class HealthMonitor extends AbstractBehavior<HealthCommand> {
     private void collectLoad() {
         long now = System.nanoTime();
         if (now - nextLoadNanos < 0) {
-            loadTimer.wake();
+            loadTimer.wakeAfter(Duration.ofNanos(nextLoadNanos - now));
             return;
         }
-        nextLoadNanos = now + LOAD_INTERVAL_PER_PEER.toNanos() * peers.size();
+        long min = decidesByLoad ? 0 : REPORTED_LOAD_INTERVAL.toNanos();
+        nextLoadNanos = now + Math.max(min, LOAD_INTERVAL_PER_PEER.toNanos() * peers.size());
+
         ActorRef<HealthCommand> me = getContext().getSelf();
         ports.observations().collect(all -> me.tell(new HealthCommand.Observed(all)));
     }
@@ -356,6 +363,10 @@ final class HealthMonitor extends AbstractBehavior<HealthCommand> {
 
     private void watch(Snapshot next) {
         snapshot = next;
+        decidesByLoad = next.upstreams().values().stream()
+                .anyMatch(upstream ->
+                        upstream.findsOutliers() || upstream.model().balance().looksAtLoad());
+
         // The keys of the upstreams that have changed, before and now.
         Set<String> before = new HashSet<>();
         Set<String> current = new HashSet<>();

@@ -33,7 +33,10 @@ public final class TicklessScheduler extends AbstractScheduler implements Closea
     /** Pekko repeats a task by scheduling an object of this class once after each run. Its other classes are for single timers, which must not be early. */
     private @Nullable Class<?> repeating;
 
-    private final long startNanos = System.nanoTime();
+    /** The grid follows the wall clock, so that the heartbeats of several nodes arrive together and wake their receiver once. */
+    private final long startNanos =
+            System.nanoTime() - TimeUnit.MILLISECONDS.toNanos(System.currentTimeMillis() % 1000);
+
     private final ScheduledThreadPoolExecutor thread;
     private final LoggingAdapter log;
     private final Set<Timer> runOnClose = ConcurrentHashMap.newKeySet();

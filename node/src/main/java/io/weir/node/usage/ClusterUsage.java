@@ -42,7 +42,7 @@ public final class ClusterUsage implements AutoCloseable {
             new NodeCalls.Topic<>("usage-stored", Query.class, UsageReport.class);
 
     private static final CursorPull.Settings<UsageStore.Cursor> COPY = new CursorPull.Settings<>(
-            "usage", "usage-sync", new UsageStore.Cursor(0, 0), Duration.ofSeconds(3), Duration.ofSeconds(3));
+            "usage", "usage-sync", new UsageStore.Cursor(0, 0), Duration.ofSeconds(3), Duration.ofSeconds(3), true);
 
     /** For time zones, and clocks of other nodes that are ahead. */
     private static final Duration MARGIN = Duration.ofDays(1);

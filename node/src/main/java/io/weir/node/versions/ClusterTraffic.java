@@ -37,8 +37,8 @@ public final class ClusterTraffic implements TrafficService {
     private static final int MAX_FORMER_NODES = 64;
 
     /** A node's report is always fetched whole. */
-    private static final CursorPull.Settings<String> COPY =
-            new CursorPull.Settings<>("version-callers", "version-callers-sync", "", Duration.ofMinutes(1), BOUND);
+    private static final CursorPull.Settings<String> COPY = new CursorPull.Settings<>(
+            "version-callers", "version-callers-sync", "", Duration.ofMinutes(1), BOUND, false);
 
     private static final NodeCalls.Topic<Boolean, Traffic> REPORT =
             new NodeCalls.Topic<>("version-callers-report", Boolean.class, Traffic.class);

@@ -17,6 +17,7 @@ class CursorPullTest {
 
     private final List<Runnable> timers = new ArrayList<>();
     private final LocalCalls network = new LocalCalls("none");
+    private boolean relayed = true;
 
     /** A page has one item. */
     private final class Node implements CursorPull.Store<Integer> {
@@ -30,7 +31,7 @@ class CursorPullTest {
             calls.serve(NEXT, at -> CompletableFuture.completedFuture(at < items.size() ? items.get(at) : ""));
             Duration minute = Duration.ofMinutes(1);
             pull = new CursorPull<>(
-                    new CursorPull.Settings<>("items", "items-sync", 0, minute, minute),
+                    new CursorPull.Settings<>("items", "items-sync", 0, minute, minute, relayed),
                     calls,
                     (task, delay) -> {
                         timers.add(task);
@@ -78,6 +79,8 @@ class CursorPullTest {
 
     @Test
     void coreNodesPullOnlyFromANodeThatHasProducedSomething() {
+        relayed = false;
+
         List<Node> cores = List.of(new Node("a"), new Node("b"));
         Node edge = new Node("edge-1");
         Node other = new Node("edge-2");
@@ -93,6 +96,37 @@ class CursorPullTest {
         });
         assertThat(other.items).isEmpty();
         assertThat(other.calls.takeCalls()).isEmpty();
+    }
+
+    @Test
+    void anEdgeNodeAnnouncesToOneCoreNodeWhichPassesItOn() {
+        List<Node> cores = List.of(new Node("a"), new Node("b"), new Node("c"));
+        Node edge = new Node("edge");
+        settle();
+        edge.calls.takeCalls();
+
+        edge.produce("x");
+        settle();
+
+        assertThat(edge.calls.takeCalls()).singleElement().asString().startsWith("items-changed");
+        assertThat(cores).allSatisfy(core -> assertThat(core.items).containsExactly("x"));
+    }
+
+    @Test
+    void whatACoreNodeHasNotPassedOnBeforeItsEndIsPulledFromTheEdgeNodeAgain() {
+        List<Node> cores = new ArrayList<>(List.of(new Node("a"), new Node("b"), new Node("c")));
+        Node edge = new Node("edge");
+        settle();
+
+        edge.produce("x");
+        tick(1);
+        List<Node> first = cores.stream().filter(core -> !core.items.isEmpty()).toList();
+        assertThat(first).hasSize(1);
+        first.get(0).calls.remove();
+        cores.removeAll(first);
+        settle();
+
+        assertThat(cores).allSatisfy(core -> assertThat(core.items).containsExactly("x"));
     }
 
     @Test

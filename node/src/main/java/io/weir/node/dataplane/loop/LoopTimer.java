@@ -149,14 +149,26 @@ public final class LoopTimer {
         }
         long maxTicks = Math.min(2 * (maxNanos >> TICK_SHIFT), SLOTS - 1);
         int ticks = 1;
-        while (ticks < maxTicks && isEmpty(heads[(int) ((current + ticks) & (SLOTS - 1))])) {
+        while (ticks < maxTicks && moveExtended(current + ticks)) {
             ticks++;
         }
         return Math.max(1, ticks / 2) * tickNanos();
     }
 
-    private static boolean isEmpty(TimerEntry head) {
-        return head.next == head;
+    /** Moves entries whose deadlines were extended, so that the loop does not wake for them. Returns whether the slot is empty. */
+    private boolean moveExtended(long tick) {
+        TimerEntry head = heads[(int) (tick & (SLOTS - 1))];
+        for (TimerEntry timed = known(head.next); timed != head; timed = known(head.next)) {
+            long later = turn(timed.deadline);
+            if (later <= tick) {
+                return false;
+            }
+            unlink(timed);
+            if (timed.deadline != TimerEntry.NEVER) {
+                link(timed, later);
+            }
+        }
+        return true;
     }
 
     private void expire(TimerEntry head, long nowNanos) {

@@ -50,6 +50,9 @@ public final class NodeLeases {
     /** A lease is small if it is at most this part of the bucket. */
     private static final long SMALL_LEASE = 8;
 
+    /** A bucket is nearly full if it lacks at most this part. */
+    private static final long NEARLY_FULL = 16;
+
     private final MembershipState membership;
     private final LimitTimes times;
     private final Runnable wakeUp;
@@ -221,7 +224,11 @@ public final class NodeLeases {
             LimitSpec limit = cell.key.limit();
             boolean urgent =
                     rest > 0 || lease.tokens * SMALL_LEASE > limit.burst() || limit.fillNanos() < times.lease();
-            outbox.add(new Return(cell.key, membership.self, lease.id, rest, urgent));
+            // One that was nearly full can wait until the lease expires, which saves a rarely used key its second
+            // message.
+            if (urgent || limit.burst() - lease.rest > limit.burst() / NEARLY_FULL) {
+                outbox.add(new Return(cell.key, membership.self, lease.id, rest, urgent));
+            }
         }
     }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Deadlines against a reference that only remembers them. */
@@ -73,6 +74,29 @@ final class LoopTimerTest {
             assertThat(alarms).as("seed " + seed).allMatch(alarm -> alarm.rung > 0);
             alarms.forEach(timer::remove);
         }
+    }
+
+    @Test
+    void needsNoTickForADeadlineThatWasExtendedOrCleared() {
+        List<Long> fired = new ArrayList<>();
+        List<TimerEntry> entries = Stream.<TimerEntry>generate(() -> new TimerEntry() {
+                    @Override
+                    protected void onDeadline(long nowNanos) {
+                        fired.add(nowNanos);
+                    }
+                })
+                .limit(2)
+                .toList();
+        entries.forEach(entry -> timer.set(entry, now + 10 * TICK));
+        timer.set(entries.get(0), now + 500 * TICK);
+        timer.clear(entries.get(1));
+
+        assertThat(timer.nextAdvance(120 * TICK)).isEqualTo(TICK);
+        assertThat(timer.nextAdvance(120 * TICK)).isEqualTo(120 * TICK);
+        timer.advance(now + 499 * TICK);
+        assertThat(fired).isEmpty();
+        timer.advance(now + 502 * TICK);
+        assertThat(fired).hasSize(1);
     }
 
     @Test
