@@ -1,6 +1,6 @@
 package io.weir.node.testkit;
 
-import io.weir.node.app.ArchivableClasses;
+import io.weir.node.app.archive.ArchivableClasses;
 import java.io.BufferedOutputStream;
 import java.io.File;
 import java.io.IOException;
@@ -62,7 +62,8 @@ final class TestHome {
 
     /** The JVM archives classes only from jars. */
     private static Path jar(Path entry) {
-        return Files.isDirectory(entry) ? FOLDER.resolve("lib/" + SOURCES.indexOf(entry) + ".jar") : entry;
+        String prefix = entry.endsWith("test-classes") ? "lib/tests-" : "lib/weir-";
+        return Files.isDirectory(entry) ? FOLDER.resolve(prefix + SOURCES.indexOf(entry) + ".jar") : entry;
     }
 
     private static void update() throws IOException {
@@ -83,7 +84,7 @@ final class TestHome {
                 pack(entry);
             }
         }
-        ArchivableClasses.write(SOURCES, ARCHIVABLE);
+        ArchivableClasses.write(SOURCES.stream().map(TestHome::jar).toList(), ARCHIVABLE);
         Path archive = FOLDER.resolve("classes.jsa");
         Path log = FOLDER.resolve("prepare.log");
         Files.deleteIfExists(archive);
