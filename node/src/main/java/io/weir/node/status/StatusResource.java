@@ -67,7 +67,8 @@ public final class StatusResource implements AdminExtension {
     private final ClusterUsage usage;
     private final HealthService health;
     private final CertificateService certificates;
-    private volatile List<ConfigService.Revision> history = List.of();
+    private CompletableFuture<List<ConfigService.Revision>> history = CompletableFuture.completedFuture(List.of());
+
     private final Part<LastMinute> lastMinute;
     private final Part<RolloutsReport> rollouts;
     private final Map<String, Part<List<Finding>>> checks = new TreeMap<>();
@@ -148,11 +149,14 @@ public final class StatusResource implements AdminExtension {
     }
 
     /** Reads the disk once for each revision. */
-    private CompletionStage<List<ConfigService.Revision>> history(ConfigService config) {
+    private synchronized CompletionStage<List<ConfigService.Revision>> history(ConfigService config) {
         long live = config.live().revision();
-        return history.stream().anyMatch(revision -> revision.number() == live)
-                ? CompletableFuture.completedFuture(history)
-                : config.history().thenApply(all -> history = all);
+        if (history.isDone()
+                && (history.isCompletedExceptionally()
+                        || history.join().stream().noneMatch(revision -> revision.number() == live))) {
+            history = config.history().toCompletableFuture();
+        }
+        return history;
     }
 
     /** Serves this node's figures, and returns a reader for those of all nodes that reply, by name. */

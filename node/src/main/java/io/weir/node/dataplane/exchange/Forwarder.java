@@ -439,7 +439,8 @@ final class Forwarder implements ConnectionRequester, RequestSource, ResponseSin
             replaced(head.status(), ended);
             return;
         }
-        if (endBefore != Long.MAX_VALUE && EventStream.is(head)) {
+        eventStream = !ended && EventStream.is(head);
+        if (eventStream) {
             endBefore = exchange.call.deadline();
         }
         exchange.enter(Phase.RESPOND);
@@ -448,7 +449,6 @@ final class Forwarder implements ConnectionRequester, RequestSource, ResponseSin
             length(head);
         }
         exchange.record.status = head.status();
-        eventStream = !ended && EventStream.is(head);
         exchange.record.streamed = eventStream || !ended && head.headers().contentLength() < 0;
         exchange.record.bytesOut = length;
         try {
@@ -467,7 +467,7 @@ final class Forwarder implements ConnectionRequester, RequestSource, ResponseSin
         if (head.headers().contentLength() >= 0) {
             responseLength = ResponseLength.KNOWN;
         } else {
-            responseLength = EventStream.is(head) ? ResponseLength.ENDLESS : ResponseLength.UNKNOWN;
+            responseLength = eventStream ? ResponseLength.ENDLESS : ResponseLength.UNKNOWN;
         }
     }
 

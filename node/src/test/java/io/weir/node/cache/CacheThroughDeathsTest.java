@@ -1,4 +1,4 @@
-package io.weir.policy.cache;
+package io.weir.node.cache;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
