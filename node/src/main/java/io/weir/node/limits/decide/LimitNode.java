@@ -339,9 +339,14 @@ public final class LimitNode {
 
     /** The nanoseconds until the next {@link #tick}, or {@link #NEVER}. */
     public long nextTick(long nowNanos) {
-        if (leases.isBusy() || owners.isWaiting() || pings.isUrgent()) {
+        if (owners.isWaiting() || pings.isUrgent()) {
             return BUSY_NANOS;
         }
+        return Math.max(BUSY_NANOS, Math.min(leases.nextTick(nowNanos), nextRoutineTick(nowNanos)));
+    }
+
+    private long nextRoutineTick(long nowNanos) {
+
         if (pings.isActive() || watching || leases.isInDoubt() || startsOrphans()) {
             return times.ping();
         }

@@ -76,6 +76,9 @@ public final class NodeLeases {
     private final ConcurrentLinkedQueue<Cost> costs = new ConcurrentLinkedQueue<>();
     private final PendingCharges charges;
 
+    /** From the first cost on, ticks are frequent while there are leases, so that a cost need not wake the control side. */
+    private volatile boolean hasCosts;
+
     private record Cost(BucketKey key, long tokens) {}
 
     private record Installed(LimitCell cell, Lease lease) {}
@@ -109,13 +112,14 @@ public final class NodeLeases {
     public void charge(LimitCellTable table, byte[] key, long tokens, long nowNanos) {
         LimitCell cell = table.find(key, 0, key.length);
         costs.add(new Cost(cell == null ? BucketKey.of(table.limit(), key) : cell.key, tokens));
-        if (cell == null || !cell.canDefer(tokens, nowNanos)) {
+        if (!hasCosts || cell == null || !cell.canDefer(tokens, nowNanos)) {
             wakeUp.run();
         }
     }
 
     private void sendCharges(long nowNanos) {
         for (Cost cost = costs.poll(); cost != null; cost = costs.poll()) {
+            hasCosts = true;
             LimitCell cell = cell(table(cost.key().limit()), cost.key().bytes(), nowNanos);
             if (cell == null || !cell.chargeShare(cost.tokens(), nowNanos)) {
                 charges.add(cost.key(), cost.tokens(), nowNanos);
@@ -364,9 +368,18 @@ public final class NodeLeases {
         }
     }
 
-    /** Whether {@link #tick} has something to do. */
-    boolean isBusy() {
-        return !installed.isEmpty() || !asking.isEmpty() || !costs.isEmpty() || charges.isPending();
+    /** The nanoseconds until {@link #tick} has something to do, or {@link LimitNode#NEVER}. */
+    long nextTick(long nowNanos) {
+        Installed oldest = installed.peek();
+        if (!asking.isEmpty() || !costs.isEmpty() || charges.isPending() || oldest != null && hasCosts) {
+            return 0;
+        }
+        // A later lease may have a shorter life.
+        return oldest == null ? LimitNode.NEVER : Math.min(times.ping(), returnAt(oldest.lease()) - nowNanos);
+    }
+
+    private long returnAt(Lease lease) {
+        return lease.expiresNanos - times.lease() / 5;
     }
 
     boolean hasCells() {
@@ -400,7 +413,7 @@ public final class NodeLeases {
         if (one.lease().left() == 0 && one.cell().demand.returnedLease == one.lease().id) {
             return false;
         }
-        if (nowNanos - (one.lease().expiresNanos - times.lease() / 5) < 0) {
+        if (nowNanos - returnAt(one.lease()) < 0) {
             return one.cell().lease == one.lease();
         }
         if (one.cell().lease == one.lease()) {
