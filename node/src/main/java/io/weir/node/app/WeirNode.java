@@ -25,6 +25,7 @@ import io.weir.node.certificates.CertificateWiring;
 import io.weir.node.certificates.NodeCertificates;
 import io.weir.node.cluster.ClusterView;
 import io.weir.node.cluster.DurableDataAge;
+import io.weir.node.cluster.EdgeLink;
 import io.weir.node.cluster.Members;
 import io.weir.node.cluster.Periodic;
 import io.weir.node.dataplane.DataPlane;
@@ -87,7 +88,7 @@ final class WeirNode implements RejoinLoop.Node {
     private final NodeSettings settings;
     private final Optional<Configuration> document;
     private final long startedNanos = System.nanoTime();
-    private final StartDelay startDelay = new StartDelay();
+    private final StartClock startClock = new StartClock();
     private final Snapshots snapshots = new Snapshots();
     /** Starts after coordinated shutdown, whose phases have their own timeouts. */
     private static final int LAST_GRACE_SECONDS = 2;
@@ -225,6 +226,7 @@ final class WeirNode implements RejoinLoop.Node {
             DataPlane dataPlane = open(own, control, telemetry, admin);
             control.tokens.announce(settings.name(), listening.token().digest());
             lifecycle.started();
+            EdgeLink.setStarved(own.system(), false);
 
             Periodic.start(
                     own.system(),
@@ -256,16 +258,9 @@ final class WeirNode implements RejoinLoop.Node {
     }
 
     private void join(Membership own, CompletableFuture<?> ended) {
-        Duration delay = settings.role() == NodeSettings.Role.EDGE ? startDelay.next() : Duration.ZERO;
-        if (!delay.isZero()) {
-            LOG.info("this node is short of CPU, and joins in {} ms", delay.toMillis());
-            ended.copy()
-                    .completeOnTimeout(null, delay.toMillis(), TimeUnit.MILLISECONDS)
-                    .join();
-            if (own.isEnding()) {
-                ended.join();
-                return;
-            }
+        if (settings.role() == NodeSettings.Role.EDGE && startClock.isStarved()) {
+            LOG.info("this node is short of CPU, and joins after other such nodes have started");
+            EdgeLink.setStarved(own.system(), true);
         }
         own.join(settings);
         CompletableFuture.anyOf(own.whenUp().toCompletableFuture(), ended).join();

@@ -83,6 +83,11 @@ public final class EdgeLink {
         Home.get(system).onReconnect = listener;
     }
 
+    /** Sets whether this node is starting and short of CPU. A core node admits such nodes one after the other. */
+    public static void setStarved(ActorSystem<?> system, boolean starved) {
+        Home.get(system).starved = starved;
+    }
+
     /** Whether the home is known to have entries that this node lacks, or a later revision. False on a core node. */
     public static boolean isBehind(ActorSystem<?> system, long revision) {
         Home home = Home.get(system);
@@ -146,6 +151,11 @@ public final class EdgeLink {
             return members.cores().stream()
                     .anyMatch(member -> members.ended().contains(Members.id(member))
                             && member.address().toString().equals(core));
+        }
+
+        @Override
+        public boolean isStarved() {
+            return home.starved;
         }
 
         @Override

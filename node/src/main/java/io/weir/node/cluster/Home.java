@@ -29,6 +29,7 @@ final class Home implements Extension {
     /** Of the configuration that the home runs. */
     volatile long revision;
 
+    volatile boolean starved;
     volatile Runnable onReconnect = () -> {};
 
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();

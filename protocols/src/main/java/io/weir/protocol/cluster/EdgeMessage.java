@@ -33,8 +33,9 @@ public sealed interface EdgeMessage extends ClusterMessage {
      * Makes or keeps the recipient the home of the sender. The reply is {@link View} or {@link Rejected}.
      *
      * @param version of the sender's list of members
+     * @param starved the sender is starting, and short of CPU
      */
-    record Heartbeat(Node edge, long version) implements EdgeMessage {}
+    record Heartbeat(Node edge, long version, boolean starved) implements EdgeMessage {}
 
     /**
      * Also sent when the members change.

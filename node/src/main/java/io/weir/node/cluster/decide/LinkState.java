@@ -42,6 +42,9 @@ public final class LinkState {
         /** Whether the process of this member is known to be gone. */
         boolean hasEnded(String core);
 
+        /** Whether this node is starting, and short of CPU. */
+        boolean isStarved();
+
         /** This node has a new home, or may have missed messages of its home. */
         void registered(String core);
 
@@ -119,7 +122,7 @@ public final class LinkState {
 
     private void heartbeat() {
         if (chosen != null) {
-            effects.send(chosen, new EdgeMessage.Heartbeat(self, version));
+            effects.send(chosen, new EdgeMessage.Heartbeat(self, version, effects.isStarved()));
         }
     }
 

@@ -35,6 +35,12 @@ public final class RosterState {
 
     private static final long REMOVE_NANOS = Duration.ofSeconds(6).toNanos();
 
+    /** The next starved edge node is admitted after this time, even if the previous one has not started. */
+    private static final long MAX_TURN_NANOS = Duration.ofSeconds(15).toNanos();
+
+    /** After a change of the core nodes, starved edge nodes leave the processors to them for this long. */
+    private static final long CORES_FIRST_NANOS = Duration.ofSeconds(3).toNanos();
+
     /** Changes of the members within this time are sent together. */
     private static final Duration SEND_DELAY = Duration.ofMillis(50);
 
@@ -106,6 +112,12 @@ public final class RosterState {
     private boolean ticking;
     private boolean sending;
 
+    /** The starved edge node whose turn it is. */
+    private @Nullable Id starting;
+
+    private long startingNanos;
+    private @Nullable Long coresChangedNanos;
+
     public RosterState(String self, long uid, Cores cores, Effects effects) {
         this.self = self;
         this.uid = uid;
@@ -137,6 +149,11 @@ public final class RosterState {
     private void heard(EdgeMessage.Heartbeat heartbeat, long now) {
         Id id = Id.of(heartbeat.edge());
         Entry entry = entries.get(id);
+        if (!heartbeat.starved() && id.equals(starting)) {
+            starting = null;
+        } else if (heartbeat.starved() && entry == null && !takeTurn(id, now)) {
+            return;
+        }
         Long before = heardNanos.put(id, now);
         if (before != null && entry != null && entry.edge.reachable()) {
             patience.late(now - before - LinkState.HEARTBEAT.toNanos(), now);
@@ -169,6 +186,16 @@ public final class RosterState {
         });
     }
 
+    /** Nodes that share too few processors start one after the other. Together they would starve the core nodes too. */
+    private boolean takeTurn(Id edge, long now) {
+        boolean isFree = starting == null || now - startingNanos > MAX_TURN_NANOS;
+        if (isFree && (coresChangedNanos == null || now - coresChangedNanos > CORES_FIRST_NANOS)) {
+            starting = edge;
+            startingNanos = now;
+        }
+        return edge.equals(starting);
+    }
+
     /** Sets the entries that this node has stored. */
     public void hold(Collection<Entry> stored, long now) {
         entries.clear();
@@ -179,7 +206,11 @@ public final class RosterState {
     }
 
     public void setCores(Cores changed, long now) {
+        if (!changed.nodes.equals(cores.nodes)) {
+            coresChangedNanos = now;
+        }
         cores = changed;
+
         changed(now);
     }
 

@@ -43,6 +43,38 @@ class EdgeSimulationTest {
         assertThat(firstBroken(LongStream.range(0, 3_000), 6, mistake)).isPresent();
     }
 
+    @Test
+    void eachCoreNodeAdmitsStarvedEdgeNodesOneAfterTheOther() {
+        for (long seed = 0; seed < Scale.of(5, 100); seed++) {
+            EdgeWorld world = new EdgeWorld(seed, Mistake.NONE);
+            for (int i = 0; i < 3; i++) {
+                world.new Core("core-" + i);
+            }
+            world.announceCores(MS, 300 * MS);
+            for (int i = 0; i < 12; i++) {
+                world.new Edge("starved-" + i).starved = true;
+            }
+            Edge usual = world.new Edge("usual");
+            world.run(2 * SECOND);
+            assertThat(world.edges).filteredOn(edge -> edge.home != null).containsExactly(usual);
+
+            for (int round = 0; round < 24; round++) {
+                world.run(3 * SECOND);
+                List<Edge> starting = world.edges.stream()
+                        .filter(edge -> edge.starved && edge.alive && edge.home != null)
+                        .toList();
+                assertThat(starting).extracting(edge -> edge.home).doesNotHaveDuplicates();
+                // The first ones never end their turn.
+                boolean crashes = round == 0;
+                starting.forEach(edge -> {
+                    edge.alive = !crashes;
+                    edge.starved = crashes;
+                });
+            }
+            assertThat(world.edges).allMatch(edge -> edge.home != null);
+        }
+    }
+
     private static Optional<String> firstBroken(LongStream seeds, int edges, Mistake mistake) {
         for (long seed : seeds.toArray()) {
             Schedule schedule = new Schedule(new EdgeWorld(seed, mistake));

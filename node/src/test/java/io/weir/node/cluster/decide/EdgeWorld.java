@@ -314,6 +314,8 @@ final class EdgeWorld {
     }
 
     final class Edge extends Host implements LinkState.Effects {
+        boolean starved;
+
         final LinkState state = new LinkState(node(true), this, clock());
 
         @Nullable
@@ -373,6 +375,11 @@ final class EdgeWorld {
         @Override
         public boolean hasEnded(String core) {
             return cores.stream().anyMatch(one -> one.address.equals(core) && !one.alive);
+        }
+
+        @Override
+        public boolean isStarved() {
+            return starved;
         }
 
         @Override
