@@ -180,7 +180,9 @@ public final class CursorPull<C> {
         List<Node> cores =
                 nodes.stream().filter(node -> node.core() && node.quiet()).toList();
         List<Node> reachable = cores.stream().filter(Node::reachable).toList();
-        return calls.isCore() || !settings.relayed() || reachable.isEmpty()
+        // The view is that of the home. This node may still fail to reach a core node, or that one may fail to store.
+        boolean failing = peers.values().stream().anyMatch(peer -> peer.announcement.failing);
+        return calls.isCore() || !settings.relayed() || reachable.isEmpty() || failing
                 ? cores
                 : List.of(reachable.get(Math.floorMod(calls.self().hashCode(), reachable.size())));
     }
@@ -196,6 +198,7 @@ public final class CursorPull<C> {
     /** A call that is repeated at each tick until it succeeds, one at a time. */
     private final class Duty {
         final AtomicBoolean due = new AtomicBoolean();
+        volatile boolean failing;
         private final AtomicBoolean running = new AtomicBoolean();
         private final Supplier<CompletionStage<?>> call;
 
@@ -207,7 +210,8 @@ public final class CursorPull<C> {
             if (due.get() && running.compareAndSet(false, true)) {
                 due.set(false);
                 call.get().whenComplete((any, failure) -> {
-                    due.compareAndSet(false, failure != null);
+                    failing = failure != null;
+                    due.compareAndSet(false, failing);
                     running.set(false);
                     if (due.get()) {
                         wake();

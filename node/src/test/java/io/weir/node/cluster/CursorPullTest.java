@@ -9,6 +9,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class CursorPullTest {
 
@@ -22,7 +24,9 @@ class CursorPullTest {
     /** A page has one item. */
     private final class Node implements CursorPull.Store<Integer> {
         final List<String> items = new ArrayList<>();
+        boolean full;
         final LocalCalls calls;
+
         final CursorPull<Integer> pull;
 
         Node(String name) {
@@ -51,6 +55,9 @@ class CursorPullTest {
         @Override
         public CompletionStage<CursorPull.Page<Integer>> pull(String node, Integer cursor, int page) {
             return calls.call(node, NEXT, cursor, Duration.ZERO).thenApply(item -> {
+                if (full) {
+                    throw new IllegalStateException("the disk is full");
+                }
                 if (!item.isEmpty() && !items.contains(item)) {
                     items.add(item);
                 }
@@ -127,6 +134,23 @@ class CursorPullTest {
         settle();
 
         assertThat(cores).allSatisfy(core -> assertThat(core.items).containsExactly("x"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void aCoreNodeThatCannotStoreKeepsNothingFromTheOther(int broken) {
+        List<Node> cores = List.of(new Node("a"), new Node("b"));
+        Node edge = new Node("edge");
+        settle();
+
+        cores.get(broken).full = true;
+        edge.produce("x");
+        tick(3);
+        assertThat(cores.get(1 - broken).items).containsExactly("x");
+
+        cores.get(broken).full = false;
+        settle();
+        assertThat(cores.get(broken).items).containsExactly("x");
     }
 
     @Test

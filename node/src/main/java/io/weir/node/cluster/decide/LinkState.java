@@ -26,6 +26,9 @@ public final class LinkState {
     /** Shorter than the silence after which changes no longer wait for an edge node. */
     private static final long AWAY_NANOS = Duration.ofMillis(2500).toNanos();
 
+    /** A starved node waits no longer for its turn: the others may be on other machines, with a low limit on CPU. */
+    private static final long MAX_STARVED_NANOS = Duration.ofSeconds(75).toNanos();
+
     /** A search asks with each heartbeat at first, and then with every fifth. */
     private static final int EAGER_SEARCHES = 60;
 
@@ -65,6 +68,8 @@ public final class LinkState {
 
     private final Node self;
     private final Effects effects;
+    private final long begunNanos;
+
     private final Set<String> logged = new HashSet<>();
     private final Patience patience = new Patience();
 
@@ -87,6 +92,7 @@ public final class LinkState {
     public LinkState(Node self, Effects effects, long now) {
         this.self = self;
         this.effects = effects;
+        begunNanos = now;
         tickNanos = now;
     }
 
@@ -122,7 +128,8 @@ public final class LinkState {
 
     private void heartbeat() {
         if (chosen != null) {
-            effects.send(chosen, new EdgeMessage.Heartbeat(self, version, effects.isStarved()));
+            boolean starved = effects.isStarved() && tickNanos - begunNanos < MAX_STARVED_NANOS;
+            effects.send(chosen, new EdgeMessage.Heartbeat(self, version, starved));
         }
     }
 

@@ -151,7 +151,7 @@ public final class RosterState {
         Entry entry = entries.get(id);
         if (!heartbeat.starved() && id.equals(starting)) {
             starting = null;
-        } else if (heartbeat.starved() && entry == null && !takeTurn(id, now)) {
+        } else if (heartbeat.starved() && entry == null && heartbeat.version() == 0 && !takeTurn(id, now)) {
             return;
         }
         Long before = heardNanos.put(id, now);
@@ -198,11 +198,21 @@ public final class RosterState {
 
     /** Sets the entries that this node has stored. */
     public void hold(Collection<Entry> stored, long now) {
+        boolean wasStarting = hostsStarting();
         entries.clear();
+
         stored.stream()
                 .sorted(Comparator.comparing(entry -> entry.edge.address()))
                 .forEach(entry -> entries.put(Id.of(entry.edge), entry));
+        if (wasStarting && !hostsStarting()) {
+            starting = null;
+        }
         changed(now);
+    }
+
+    private boolean hostsStarting() {
+        Entry entry = starting == null ? null : entries.get(starting);
+        return entry != null && entry.home == uid;
     }
 
     public void setCores(Cores changed, long now) {

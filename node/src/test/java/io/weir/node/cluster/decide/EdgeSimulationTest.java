@@ -58,7 +58,7 @@ class EdgeSimulationTest {
             world.run(2 * SECOND);
             assertThat(world.edges).filteredOn(edge -> edge.home != null).containsExactly(usual);
 
-            for (int round = 0; round < 24; round++) {
+            for (int round = 0; round < 16; round++) {
                 world.run(3 * SECOND);
                 List<Edge> starting = world.edges.stream()
                         .filter(edge -> edge.starved && edge.alive && edge.home != null)
@@ -73,6 +73,27 @@ class EdgeSimulationTest {
             }
             assertThat(world.edges).allMatch(edge -> edge.home != null);
         }
+    }
+
+    @Test
+    void aStarvedEdgeNodeWaitsOnlyForSomeTimeAndOnlyOnce() {
+        EdgeWorld world = new EdgeWorld(1, Mistake.NONE);
+        world.new Core("core");
+        world.announceCores(MS, 300 * MS);
+        for (int i = 0; i < 20; i++) {
+            world.new Edge("starved-" + i).starved = true;
+        }
+        world.run(6 * SECOND);
+        Edge first =
+                world.edges.stream().filter(edge -> edge.home != null).findAny().orElseThrow();
+
+        first.pausedUntil = world.now + 10 * SECOND;
+        world.run(14 * SECOND);
+        assertThat(first.givenUp).isPositive();
+        assertThat(world.cores.get(0).entry(first)).isPresent();
+
+        world.run(60 * SECOND);
+        assertThat(world.edges).allMatch(edge -> edge.home != null);
     }
 
     private static Optional<String> firstBroken(LongStream seeds, int edges, Mistake mistake) {
