@@ -21,6 +21,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -126,14 +128,21 @@ final class OrderAttemptTest {
     @Test
     void aNodeThatEndsLeavesTheOrderToAnother() throws Exception {
         Thread orders = Thread.currentThread();
+        CompletableFuture<Boolean> ended = new CompletableFuture<>();
+
         server.twist((path, usual) -> {
             if (path.equals("/order")) {
                 assertThat(courses.get("shop").failures()).isOne();
                 orders.interrupt();
+                // Before Java 20, reading a response would swallow the interrupt (JDK-8294047), and the order would go
+                // on.
+                ended.completeOnTimeout(false, 1, TimeUnit.MINUTES).join();
             }
             return usual;
         });
         assertThatThrownBy(this::order).isInstanceOf(InterruptedException.class);
+        ended.complete(true);
+
         assertThat(courses.get("shop")).isEqualTo(OrderState.NEW);
     }
 
