@@ -16,6 +16,7 @@ import io.weir.node.auth.decide.Passwords;
 import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.Identity;
 import io.weir.policy.api.StagingException;
+import io.weir.protocol.hash.Sha256;
 import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.Problem;
 import io.weir.protocol.http.RequestHead;
@@ -23,7 +24,6 @@ import io.weir.protocol.http.value.Unicode;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -36,7 +36,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import javax.crypto.Mac;
-import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -216,17 +215,7 @@ final class BasicAuthenticator implements Authenticator {
             this.workers = workers;
             byte[] key = new byte[32];
             new SecureRandom().nextBytes(key);
-            mac = ThreadLocal.withInitial(() -> mac(key));
-        }
-
-        private static Mac mac(byte[] key) {
-            try {
-                Mac mac = Mac.getInstance("HmacSHA256");
-                mac.init(new SecretKeySpec(key, "HmacSHA256"));
-                return mac;
-            } catch (GeneralSecurityException impossible) {
-                throw new IllegalStateException("this Java runtime lacks HmacSHA256", impossible);
-            }
+            mac = ThreadLocal.withInitial(() -> Sha256.hmac(key));
         }
 
         /**

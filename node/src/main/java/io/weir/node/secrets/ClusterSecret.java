@@ -1,6 +1,7 @@
 package io.weir.node.secrets;
 
 import io.weir.config.parse.NamedFiles;
+import io.weir.protocol.hash.Sha256;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -15,7 +16,6 @@ import java.util.List;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import javax.crypto.Cipher;
-import javax.crypto.Mac;
 import javax.crypto.SecretKey;
 import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
@@ -179,18 +179,9 @@ public final class ClusterSecret implements Sealer {
 
         /** The first block of HKDF without a salt. Bouncy Castle has it too, but verifying its jar would slow each start. */
         private static byte[] derive(byte[] secret, String label, int length) {
-            byte[] extracted = hmac(new byte[SECRET_BYTES], secret);
-            return Arrays.copyOf(hmac(extracted, (label + '\1').getBytes(StandardCharsets.US_ASCII)), length);
-        }
-
-        private static byte[] hmac(byte[] key, byte[] message) {
-            try {
-                Mac mac = Mac.getInstance("HmacSHA256");
-                mac.init(new SecretKeySpec(key, mac.getAlgorithm()));
-                return mac.doFinal(message);
-            } catch (GeneralSecurityException e) {
-                throw new IllegalStateException("every JDK has HMAC-SHA-256", e);
-            }
+            byte[] extracted = Sha256.hmac(new byte[SECRET_BYTES]).doFinal(secret);
+            return Arrays.copyOf(
+                    Sha256.hmac(extracted).doFinal((label + '\1').getBytes(StandardCharsets.US_ASCII)), length);
         }
     }
 }

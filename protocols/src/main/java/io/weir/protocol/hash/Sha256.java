@@ -3,9 +3,12 @@ package io.weir.protocol.hash;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.DigestException;
+import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
+import javax.crypto.Mac;
+import javax.crypto.spec.SecretKeySpec;
 
 /** SHA-256 (FIPS 180-4), which every Java platform has. Thread-safe. */
 public final class Sha256 {
@@ -64,5 +67,16 @@ public final class Sha256 {
             throw new IllegalStateException(impossible);
         }
         return own.hash;
+    }
+
+    /** A new HMAC with this key. */
+    public static Mac hmac(byte[] key) {
+        try {
+            Mac mac = Mac.getInstance("HmacSHA256");
+            mac.init(new SecretKeySpec(key, mac.getAlgorithm()));
+            return mac;
+        } catch (GeneralSecurityException impossible) {
+            throw new IllegalStateException("this Java runtime lacks HmacSHA256", impossible);
+        }
     }
 }
