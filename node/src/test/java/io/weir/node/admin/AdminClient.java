@@ -59,9 +59,8 @@ public final class AdminClient implements AutoCloseable {
                 ConfigFactory.parseString(
                                 """
                         pekko.loglevel = ERROR
-                                                pekko.daemonic = on
+                        pekko.daemonic = on
                         pekko.scheduler.implementation = io.weir.node.membership.TicklessScheduler
-
                         pekko.jvm-shutdown-hooks = off
                         pekko.http.server.remote-address-attribute = on
                         pekko.http.server.parsing.max-content-length = 16m

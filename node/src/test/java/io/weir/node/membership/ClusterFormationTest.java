@@ -66,8 +66,8 @@ class ClusterFormationTest {
             x   | 0  | ASK_FOR_VOTES | of a cluster of one
             sxm | 99 | WAIT          | there is a cluster
             xlw | 99 | WAIT          | a seed that has only stopped replying may have formed a cluster
-                    lxw | 99 | WAIT          | also if the others are a majority
-                    xmw | 99 | WAIT          | there is a cluster, wherever it was formed
+            lxw | 99 | WAIT          | also if the others are a majority
+            xmw | 99 | WAIT          | there is a cluster, wherever it was formed
             xow | 10 | FORM          | nodes of release 0.1.0 wait for the first seed
             xow | 9  | WAIT          | but not for less than they always did
             oxw | 99 | WAIT          | a first seed of release 0.1.0 forms the cluster by itself
