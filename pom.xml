@@ -184,7 +184,7 @@
               <!-- A leak is reported with the place of its allocation; a stack trace for each access is slow. -->
               <io.netty.leakDetection.targetRecords>0</io.netty.leakDetection.targetRecords>
             </systemPropertyVariables>
-            <!-- The long tests with processes, in the package app, come early: the linters use their pauses, and the forks end together. -->
+            <!-- Spreads the tests with processes, so that forks seldom wait for a ClusterSlot. The longest ones come early. -->
             <runOrder>alphabetical</runOrder>
             <trimStackTrace>false</trimStackTrace>
             <!-- Tests in Java, specs in Scala. -->

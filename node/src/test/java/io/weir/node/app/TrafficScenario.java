@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.weir.node.testkit.Admissions;
 import io.weir.node.testkit.Answer;
 import io.weir.node.testkit.Hammer;
+import io.weir.node.testkit.JsonText;
 import io.weir.node.testkit.JvmChild;
 import io.weir.node.testkit.KeepAliveClient;
 import io.weir.node.testkit.Ports;

@@ -1,6 +1,6 @@
-package io.weir.node.app;
+package io.weir.node.cluster;
 
-import static io.weir.node.app.JsonText.json;
+import static io.weir.node.testkit.JsonText.json;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;

@@ -1,9 +1,9 @@
-package io.weir.node.app;
+package io.weir.node.cache;
 
-import static io.weir.node.app.JsonText.json;
+import static io.weir.node.testkit.JsonText.json;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.node.app.PurgePromises.State;
+import io.weir.node.cache.PurgePromises.State;
 import io.weir.node.testkit.ProcessCluster;
 import io.weir.node.testkit.VersionedOrigin;
 import java.io.UncheckedIOException;

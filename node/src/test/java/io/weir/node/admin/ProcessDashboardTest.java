@@ -1,4 +1,4 @@
-package io.weir.node.app;
+package io.weir.node.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertAll;

@@ -1,4 +1,4 @@
-package io.weir.node.app;
+package io.weir.node.admin;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;

@@ -1,6 +1,6 @@
-package io.weir.node.app;
+package io.weir.node.cache;
 
-import io.weir.node.app.PurgePromises.State;
+import io.weir.node.cache.PurgePromises.State;
 import io.weir.node.testkit.ProcessCluster;
 import io.weir.node.testkit.VersionedOrigin;
 import io.weir.node.testkit.WireClient;

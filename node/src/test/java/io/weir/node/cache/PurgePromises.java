@@ -1,4 +1,4 @@
-package io.weir.node.app;
+package io.weir.node.cache;
 
 import java.util.Arrays;
 import java.util.Collection;
