@@ -212,7 +212,7 @@ public final class CacheFilter implements Filter {
             }
             own = other == null && feeds ? own : null;
         }
-        CachedResponse since = own == null ? null : storedMeanwhile(exchange, asked);
+        CachedResponse since = own == null ? null : store.findFresh(asked, exchange.head());
         if (own != null && since != null) {
             store.complete(own);
             return serve(exchange, asked, since, true, waits, "");
@@ -222,14 +222,6 @@ public final class CacheFilter implements Filter {
                                 store, exchange, asked, own, stored, new Peers(exchange, asked, own, stored, why))
                 ? Outcome.WAIT
                 : forward(exchange, asked, own, stored, why);
-    }
-
-    /** A usable entry that another loop stored between this lookup and the start of the fetch, or null. */
-    private @Nullable CachedResponse storedMeanwhile(FilterContext exchange, CacheRequest asked) {
-        CachedResponse stored = store.find(asked, exchange.head());
-        boolean fresh =
-                stored != null && CacheReuse.of(asked.control(), stored.at(System.nanoTime())) == CacheReuse.FRESH;
-        return fresh ? stored : null;
     }
 
     /** Forwards to the backend. */

@@ -10,6 +10,7 @@ import io.weir.policy.cache.CacheStores.CachePeers;
 import io.weir.policy.cache.PeerCacheProtocol.PeerCacheRequest;
 import io.weir.policy.cache.PurgeLog.PurgeTarget;
 import io.weir.policy.cache.decide.CacheFreshness;
+import io.weir.policy.cache.decide.CacheReuse;
 import io.weir.protocol.hash.Sha256;
 import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.RequestHead;
@@ -166,6 +167,15 @@ final class CacheStore {
     /** Whether entries may be served, because no purge can have been missed. */
     boolean isCurrent() {
         return current.getAsBoolean();
+    }
+
+    /** Call it after {@link #join} has registered a fetch: another loop may have stored the response since the miss. */
+    @Nullable
+    CachedResponse findFresh(CacheRequest asked, RequestHead head) {
+        CachedResponse stored = find(asked, head);
+        boolean fresh =
+                stored != null && CacheReuse.of(asked.control(), stored.at(System.nanoTime())) == CacheReuse.FRESH;
+        return fresh ? stored : null;
     }
 
     /** The stored response for the request, fresh or not. */

@@ -73,6 +73,9 @@ public final class PeerCacheServer implements Filter {
 
     private Outcome reply(FilterContext exchange, PeerLookup question, int waits) {
         CacheStore store = question.store;
+        boolean pulls = question.ask.kind() == PeerCacheRequest.Kind.PULL;
+        // Before the lookup, so that a fetch which ends meanwhile is found in one of the two.
+        PendingFetch pulled = pulls ? store.flight(store.flightKey(question.asked, exchange.head())) : null;
         CachedResponse stored = store.find(question.asked, exchange.head());
         if (stored != null) {
             CacheReuse reuse = CacheReuse.of(question.asked.control(), stored.at(System.nanoTime()));
@@ -86,9 +89,7 @@ public final class PeerCacheServer implements Filter {
         if (store.isPassing(question.asked.coalescingKey())) {
             return replyStatus(exchange, PeerCacheProtocol.PASS);
         }
-        return question.ask.kind() == PeerCacheRequest.Kind.PULL
-                ? join(exchange, question, store.flight(store.flightKey(question.asked, exchange.head())), waits)
-                : joinOrGrant(exchange, question, stored, waits);
+        return pulls ? join(exchange, question, pulled, waits) : joinOrGrant(exchange, question, stored, waits);
     }
 
     private Outcome joinOrGrant(
@@ -102,6 +103,11 @@ public final class PeerCacheServer implements Filter {
         }
         if (leaving) { // no other node would learn of the fetch, so the next in the ranking decides
             return exchange.deny(LEAVING);
+        }
+        CachedResponse since = store.findFresh(question.asked, exchange.head());
+        if (since != null && serve(exchange, question, since) == Outcome.RESPONDED) {
+            store.complete(own);
+            return Outcome.RESPONDED;
         }
         CachePeer peer = store.peering().peer(question.ask.from());
         if (peer == null) {

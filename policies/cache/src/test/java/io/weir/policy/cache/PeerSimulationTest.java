@@ -116,6 +116,13 @@ final class PeerSimulationTest {
             return ready.isEmpty() ? null : ready.remove(random.nextInt(ready.size()));
         }
 
+        /** Runs some steps within another one, as the other loops of a node do. No time passes. */
+        void preempt() {
+            for (int steps = random.nextInt(3) == 0 ? random.nextInt(20) : 0; steps > 0 && !ready.isEmpty(); steps--) {
+                step();
+            }
+        }
+
         boolean step() {
             Runnable step = next();
             if (step != null) {
@@ -215,6 +222,7 @@ final class PeerSimulationTest {
         private @Nullable StreamingResponse live;
         private @Nullable Problem denied;
         private boolean empty;
+        private boolean preemptible;
         private Runnable sign = () -> {};
         private final long began = schedule.now;
 
@@ -234,7 +242,10 @@ final class PeerSimulationTest {
         void start(Filter filter) {
             node.loop.execute(() -> {
                 if (!node.dead) {
-                    went(filter.onRequest(this));
+                    preemptible = true;
+                    Filter.Outcome outcome = filter.onRequest(this);
+                    preemptible = false;
+                    went(outcome);
                 }
             });
         }
@@ -365,6 +376,9 @@ final class PeerSimulationTest {
 
         @Override
         public RequestHead head() {
+            if (preemptible) {
+                schedule.preempt();
+            }
             return head;
         }
 
@@ -649,7 +663,7 @@ final class PeerSimulationTest {
             delimiter = '|',
             textBlock =
                     """
-            300 | 0 | 0 | 0 | a cold key is fetched once, however slow the backend is
+            2000 | 0 | 0 | 0 | a cold key is fetched once, however slow the backend is
             300 | 0 | 1 | 0 | and at most twice more for each node that dies and comes back
             300 | 0 | 0 | 2 | or says nothing for a while
             300 | 3 | 0 | 0 | nothing that was purged is given
@@ -693,7 +707,8 @@ final class PeerSimulationTest {
             } else {
                 client(Objects.requireNonNull(nodes.get(name)));
             }
-            for (int step = random.nextInt(4); step > 0; step--) {
+            // In some schedules, a node's first request comes when the fetch is almost over.
+            for (int step = random.nextInt(seed % 4 < 2 ? 4 : 24); step > 0; step--) {
                 schedule.step();
             }
         }
