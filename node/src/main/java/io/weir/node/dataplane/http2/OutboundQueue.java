@@ -128,7 +128,7 @@ final class OutboundQueue {
         private final ArrayDeque<OutboundQueue>[] turns = lines();
 
         private final ArrayDeque<OutboundQueue>[] whole = lines();
-        private boolean wholeWasLast;
+        private final boolean[] wholeWasLast = new boolean[URGENCIES];
 
         @SuppressWarnings({"unchecked", "rawtypes"})
         private static ArrayDeque<OutboundQueue>[] lines() {
@@ -176,10 +176,10 @@ final class OutboundQueue {
         /** Alternates between incremental and non-incremental streams, so that neither starves. */
         @Nullable
         OutboundQueue next(int urgency) {
-            boolean fromWhole = turns[urgency].isEmpty() || !wholeWasLast && !whole[urgency].isEmpty();
-            wholeWasLast = fromWhole;
+            boolean fromWhole = turns[urgency].isEmpty() || !wholeWasLast[urgency] && !whole[urgency].isEmpty();
             OutboundQueue next = (fromWhole ? whole : turns)[urgency].pollFirst();
             if (next != null) {
+                wholeWasLast[urgency] = fromWhole;
                 next.scheduled = false;
             }
             return next;
