@@ -27,6 +27,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -38,6 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class ClusterPeersTest {
     private static final int ROUNDS = Scale.of(10, 100);
     private static final int RESTART_EVERY = 8;
+    private static final long PAUSE_NANOS = Scale.of(5_000_000, 0);
 
     @TempDir
     private Path directory;
@@ -230,6 +232,7 @@ final class ClusterPeersTest {
                 try (WireClient client = node.gateway.client()) {
                     for (int i = 0; i < 50 && !stopped.get() && !node.away; i++) {
                         read(client, node, "/k" + random.nextInt(4));
+                        LockSupport.parkNanos(PAUSE_NANOS);
                     }
                 } catch (RuntimeException | AssertionError e) {
                     if (!node.away) {
