@@ -9,9 +9,9 @@ import io.weir.node.admin.AdminRole;
 import io.weir.node.admin.AdminRoutes;
 import io.weir.node.admin.AdminServices;
 import io.weir.node.admin.JsonBody;
+import io.weir.node.admin.TimeParameters;
 import io.weir.node.errors.ClusterErrors.Action;
 import io.weir.node.usage.NameCheck;
-import io.weir.node.usage.UsageResource;
 import io.weir.protocol.admin.ErrorsReport;
 import io.weir.protocol.http.value.Unicode;
 import java.time.Duration;
@@ -68,10 +68,10 @@ public final class ErrorResource implements AdminExtension {
         call.allowQuery("state", "status", "route", "upstream", "consumer", "from", "to", "limit", "zone");
         Instant now = clock.instant();
         Instant from = call.query("from")
-                .map(text -> UsageResource.time("from", text, now, UsageResource.zone(call)))
+                .map(text -> TimeParameters.time("from", text, now, TimeParameters.zone(call)))
                 .orElse(Instant.EPOCH);
         Instant to = call.query("to")
-                .map(text -> UsageResource.time("to", text, now, UsageResource.zone(call)))
+                .map(text -> TimeParameters.time("to", text, now, TimeParameters.zone(call)))
                 .orElse(Instant.ofEpochMilli(Long.MAX_VALUE));
         if (from.isAfter(to)) {
             throw AdminException.badRequest("from", "The period is empty.", "a time before " + to);

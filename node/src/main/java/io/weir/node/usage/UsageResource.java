@@ -3,7 +3,6 @@ package io.weir.node.usage;
 import static io.weir.node.usage.ClusterUsage.OTHER;
 
 import io.weir.config.model.EnumNames;
-import io.weir.config.parse.Units;
 import io.weir.node.admin.AdminException;
 import io.weir.node.admin.AdminExtension;
 import io.weir.node.admin.AdminRequest;
@@ -11,20 +10,17 @@ import io.weir.node.admin.AdminResponses;
 import io.weir.node.admin.AdminRole;
 import io.weir.node.admin.AdminRoutes;
 import io.weir.node.admin.AdminServices;
+import io.weir.node.admin.TimeParameters;
 import io.weir.node.usage.ClusterUsage.Dimension;
 import io.weir.node.usage.ClusterUsage.Selection;
 import io.weir.node.usage.ClusterUsage.Step;
 import io.weir.protocol.admin.UsageReport;
 import io.weir.protocol.admin.UsageReport.Figures;
 import io.weir.protocol.http.value.Unicode;
-import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.time.LocalDate;
-import java.time.OffsetDateTime;
 import java.time.ZoneId;
-import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
@@ -55,8 +51,6 @@ public final class UsageResource implements AdminExtension {
     /** They follow all columns of release 0.2.0. */
     private static final List<String> LATER_FIGURES =
             List.of("forwarded", "denied", "cached", "abandoned", "cost", "unclassified", "unrouted");
-
-    private static final Instant LATEST = Instant.parse("9999-12-31T00:00:00Z");
 
     private enum Format {
         JSON,
@@ -91,9 +85,11 @@ public final class UsageResource implements AdminExtension {
         Optional<Step> step = call.query("step").map(text -> word("step", text, List.of(Step.values())));
         String first = call.query("from").orElse("");
         String last = call.query("to").orElse("now");
-        ZoneId zone = zone(call);
-        Instant to = time("to", last, now, zone);
-        Instant from = call.query("from").isPresent() ? time("from", first, now, zone) : to.minus(Duration.ofHours(1));
+        ZoneId zone = TimeParameters.zone(call);
+        Instant to = TimeParameters.time("to", last, now, zone);
+        Instant from = call.query("from").isPresent()
+                ? TimeParameters.time("from", first, now, zone)
+                : to.minus(Duration.ofHours(1));
         if (!from.isBefore(to)) {
             throw AdminException.badRequest("from", "The period is empty.", "a time before " + to);
         }
@@ -126,26 +122,6 @@ public final class UsageResource implements AdminExtension {
     /** Whether the text is a date, with or without a time. */
     private static boolean isDate(String text) {
         return text.matches("\\d{4}-.*");
-    }
-
-    /** The parameter {@code zone}, or else the offset of {@code from}, or of {@code to}. */
-    public static ZoneId zone(AdminRequest call) {
-        Optional<String> zone = call.query("zone").map(text -> text.replace(' ', '+'));
-        try {
-            return zone.map(ZoneId::of)
-                    .or(() -> call.query("from").or(() -> call.query("to")).flatMap(UsageResource::offset))
-                    .orElse(ZoneOffset.UTC);
-        } catch (DateTimeException e) {
-            throw AdminException.invalidValue("zone", zone.orElse(""), "a time zone such as Europe/Berlin or +06:00");
-        }
-    }
-
-    private static Optional<ZoneId> offset(String time) {
-        try {
-            return Optional.of(OffsetDateTime.parse(time.replace(' ', '+')).getOffset());
-        } catch (DateTimeException e) {
-            return Optional.empty();
-        }
     }
 
     private void checkEndpoints(ClusterUsage.Query query) {
@@ -218,31 +194,6 @@ public final class UsageResource implements AdminExtension {
                 .findFirst()
                 .orElseThrow(() -> AdminException.invalidValue(
                         field, text, words.stream().map(EnumNames::of).collect(Collectors.joining(", "))));
-    }
-
-    /** Reads a time, a date in {@code zone}, or how long ago. */
-    public static Instant time(String field, String text, Instant now, ZoneId zone) {
-        try {
-            Optional<Duration> ago = text.equals("now")
-                    ? Optional.of(Duration.ZERO)
-                    : text.matches("-?\\d{1,4}d")
-                            ? Optional.of(Duration.parse("P" + text).abs())
-                            : Units.duration(text.replaceFirst("^-", ""));
-            // A plus sign that was not percent-encoded arrives as a space.
-            Instant time = ago.map(now::minus)
-                    .orElseGet(() -> text.contains("T")
-                            ? OffsetDateTime.parse(text.replace(' ', '+')).toInstant()
-                            : LocalDate.parse(text).atStartOfDay(zone).toInstant());
-            if (!time.isBefore(Instant.EPOCH) && time.isBefore(LATEST)) {
-                return time;
-            }
-        } catch (DateTimeException e) {
-            // Reported below.
-        }
-        throw AdminException.badRequest(
-                field,
-                "\"" + text + "\" is not a time.",
-                "a time such as 2026-12-01T14:00:00Z, a date, or how long ago, such as 24h");
     }
 
     private static HttpResponse csvResponse(ClusterUsage.Query query, UsageReport report) {
