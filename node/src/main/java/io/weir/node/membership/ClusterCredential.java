@@ -51,7 +51,7 @@ record ClusterCredential(SSLContext context, List<X509Certificate> chain, Set<St
             return new Texts(text("certificate", certificate), text("key", key), text("trust", trust));
         }
 
-        private static String text(String setting, Path file) throws IOException {
+        static String text(String setting, Path file) throws IOException {
             return NamedFiles.text("weir.cluster.tls." + setting, file);
         }
 
@@ -98,7 +98,7 @@ record ClusterCredential(SSLContext context, List<X509Certificate> chain, Set<St
         return names;
     }
 
-    private static List<X509Certificate> certificates(String pem, String setting) throws IOException {
+    static List<X509Certificate> certificates(String pem, String setting) throws IOException {
         List<X509Certificate> certificates = new ArrayList<>();
         for (Object part : parts(pem, setting)) {
             if (part instanceof X509CertificateHolder holder) {

@@ -115,6 +115,12 @@ public final class ClusterTls implements SSLEngineProvider {
         return held.credential.context();
     }
 
+    /** Reads a node's own certificate as a start or a reload would. */
+    public static X509Certificate readCertificate(Path file) throws IOException {
+        return ClusterCredential.certificates(Texts.text("certificate", file), "certificate")
+                .get(0);
+    }
+
     /** Reloads the files and checks certificate expiry. Blocks; one thread at a time. */
     public void refresh() {
         expiry.check(ExpiryLevel.end(current().chain()), Instant.now());

@@ -1,7 +1,5 @@
 package io.weir.node.status;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import com.sun.management.UnixOperatingSystemMXBean;
 import io.weir.config.controller.ControllerProblem;
 import io.weir.config.formation.NodeSettings;
@@ -12,21 +10,19 @@ import io.weir.node.admin.AdminRoutes;
 import io.weir.node.admin.AdminServices;
 import io.weir.node.cluster.NodeCalls;
 import io.weir.node.discovery.HostResolver;
+import io.weir.node.membership.ClusterTls;
 import io.weir.node.status.NodeChecks.ClockReading;
 import io.weir.node.support.OpenFiles;
 import io.weir.node.support.PeriodicWork;
 import io.weir.protocol.admin.DiagnosticsReport;
 import io.weir.protocol.admin.DiagnosticsReport.Check;
 import io.weir.protocol.admin.DiagnosticsReport.Task;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.cert.CertificateException;
-import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -192,15 +188,10 @@ public final class DiagnosticsResource implements AdminExtension {
 
     private Check certificate(Path file) {
         try {
-            // The file may start with the key.
-            String pem = Files.readString(file);
-            byte[] first = pem.substring(Math.max(0, pem.indexOf("-----BEGIN CERTIFICATE")))
-                    .getBytes(UTF_8);
-            X509Certificate own = (X509Certificate)
-                    CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(first));
+            X509Certificate own = ClusterTls.readCertificate(file);
             return judge.certificate(
                     own.getNotBefore().toInstant(), own.getNotAfter().toInstant(), clock.instant());
-        } catch (IOException | CertificateException e) {
+        } catch (IOException e) {
             return judge.check(
                     "cluster-tls",
                     true,

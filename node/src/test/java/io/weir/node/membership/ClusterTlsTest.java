@@ -64,6 +64,16 @@ class ClusterTlsTest {
     }
 
     @Test
+    void readsTheCertificateBehindAKeyInAnyEncoding() throws Exception {
+        Leaf leaf = node(ours(), "first");
+        String both = Files.readString(leaf.key()) + Files.readString(leaf.chain());
+        Path saved = Files.writeString(directory.resolve("saved.pem"), both.indent(2), StandardCharsets.UTF_16);
+
+        assertThat(ClusterTls.readCertificate(saved).getNotAfter())
+                .isEqualTo(ClusterTls.readCertificate(leaf.chain()).getNotAfter());
+    }
+
+    @Test
     void whoIsOfAnotherAuthorityOrSpeaksPlaintextCannotJoin() throws Exception {
         Membership first = join("first", tls(ours(), "first"), 0);
         Membership stranger = start("stranger", tls(theirs(), "stranger"), port(first));
