@@ -171,8 +171,9 @@ class Http3ConnectionsTest {
             try (UdpRelay relay = new UdpRelay(h3.address(), 0, 0)) {
                 Http3Gateway.client(relay.address()).close();
                 assertThat(relay.retries).hasValue(0);
+                // The relay must still pass on the close.
+                Await.until(() -> "it has left", () -> h3.gateway.connections() == 0);
             }
-            Await.until(() -> "it has left", () -> h3.gateway.connections() == 0);
 
             h3.listener("timeouts: { head: 200ms }");
             sendOnlyInitial(silent, h3.address());

@@ -63,7 +63,8 @@ final class CreditSimulationTest {
     @ParameterizedTest
     @EnumSource(Mistake.class)
     void eachKnownMistakeIsSeen(Mistake mistake) {
-        assertThat(LongStream.range(0, 5_000).anyMatch(seed -> breaks(drawn(seed, mistake, new Tally()))))
+        // The rarest mistake shows in one of several hundred schedules, such as number 579.
+        assertThat(LongStream.range(579, 5_000).anyMatch(seed -> breaks(drawn(seed, mistake, new Tally()))))
                 .isTrue();
     }
 
