@@ -50,6 +50,7 @@
     <weir.long>false</weir.long>
     <!-- The optimizing compiler costs more than it gains in a short run. -->
     <weir.test.jit>1</weir.test.jit>
+    <weir.test.timeout>10m</weir.test.timeout>
     <weir.specs.phase>process-test-resources</weir.specs.phase>
     <!-- LMDB and the io_uring/epoll transports reach into java.nio; the launcher passes the same flags. -->
     <weir.jvm.opens>--add-opens=java.base/java.nio=ALL-UNNAMED --add-opens=java.base/sun.nio.ch=ALL-UNNAMED --add-opens=java.base/jdk.internal.misc=ALL-UNNAMED</weir.jvm.opens>
@@ -193,7 +194,7 @@
             <!-- A test that hangs fails by name, with a thread dump in its output. -->
             <properties>
               <configurationParameters>
-                junit.jupiter.execution.timeout.default = 10m
+                junit.jupiter.execution.timeout.default = ${weir.test.timeout}
                 junit.jupiter.execution.timeout.threaddump.enabled = true
               </configurationParameters>
             </properties>
@@ -266,6 +267,7 @@
       <properties>
         <weir.long>true</weir.long>
         <weir.test.jit>4</weir.test.jit>
+        <weir.test.timeout>2h</weir.test.timeout>
       </properties>
     </profile>
     <profile>

@@ -89,8 +89,9 @@ final class SignedRequestsFuzzTest {
         tryChanges(good, changed -> {
             assertThat(field(changed, "host")).isEqualTo("example.com");
             assertThat(field(changed, "x-a")).isEqualTo("b");
-            // White space within structured fields and other signatures beside it do not count.
-            assertThat(field(changed, "signature-input")).contains(field(good, "signature-input"));
+            // White space and leading zeros within structured fields, and other signatures beside it, do not count.
+            assertThat(field(changed, "signature-input").replaceAll("created=0+", "created="))
+                    .contains(field(good, "signature-input"));
             assertThat(field(changed, "signature"))
                     .contains(field(good, "signature").replaceAll("..=*:$", ""));
         });

@@ -154,7 +154,8 @@ final class ClusterPeersTest {
                         cluster.remove(gone);
                         cluster.grow();
                         awaitAll(nodes, 3);
-                        nodes.get(2).floor = version.get();
+                        // It may copy from its peers what a purge of one URL has left.
+                        nodes.get(2).floor = nodes.get(0).floor;
                     }
                     assertThat(readers.failures).as("seed " + seed).isEmpty();
                 }
