@@ -272,7 +272,8 @@ final class MemberHeartbeats {
             if (repliedSince || nowNanos - expired >= 0) {
                 long last = beat.droppedSent + LimitTimes.shorter(times.exceededEnd()) - times.exceededWake();
                 long sure = majorityNanos - last < 0 ? majorityNanos : last;
-                owner.excused(member, sure, repliedSince ? beat.runStart : expired);
+                // Until its reply arrived, the member may have followed the usual rules.
+                owner.excused(member, sure, repliedSince ? beat.runStart : LimitTimes.later(expired, beat.runStart));
             }
         });
     }

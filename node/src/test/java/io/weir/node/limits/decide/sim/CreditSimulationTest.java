@@ -60,6 +60,12 @@ final class CreditSimulationTest {
         assertThat(tally.onCredit.sum()).isGreaterThan(10L * schedules);
     }
 
+    /** A node is paused before it learns that the limit is exceeded. It wakes, uses its share, and replies to old pings. */
+    @Test
+    void aLateReplyDoesNotReleaseAShareForThePast() {
+        assertThat(breaks(drawn(20_338, Slip.NONE, new Tally()))).isFalse();
+    }
+
     @ParameterizedTest
     @EnumSource(Mistake.class)
     void eachKnownMistakeIsSeen(Mistake mistake) {
