@@ -65,7 +65,7 @@ final class NginxLocations {
                         one.own(),
                         test(state, Kind.ONE_OF, one.path().replaceFirst("/$", "")),
                         next -> List.of(
-                                one.all("internal").isEmpty() || next.redirects > 0
+                                exactOr(one, all).all("internal").isEmpty() || next.redirects > 0
                                         ? new Leaf(
                                                 next.requests,
                                                 map(
@@ -119,6 +119,14 @@ final class NginxLocations {
         }
         rest.ifPresent(others -> leaves.addAll(otherwise.apply(state.copy(others))));
         return leaves;
+    }
+
+    /** Of an exact and a prefix location with the same path, the exact one applies to the redirect. */
+    private static NginxScope exactOr(NginxScope location, List<NginxScope> all) {
+        return all.stream()
+                .filter(one -> one.own().value().startsWith("=") && one.path().equals(location.path()))
+                .findFirst()
+                .orElse(location);
     }
 
     /** nginx redirects /app to a location /app/ that passes requests on. */

@@ -27,6 +27,7 @@ import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -95,6 +96,26 @@ class ImportComparisonTest {
         }
         assertThat(differences).isEmpty();
         assertThat(blocked).as("requests with 501").isLessThan(seeds * REQUESTS / 10);
+    }
+
+    @Test
+    void anExactLocationDecidesAboutTheRedirectToItsPrefix() throws Exception {
+        int port = Ports.lasting(1).get(0);
+        String source =
+                """
+                server {
+                  listen 127.0.0.1:%1$d;
+                  location /a/ { proxy_pass http://%2$s; }
+                  location = /a/ { internal; proxy_pass http://%2$s; }
+                }
+                """;
+
+        List<String> requests = List.of("GET /a HTTP/1.1\r\nHost: a.test\r\n\r\n");
+        try (TestBackend one = backend("one")) {
+            assertThat(compare(Format.NGINX, source.formatted(port, one.address()), port, requests))
+                    .isEmpty();
+        }
+        assertThat(blocked).isZero();
     }
 
     private List<String> compare(Format format, String source, int port, List<String> requests)
