@@ -183,6 +183,8 @@ public final class OwnerState {
 
     void membersChanged(long nowNanos) {
         if (!recovering) {
+            // Old replies may just have been applied again, without the silences that followed them.
+            change(nowNanos);
             silenceChanged(nowNanos, members.silent(nowNanos));
         }
     }

@@ -28,6 +28,12 @@ class LeaseSimulationTest {
         }
     }
 
+    /** The owner learns of the departure while the other nodes still use their shares. */
+    @Test
+    void norWhenAMemberLeavesWhileTheOwnerIsCutOff() {
+        assertThat(Schedules.firstBroken(73_978, 1, Slip.NONE, new Tally())).isEmpty();
+    }
+
     @Test
     void norWhenFaultsLastAndOverlap() {
         Tally tally = new Tally();
