@@ -16,6 +16,7 @@ import org.apache.pekko.cluster.ddata.DurableStore;
 import org.apache.pekko.cluster.ddata.DurableStore.Store;
 import org.apache.pekko.cluster.ddata.DurableStore.StoreReply;
 import org.apache.pekko.cluster.ddata.LWWMap;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -41,6 +42,12 @@ class RetryingStoreTest {
                     .matchAny(load -> getSender().tell(DurableStore.LoadAllCompleted$.MODULE$, getSelf()))
                     .build();
         }
+    }
+
+    @BeforeEach
+    void emptyDisk() {
+        FULL.set(false);
+        ON_DISK.clear();
     }
 
     @Test

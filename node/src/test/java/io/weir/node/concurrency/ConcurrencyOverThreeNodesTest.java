@@ -88,6 +88,9 @@ class ConcurrencyOverThreeNodesTest {
         GATEWAYS.forEach(TestGateway::close);
         cluster.close();
         backend.close();
+        RESPONSES.clear();
+        NODES.clear();
+        GATEWAYS.clear();
     }
 
     private static CompletableFuture<String> response(String path) {

@@ -251,6 +251,9 @@ final class Gate implements Slot {
         long waited = queue.isEmpty() ? 0 : nowNanos - queue.oldest().sinceNanos;
         Claim next = new Claim(key, max(), (int) (current >>> 32), (int) current, queue.counts(), waited, measured);
         claimed = next;
+        if (current == 0 && queue.isEmpty()) {
+            grant = null; // the coordinator forgets this node, and will not correct its share
+        }
         return next;
     }
 

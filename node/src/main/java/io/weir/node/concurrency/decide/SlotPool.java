@@ -98,6 +98,15 @@ final class SlotPool {
             return held == 0 && demand == 0;
         }
 
+        /** The waiting requests of one importance for which no slot is on its way. The most important ones get the slots. */
+        private int queued(int rank) {
+            int coming = Math.max(allowed, share) - used;
+            for (int before = 0; before < rank; before++) {
+                coming -= waiting.get(before);
+            }
+            return Math.max(0, waiting.get(rank) - Math.max(0, coming));
+        }
+
         Grant grant(long nowNanos) {
             sentMax = max;
             boolean scarce = isScarce(nowNanos);
@@ -105,7 +114,10 @@ final class SlotPool {
                 watchedNanos = nowNanos;
             }
             List<Integer> othersWaiting = IntStream.range(0, waiting.size())
-                    .mapToObj(rank -> waiting(rank) - waiting.get(rank))
+                    .mapToObj(rank -> holders.stream()
+                                    .mapToInt(holder -> holder.queued(rank))
+                                    .sum()
+                            - queued(rank))
                     .toList();
             AdaptiveLimit limit = adaptive;
             return new Grant(

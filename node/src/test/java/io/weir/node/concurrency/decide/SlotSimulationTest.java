@@ -92,6 +92,26 @@ class SlotSimulationTest {
         assertThat(world.peak).isEqualTo(4);
     }
 
+    /** After a rejection, a node no longer gives a request time to get a slot. */
+    @ParameterizedTest
+    @CsvSource({"2, 2", "3, 1", "4, 0", "6, 4"})
+    void whatFitsIntoSlotsAndQueueIsNotRejectedSoonAfterARejection(int max, int queue) {
+        for (int seed = 0; seed < 5 * SEEDS; seed++) {
+            SlotWorld world = new SlotWorld(seed, 3, 0, limit(max, queue));
+            IntStream.range(0, 3 * (max + queue + 1)).forEach(index -> world.send(index % 3, 0, NORMAL, index));
+            world.runUntil(600);
+            assertThat(world.requests).anyMatch(Request::isRejected).allMatch(one -> one.ended >= 0);
+
+            world.serviceMillis = () -> 1000;
+            for (int index = 0; index < max + queue; index++) {
+                world.send(world.random.nextInt(3), 0, NORMAL, index);
+                world.runUntil(world.now + 30 * world.random.nextDouble());
+            }
+            world.runUntil(1500);
+            assertThat(world.arrived(600, 1500)).as("seed %d", seed).noneMatch(Request::isRejected);
+        }
+    }
+
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 3})
     void theSlotsOfAKilledNodeReturnWithinThreeSeconds(int victim) {
