@@ -178,7 +178,7 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.5.4</version>
           <configuration>
-            <argLine>@{argLine} ${weir.jvm.opens} "-Djava.io.tmpdir=${weir.test.tmp}" -Djdk.tls.rejectClientInitiatedRenegotiation=true -Xms1g -Xmn500m -Xmx1500m -XX:ReservedCodeCacheSize=160m -XX:MetaspaceSize=256m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -XX:+UseSerialGC -XX:TieredStopAtLevel=${weir.test.jit}</argLine>
+            <argLine>@{argLine} ${weir.jvm.opens} "-Djava.io.tmpdir=${weir.test.tmp}" -Djdk.tls.rejectClientInitiatedRenegotiation=true -Xms1g -Xmn500m -Xmx1500m -XX:ReservedCodeCacheSize=160m -XX:MetaspaceSize=256m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -XX:+UseSerialGC -XX:TieredStopAtLevel=${weir.test.jit} -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</argLine>
             <systemPropertyVariables>
               <weir.long>${weir.long}</weir.long>
               <weir.fork>0${surefire.forkNumber}</weir.fork>

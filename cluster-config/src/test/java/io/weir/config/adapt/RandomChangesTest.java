@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
+import io.weir.config.Rounds;
 import io.weir.config.adapt.AdaptationChain.AdaptationException;
 import io.weir.config.adapt.AdaptedMessage.VersionOperation;
 import java.util.ArrayList;
@@ -25,7 +26,7 @@ import org.junit.jupiter.api.Test;
  * has what the client's resource is in that form, by a model that knows nothing of rules. A seed that fails is in the message.
  */
 final class RandomChangesTest {
-    private static final int ROUNDS = Boolean.getBoolean("weir.long") ? 30_000 : 1_500;
+    private static final int ROUNDS = Rounds.of(1_500);
     private static final int CHANGES = 6;
     private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
 

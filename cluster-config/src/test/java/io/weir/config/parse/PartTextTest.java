@@ -3,6 +3,7 @@ package io.weir.config.parse;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.weir.config.Rounds;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -98,7 +99,7 @@ class PartTextTest {
     /** SnakeYAML's loader is the reference. The objects named kept and the comments are never edited. */
     @Test
     void randomEditsChangeOnlyTheirObject() {
-        for (int seed = 0; seed < 180; seed++) {
+        for (int seed = 0; seed < Rounds.of(60); seed++) {
             Random random = new Random(seed);
             List<String> kept = new ArrayList<>();
             PartText part = PartText.of(document(random, seed, kept));

@@ -2,6 +2,7 @@ package io.weir.config.parse;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weir.policy.api.testkit.Scale;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -13,7 +14,7 @@ class DocumentFuzzTest {
     void whateverIsDoneToADocumentItIsReadOrItsMistakesAreTold() throws Exception {
         String example = Files.readString(Path.of("../examples/weir.yaml"));
         String json = ConfigText.json(example, ConfigText.Secrets.SHOWN);
-        for (long seed = 0; seed < 1_500; seed++) {
+        for (long seed = 0; seed < Scale.of(500, 10_000); seed++) {
             Random random = new Random(seed);
             boolean yaml = random.nextBoolean();
             String text = MutatedText.of(yaml ? example : json, random);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.Route;
+import io.weir.policy.api.testkit.Scale;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -55,7 +56,7 @@ class RevisionReaderTest {
                 + lines(15, RevisionReaderTest::flow);
         String json = ConfigText.json(DOCUMENT, ConfigText.Secrets.SHOWN);
         int valid = 0;
-        for (long seed = 0; seed < 800; seed++) {
+        for (long seed = 0; seed < Scale.of(240, 4_800); seed++) {
             Random random = new Random(seed);
             String first = random.nextInt(3) == 0 ? json : random.nextBoolean() ? DOCUMENT : flows;
             RevisionReader reader = new RevisionReader(0);
@@ -77,7 +78,7 @@ class RevisionReaderTest {
                 }
             }
         }
-        assertThat(valid).isGreaterThan(500);
+        assertThat(valid).isGreaterThan(Scale.of(150, 3_000));
     }
 
     /** What people do to a document; mostly it stays valid. */

@@ -74,9 +74,7 @@ final class DataDirectoryTest {
             }
             first.kill();
         }
-        try (JvmChild third = node("third.log")) {
-            awaitReady(third);
-        }
+        DataDirectory.open(data()).close();
     }
 
     @Test

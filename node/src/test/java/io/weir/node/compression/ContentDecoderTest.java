@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.weir.config.model.ContentCoding;
 import io.weir.node.compression.Decompressor.ContentCodingException;
+import io.weir.policy.api.testkit.Scale;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -68,7 +69,7 @@ final class ContentDecoderTest {
     @ParameterizedTest
     @EnumSource(ContentCoding.class)
     void whatOthersCompressedComesOutInWhateverPieces(ContentCoding coding) throws Exception {
-        for (long seed = 0; seed < 150; seed++) {
+        for (long seed = 0; seed < Scale.of(40, 1_500); seed++) {
             Random random = new Random(seed);
             byte[] plain = some(random);
             assertThat(decoded(coding, pieces(random, Packed.of(coding, plain))))
@@ -80,7 +81,7 @@ final class ContentDecoderTest {
     @ParameterizedTest
     @EnumSource(value = ContentCoding.class, names = "DEFLATE", mode = EnumSource.Mode.EXCLUDE)
     void whatIsCompressedHereOthersCanReadWithFlushesAnywhere(ContentCoding coding) {
-        for (long seed = 0; seed < 150; seed++) {
+        for (long seed = 0; seed < Scale.of(40, 1_500); seed++) {
             Random random = new Random(seed);
             byte[] plain = some(random);
             int level = 1 + random.nextInt(coding.maxLevel());

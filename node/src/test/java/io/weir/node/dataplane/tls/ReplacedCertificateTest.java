@@ -12,6 +12,7 @@ import io.weir.node.testkit.TestCertificates;
 import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.WireClient;
 import io.weir.policy.api.testkit.Await;
+import io.weir.policy.api.testkit.Scale;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -23,7 +24,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class ReplacedCertificateTest {
     private static final TestCa CA = TestCa.root("root");
     private static final int CLIENTS = 4;
-    private static final int REPLACEMENTS = 20;
+    private static final int REPLACEMENTS = Scale.of(8, 40);
 
     private final AtomicInteger connected = new AtomicInteger();
     private final List<String> failures = new CopyOnWriteArrayList<>();

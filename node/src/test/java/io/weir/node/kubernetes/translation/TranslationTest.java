@@ -9,6 +9,7 @@ import io.weir.kubernetes.translate.Item;
 import io.weir.kubernetes.translate.ObjectKey;
 import io.weir.kubernetes.translate.Translation;
 import io.weir.policy.api.testkit.Await;
+import io.weir.policy.api.testkit.Scale;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -51,7 +52,7 @@ final class TranslationTest {
             Namespace other: {labels: {team: other}}
             """;
 
-    private static final int ROUNDS = Boolean.getBoolean("weir.long") ? 600 : 10;
+    private static final int ROUNDS = Scale.of(5, 600);
     private static final List<String> ODD_VALUES = List.of(
             "",
             "0",

@@ -29,7 +29,7 @@ final class CostSimulationTest {
 
     @Test
     void costsCountOnceWhenMessagesAreLostOrDuplicated() {
-        for (long seed = 0; seed < 20; seed++) {
+        for (long seed = 0; seed < Scale.of(6, 20); seed++) {
             assertThat(admitted(seed, new Setting.WireSetting(0.03, 0.3, 0, Setting.MS, 0), List.of()))
                     .as("seed %s", seed)
                     .isBetween(570L, 625L);
@@ -38,7 +38,7 @@ final class CostSimulationTest {
 
     @Test
     void costsCountWhileTheOwnerIsMissingOrMoves() {
-        for (long seed = 0; seed < 20; seed++) {
+        for (long seed = 0; seed < Scale.of(6, 20); seed++) {
             Setting.Planned fault = new Setting.Planned(
                     seed % 2 == 0 ? Fault.OWNER_CRASH : Fault.HANDOVER, 5 * Setting.SECOND, Setting.SECOND);
             assertThat(admitted(seed, Setting.WireSetting.QUIET, List.of(fault)))

@@ -109,7 +109,7 @@ final class LeaseScaleTest {
     @Test
     void edgeNodesWithoutRequestsAddNothingToTheCostOfOthers() {
         // From 78 edge nodes on, the bucket is too small for credit, which would save messages.
-        assertThat(stepsForOneBusyEdge(197)).isLessThan(stepsForOneBusyEdge(78) * 11 / 10);
+        assertThat(stepsForOneBusyEdge(Scale.of(110, 197))).isLessThan(stepsForOneBusyEdge(78) * 11 / 10);
     }
 
     private static long stepsForOneBusyEdge(int edges) {

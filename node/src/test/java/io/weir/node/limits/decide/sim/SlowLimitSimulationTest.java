@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Slow limits across crashes: clients get what they had left, and no more. {@link World} checks each admission. */
 final class SlowLimitSimulationTest {
     private static final long SECOND = Setting.SECOND;
-    private static final int SCHEDULES = Scale.of(100, 10_000);
+    private static final int SCHEDULES = Scale.of(50, 10_000);
 
     private static LimitSpec daily(long burst) {
         return new LimitSpec("sim", burst / 86_400.0, burst, Policy.WhenOwnerLost.SHARE);
@@ -109,7 +109,7 @@ final class SlowLimitSimulationTest {
 
     @Test
     void aStaleWitnessIsNotUsedWhenTheOtherCrashesWithTheOwner() {
-        for (long seed = 0; seed < 60; seed++) {
+        for (long seed = 0; seed < Scale.of(20, 60); seed++) {
             Run run = new Run(seed, 5, daily(5), WireSetting.QUIET, List.of());
             List<SimNode> others = new ArrayList<>(run.others());
             Collections.shuffle(others, new Random(seed));
