@@ -165,8 +165,8 @@ public final class LimitCell {
     }
 
     /**
-     * How long the oldest waiting request may wait. One burst waits for the next owner. Requests of
-     * a slow limit beyond it are denied at once, since limits on failed logins block a client only after a denial. Control
+     * How long the oldest waiting request may wait. As many as the limit admits soon wait for the next owner. Requests of
+     * a slow limit beyond them are denied at once, since limits on failed logins block a client only after a denial. Control
      * side only.
      */
     public long maxWaitNanos(long nowNanos) {
@@ -174,7 +174,7 @@ public final class LimitCell {
         if (limit.whenOwnerLost() != Policy.WhenOwnerLost.SHARE) {
             return MAX_WAIT_NANOS;
         }
-        if (demand.waiting <= limit.burst()) {
+        if (limit.admitsSoon(demand.waiting)) {
             return MAX_FAILOVER_WAIT_NANOS;
         }
         return limit.isSlow() && OwnerWatch.isLost(owner.heard, nodeLeases.times(), nowNanos) ? 0 : MAX_WAIT_NANOS;
@@ -205,7 +205,11 @@ public final class LimitCell {
             if (share.untilNanos() - next < 0) {
                 // A newly active share is empty whatever the client did, and the owner may return soon.
                 boolean isFirst = seen - wakes <= 0 && next - nowNanos < WORTH_WAITING_NANOS;
-                return isFirst || nowNanos - wakes < WORTH_WAITING_NANOS ? WAIT : deny(next - share.untilNanos());
+                // A share that fills faster than the owner's absence is confirmed has tokens only just after that.
+                boolean isUnconfirmed = share.withoutOwner() && share.untilNanos() - (fullSince + interval) < 0;
+                return isFirst || isUnconfirmed || nowNanos - wakes < WORTH_WAITING_NANOS
+                        ? WAIT
+                        : deny(next - share.untilNanos());
             }
             if (SHARE_EMPTY.compareAndSet(this, seen, next)) {
                 nodeLeases.shareUsed(share.counted());

@@ -166,6 +166,8 @@ public final class LimitNode {
                 pings.usedBy(member, Math.max(1, ask.wanted()), nowNanos);
             }
         } else if (message instanceof Grant grant) {
+            // An owner that still sees this node as joining replies without pings, so the next request is routed too.
+            search.found(grant.key().partition(), nowNanos);
             LimitCell cell = leases.granted(grant, nowNanos);
             if (cell != null) {
                 onGrant.accept(cell);

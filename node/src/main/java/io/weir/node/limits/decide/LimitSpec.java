@@ -48,4 +48,9 @@ public record LimitSpec(String name, double ratePerSecond, long burst, WhenOwner
     public boolean isSlow() {
         return ratePerSecond < 1;
     }
+
+    /** Whether a full bucket admits so many requests within a second. A longer queue is taken for excess. */
+    boolean admitsSoon(long requests) {
+        return requests <= burst + ratePerSecond;
+    }
 }

@@ -329,7 +329,7 @@ public final class OwnerState {
         }
         LimitSpec limit = ask.key().limit();
         OwnerBucket.Decision decision = bucket.take(ask.node(), ask.wanted(), credit.reserve(limit), nowNanos);
-        if (decision.pauseNanos() > 0 && limit.whenOwnerLost() == WhenOwnerLost.SHARE && !limit.isSlow()) {
+        if (decision.pauseNanos() > 0 && gainsByExceededMode(limit)) {
             emptyNanos = nowNanos;
         }
         credit.asked(limit, members.current().size());
@@ -374,10 +374,14 @@ public final class OwnerState {
         return held ? Optional.empty() : Optional.of(grant);
     }
 
+    /** In that mode a share is refilled once for each ping, which starves a bucket that fills faster. */
+    private boolean gainsByExceededMode(LimitSpec limit) {
+        return limit.whenOwnerLost() == WhenOwnerLost.SHARE && !limit.isSlow() && limit.fillNanos() > times.ping();
+    }
+
     /**
      * A new owner may underestimate its tokens, and requests have queued up while it started. The same holds for one that
-     * has reserved most of the bucket for silent members, as after a stall of its own. More than one second's
-     * worth at the limit is still excessive.
+     * has reserved most of the bucket for silent members, as after a stall of its own.
      */
     private boolean mayBeEmptyByCaution(Ask ask, long pauseNanos, long nowNanos) {
         LimitSpec limit = ask.key().limit();
@@ -387,7 +391,7 @@ public final class OwnerState {
         return (isNew || timeline(ask.key()).wasMostlyDeducted(ask.key(), nowNanos - times.fence()))
                 && (!limit.isSlow() || pauseNanos <= LimitCell.MAX_WAIT_NANOS)
                 && ask.waiting() > 0
-                && ask.waiting() <= limit.burst() + limit.ratePerSecond();
+                && limit.admitsSoon(ask.waiting());
     }
 
     private void recall(BucketKey key, OwnerBucket.GrantedLease loan) {

@@ -7,11 +7,13 @@ import static io.weir.node.limits.decide.Fixture.ping;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.config.model.Policy.WhenOwnerLost;
+import io.weir.node.limits.decide.AbsentOwners.Absence;
 import io.weir.node.limits.decide.LeaseMessage.Ask;
 import io.weir.node.limits.decide.LeaseMessage.Grant;
 import io.weir.node.limits.decide.LeaseMessage.Return;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class NodeLeasesTest {
@@ -40,6 +42,24 @@ class NodeLeasesTest {
         exchange(a, owner, ms(2));
         assertThat(cell.admit(ms(501))).isNotNegative();
         assertThat(cell.admit(ms(502))).as("500 ms after the ask").isEqualTo(LimitCell.WAIT);
+    }
+
+    /** The bucket fills in 100 ms. Another key has made its partition exceeded. */
+    @Test
+    void aQuickShareLetsRequestsWaitUntilTheOwnersAbsenceIsConfirmedAgain() {
+        LimitCell cell = Fixture.cell(a, KEY, 0);
+        a.ping(owner.ping("a", ms(1)), false, "b", ms(1));
+        a.absent(Map.of("b", new Absence(ms(600), ms(2_000))), ms(2_000));
+        assertThat(cell.admit(ms(2_000))).isNotNegative();
+        assertThat(cell.admit(ms(2_110))).isEqualTo(LimitCell.WAIT);
+
+        a.absent(Map.of("b", new Absence(ms(600), ms(2_120))), ms(2_120));
+        long admitted = 0;
+        while (cell.admit(ms(2_120)) >= 0) {
+            admitted++;
+        }
+        assertThat(admitted).as("half of the burst").isBetween(14L, 15L);
+        assertThat(cell.admit(ms(2_120))).as("denied").isLessThan(LimitCell.WAIT);
     }
 
     private long pinged;

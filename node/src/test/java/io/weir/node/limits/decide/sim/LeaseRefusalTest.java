@@ -93,7 +93,9 @@ class LeaseRefusalTest {
         // A node that joins while there is no owner has no share.
         boolean joined = setting.demand() == Traffic.Demand.FAR_WITHIN
                 && Integer.parseInt(node.name().substring("node".length())) >= setting.nodes();
-        if (!joined && !isExcused(setting.faults(), now)) {
+        // Without a majority, the requests that have waited get a share that starts empty.
+        boolean isolated = node.leases().counts().isolated() > 0;
+        if (!joined && !isolated && !isExcused(setting.faults(), now)) {
             throw new World.Broken("seed " + setting.seed() + ": at " + now / 1e9 + " s " + node + " refuses one of "
                     + setting.keys().get(0).limit() + "; " + setting.faults());
         }
