@@ -19,6 +19,7 @@ import org.apache.pekko.actor.typed.Props;
  */
 final class EdgeEntries {
     private static final Duration FIRST_RETRY = Duration.ofSeconds(1);
+    private static final Duration LAST_RETRY = Duration.ofSeconds(16);
 
     /** A change that another node waits for should have arrived by then. */
     private static final Duration PUSH_TIMEOUT = Duration.ofMillis(400);
@@ -50,7 +51,7 @@ final class EdgeEntries {
         Runnable sync = () -> entries.actor.tell(entries::sync);
         SystemActors.receive(system, shards.wire(), entries.actor, entries::onMessage);
         entries.home.onChange(sync);
-        Periodic.start(system, "edge-entries", Home.REPAIR, sync);
+        entries.home.repairs.add(() -> entries.actor.tell(entries::syncUnlessUnderWay));
         return sync;
     }
 
@@ -73,13 +74,11 @@ final class EdgeEntries {
                 .tell(new EntryMessage.Sync(
                         system.address().toString(), look, copies.digest(), byShard ? copies.digests() : null));
         int asked = look;
-        if (timeout.compareTo(Home.REPAIR) < 0) {
-            retry = SystemActors.later(system, actor, timeout, () -> {
-                if (look == asked) {
-                    request(byShard, timeout.multipliedBy(2));
-                }
-            });
-        }
+        retry = SystemActors.later(system, actor, timeout, () -> {
+            if (look == asked) {
+                request(byShard, timeout.compareTo(LAST_RETRY) < 0 ? timeout.multipliedBy(2) : timeout);
+            }
+        });
     }
 
     private void onMessage(EntryMessage message) {

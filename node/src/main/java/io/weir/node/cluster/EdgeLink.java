@@ -174,6 +174,16 @@ public final class EdgeLink {
         }
 
         @Override
+        public long entriesDigest() {
+            return EntriesDigest.of(system).value();
+        }
+
+        @Override
+        public void repairEntries() {
+            home.repairs.forEach(Runnable::run);
+        }
+
+        @Override
         public void publish(List<EdgeMessage.Node> nodes, @Nullable String leader) {
             List<Member> all = new ArrayList<>(List.of(self));
             Set<Member> unreachable = new HashSet<>();

@@ -36,6 +36,9 @@ final class EdgeReplica implements Replica, Extension {
     /** Added to the timeout of a quorum, for the way to the home and back. */
     private static final Duration HOP = Duration.ofSeconds(1);
 
+    /** How often the copies are compared with those of the home, in case a message was lost. */
+    private static final Duration REPAIR = Duration.ofSeconds(30);
+
     private static final Result FAILED = new Result(Outcome.FAILED, null);
     private static final int KEYS_PER_MESSAGE = 200;
 
@@ -71,7 +74,7 @@ final class EdgeReplica implements Replica, Extension {
         SystemActors.receive(system, ReplicaServer.WIRE, actor, this::onMessage);
         Runnable followAll = () -> actor.tell(() -> follow(List.copyOf(copies.values())));
         home.onChange(followAll);
-        Periodic.start(system, "edge-values", Home.REPAIR, followAll);
+        Periodic.start(system, "edge-values", REPAIR, followAll);
     }
 
     static EdgeReplica get(ActorSystem<?> system) {

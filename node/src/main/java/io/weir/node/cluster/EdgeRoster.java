@@ -242,5 +242,10 @@ public final class EdgeRoster implements Extension {
         public long revision() {
             return revision.getAsLong();
         }
+
+        @Override
+        public long entriesDigest() {
+            return EntriesDigest.of(system).value();
+        }
     }
 }

@@ -85,7 +85,9 @@ final class EntryCopies {
         Map<String, String> changes = changes(texts.get(shard), now);
         if (!changes.isEmpty()) {
             texts.set(shard, Map.copyOf(now));
+            long before = digests[shard];
             digests[shard] = digestOf(now);
+            EntriesDigest.of(system).replace(shards.actor(), before, digests[shard]);
             listener.changed(changes);
             waiting.removeIf(one -> replyIfApplied(one.await));
         }

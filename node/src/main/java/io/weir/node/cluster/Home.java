@@ -1,6 +1,5 @@
 package io.weir.node.cluster;
 
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -13,9 +12,6 @@ import org.apache.pekko.actor.typed.ExtensionId;
 
 /** The core node through which this edge node takes part in the cluster. Thread-safe. */
 final class Home implements Extension {
-    /** How often an edge node compares its copies with those of its home, in case a message was lost. */
-    static final Duration REPAIR = Duration.ofSeconds(30);
-
     private static final ExtensionId<Home> ID = new ExtensionId<>() {
         @Override
         public Home createExtension(ActorSystem<?> system) {
@@ -25,6 +21,9 @@ final class Home implements Extension {
 
     /** The sets of entries that are known to differ from those of the home. */
     final Set<EdgeEntries> differing = ConcurrentHashMap.newKeySet();
+
+    /** Each compares one set of entries with the home. They must not block. */
+    final List<Runnable> repairs = new CopyOnWriteArrayList<>();
 
     /** Of the configuration that the home runs. */
     volatile long revision;

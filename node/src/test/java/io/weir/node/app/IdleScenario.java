@@ -56,7 +56,6 @@ final class IdleScenario {
             entry("overload", 200),
             entry("edge-heartbeat", 50),
             entry("edge-nodes", 50),
-            entry("edge-entries", 20),
             entry("edge-values", 20),
             // At most every 30 s, or once after the traffic
             entry("vault", 1),

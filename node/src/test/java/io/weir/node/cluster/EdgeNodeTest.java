@@ -8,9 +8,11 @@ import io.weir.node.cluster.ReplicatedValue.WriteQuorum;
 import io.weir.node.support.ReplicationResult;
 import io.weir.node.testkit.InProcessCluster;
 import io.weir.policy.api.testkit.Await;
+import io.weir.protocol.cluster.EntryMessage;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
@@ -24,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 class EdgeNodeTest {
     private final Map<Address, SharedEntries> entries = new ConcurrentHashMap<>();
     private final Map<Address, Map<String, String>> seen = new ConcurrentHashMap<>();
+    private final Set<String> removed = ConcurrentHashMap.newKeySet();
 
     @TempDir
     private Path folder;
@@ -74,6 +77,8 @@ class EdgeNodeTest {
             ActorSystem<?> edge = cluster.startEdge(0);
             Await.until(() -> "it has caught up", entries(edge)::caughtUp);
 
+            assertThatALostChangeIsRepaired(core, edge);
+
             cluster.grow("pekko.cluster.roles = []");
             Await.until(() -> "it is rejected", () -> Members.of(edge).isIsolated());
             assertThat(entries(edge).caughtUp()).isFalse();
@@ -86,6 +91,18 @@ class EdgeNodeTest {
             edge.terminate();
             Await.until(() -> "it is removed", () -> Members.of(core).edges().isEmpty());
         }
+    }
+
+    /** The edge node gets an entry that its home lacks, as if the removal had been lost. */
+    private void assertThatALostChangeIsRepaired(ActorSystem<?> core, ActorSystem<?> edge) {
+        SharedEntries.EntryShards shards = new SharedEntries.EntryShards("test", 32);
+        Map<String, String> stale = Map.of("stale", "x");
+        SystemActors.on(edge, edge.address(), shards.wire())
+                .tell(new EntryMessage.Push(
+                        core.address().toString(), shards.of("stale"), stale, EntryCopies.digestOf(stale)));
+        Await.until(() -> "it is removed", () -> removed.contains("stale"));
+        assertThat(EntriesDigest.of(edge).value())
+                .isEqualTo(EntriesDigest.of(core).value());
     }
 
     /** Changes in both directions are applied on the other side when they complete. */
@@ -116,6 +133,7 @@ class EdgeNodeTest {
         Map<String, String> own = seen(system);
         entries.put(system.address(), SharedEntries.start(system, "test", 32, texts -> {
             own.putAll(texts);
+            texts.keySet().stream().filter(id -> "".equals(texts.get(id))).forEach(removed::add);
             own.values().removeIf(String::isEmpty);
         }));
     }

@@ -44,6 +44,7 @@ public sealed interface EdgeMessage extends ClusterMessage {
      * @param stay changes whenever the recipient was unreachable or removed, so that changes went on without it
      * @param members null if the recipient has this version
      * @param revision of the configuration that the sender runs
+     * @param entries the digest of the sender's shared entries
      */
     record View(
             String core,
@@ -52,7 +53,8 @@ public sealed interface EdgeMessage extends ClusterMessage {
             long version,
             @Nullable List<Node> members,
             @Nullable String leader,
-            long revision)
+            long revision,
+            long entries)
             implements EdgeMessage {}
 
     /** From the leader: the home of this registration is gone. */

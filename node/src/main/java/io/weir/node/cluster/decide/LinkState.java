@@ -56,6 +56,12 @@ public final class LinkState {
 
         void setHomeRevision(long revision);
 
+        /** Of all shared entries. */
+        long entriesDigest();
+
+        /** Fetches the entries that differ from those of the home. */
+        void repairEntries();
+
         void publish(List<Node> members, @Nullable String leader);
 
         /** No core node with a majority replies. */
@@ -72,6 +78,7 @@ public final class LinkState {
 
     private final Set<String> logged = new HashSet<>();
     private final Patience patience = new Patience();
+    private final RepairSchedule repairs = new RepairSchedule();
 
     /** Gets the heartbeats. It is the home once it has replied with a view. */
     private @Nullable String chosen;
@@ -191,6 +198,9 @@ public final class LinkState {
         }
         if (wasAway) {
             effects.reconnected();
+        }
+        if (repairs.isDue(view.entries() != effects.entriesDigest(), now)) {
+            effects.repairEntries();
         }
         if (members != null) {
             joined = true;

@@ -84,6 +84,9 @@ public final class RosterState {
 
         /** Of the live configuration. */
         long revision();
+
+        /** Of all shared entries. */
+        long entriesDigest();
     }
 
     /** One start of an edge node. */
@@ -268,7 +271,8 @@ public final class RosterState {
                         version,
                         withMembers ? nodes : null,
                         leader,
-                        effects.revision()));
+                        effects.revision(),
+                        effects.entriesDigest()));
     }
 
     private List<Entry> watched() {

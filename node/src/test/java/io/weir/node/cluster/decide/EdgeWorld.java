@@ -288,6 +288,11 @@ final class EdgeWorld {
         }
 
         @Override
+        public long entriesDigest() {
+            return 0;
+        }
+
+        @Override
         void receive(EdgeMessage message) {
             state.onMessage(message, clock());
         }
@@ -306,7 +311,8 @@ final class EdgeWorld {
                                 view.version(),
                                 null,
                                 view.leader(),
-                                view.revision()));
+                                view.revision(),
+                                view.entries()));
             } else {
                 super.send(to, message);
             }
@@ -364,7 +370,8 @@ final class EdgeWorld {
                     view.version(),
                     view.members(),
                     view.leader(),
-                    view.revision());
+                    view.revision(),
+                    view.entries());
         }
 
         @Override
@@ -399,6 +406,16 @@ final class EdgeWorld {
 
         @Override
         public void setHomeRevision(long revision) {}
+
+        @Override
+        public long entriesDigest() {
+            return 0;
+        }
+
+        @Override
+        public void repairEntries() {
+            throw new AssertionError("equal entries need no repair");
+        }
 
         @Override
         public void publish(List<Node> all, @Nullable String leader) {
