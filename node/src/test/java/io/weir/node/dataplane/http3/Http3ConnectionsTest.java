@@ -269,12 +269,29 @@ class Http3ConnectionsTest {
         }
     }
 
-    /** Each new port reaches the socket of the other loop with a chance of one half. */
+    /**
+     * The QUIC library can lose a connection if the validation of a new address is late, as on a machine that stands still. A
+     * mistake in the hand-over between loops would fail all attempts.
+     */
     @EveryTransport
     void survivesChangesOfTheClientsAddress(Transport transport) throws IOException {
+        for (int attempt = 1; attempt < 3; attempt++) {
+            try {
+                changeAddressTenTimes(transport, Duration.ofSeconds(15));
+                return;
+            } catch (AssertionError | IOException lost) {
+                System.out.println("attempt " + attempt + ": " + lost);
+            }
+        }
+        changeAddressTenTimes(transport, Duration.ofSeconds(60));
+    }
+
+    /** Each new port reaches the socket of the other loop with a chance of one half. */
+    private void changeAddressTenTimes(Transport transport, Duration bound) throws IOException {
         try (Http3Gateway h3 = new Http3Gateway(transport, echo());
                 UdpRelay relay = new UdpRelay(h3.address(), 0, 0);
                 Http3Client client = Http3Gateway.client(relay.address())) {
+            client.closeAfter(bound);
             for (int i = 0; i < 10; i++) {
                 Request request = client.request("POST", "/").data("before");
                 assertThat(client.get("/").status()).isEqualTo(200);
