@@ -151,10 +151,10 @@ final class OwnerMembers {
         }
     }
 
-    /** Whether it fell silent before this time, with no known reply since. */
-    boolean wasSilent(String member, long nowNanos) {
+    /** Whether the reply is new, and the member fell silent before it arrived. The last reply is passed with every update. */
+    boolean endsSilence(String member, long sentNanos, long heardNanos) {
         MemberWatch watch = watches.get(member);
-        return watch != null && (silent.contains(member) || watch.isSilent(nowNanos));
+        return watch != null && watch.isNew(sentNanos) && (silent.contains(member) || watch.isSilent(heardNanos));
     }
 
     boolean hasReplied(String member) {
@@ -374,6 +374,10 @@ final class OwnerMembers {
             }
         }
 
+        boolean isNew(long sentNanos) {
+            return !known || sentNanos - sureNanos > 0;
+        }
+
         /** Records a reply and returns whether it changed the state. */
         boolean replied(long sentNanos, boolean wasAwake, long wasAwakeNanos) {
             if (!replied) {
@@ -381,7 +385,7 @@ final class OwnerMembers {
                 awakeNanos = wasAwakeNanos;
             }
             replied = true;
-            if (known && sentNanos - sureNanos <= 0) {
+            if (!isNew(sentNanos)) {
                 return false;
             }
             known = true;

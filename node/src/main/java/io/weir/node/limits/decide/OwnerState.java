@@ -183,7 +183,7 @@ public final class OwnerState {
 
     void membersChanged(long nowNanos) {
         if (!recovering) {
-            // Old replies may just have been applied again, without the silences that followed them.
+            // A reply may just have been applied as of its arrival, without the silences that followed it.
             change(nowNanos);
             silenceChanged(nowNanos, members.silent(nowNanos));
         }
@@ -248,7 +248,7 @@ public final class OwnerState {
      * @param awakeNanos for how long; 0 if unknown
      */
     private void dropped(String member, long sentNanos, long heardNanos, boolean awake, long awakeNanos) {
-        if (!recovering && members.wasSilent(member, heardNanos)) {
+        if (!recovering && members.endsSilence(member, sentNanos, heardNanos)) {
             change(heardNanos);
             members.dropped(member, sentNanos, awake, awakeNanos);
             silenceChanged(heardNanos, members.silent(heardNanos));
@@ -259,7 +259,7 @@ public final class OwnerState {
 
     /** Like {@link #dropped(String, long, long)}, for a member that has not replied but is known to have no share. */
     void excused(String member, long sureNanos, long sinceNanos) {
-        boolean wasSilent = !recovering && members.wasSilent(member, sinceNanos);
+        boolean wasSilent = !recovering && members.endsSilence(member, sureNanos, sinceNanos);
         if (wasSilent) {
             change(sinceNanos);
         }
