@@ -163,7 +163,7 @@ public final class LimitNode {
     public void receive(String member, MemberMessage message, long nowNanos) {
         if (message instanceof Ask ask) {
             if (owners.ask(ask, nowNanos)) {
-                pings.usedBy(member, Math.max(1, ask.wanted()), nowNanos);
+                pings.askedBy(member, ask, nowNanos);
             }
         } else if (message instanceof Grant grant) {
             // An owner that still sees this node as joining replies without pings, so the next request is routed too.

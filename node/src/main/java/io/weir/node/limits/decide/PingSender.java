@@ -69,6 +69,10 @@ final class PingSender {
         double rate;
 
         long askedNanos;
+        /** Whether it has asked; last at {@link #askSent} on its clock. Requests that it sent together count once. */
+        boolean hasAsked;
+
+        long askSent;
         boolean pinged;
         long pingedNanos;
         long confirmedVersion;
@@ -145,6 +149,23 @@ final class PingSender {
     /** No two rounds have the same time, because a ping is identified by it. */
     private long stamp(long nowNanos) {
         return nowNanos - lastSentNanos > 0 ? nowNanos : lastSentNanos + 1;
+    }
+
+    /**
+     * A resent request does not count as traffic. Otherwise a slow owner would begin to ping all its edge nodes, and become
+     * slower still.
+     */
+    void askedBy(String member, LeaseMessage.Ask ask, long nowNanos) {
+        Peer peer = peers.get(member);
+        if (peer == null) {
+            return;
+        }
+        boolean isNew = !peer.hasAsked || ask.askSent() - peer.askSent > 0;
+        if (isNew) {
+            peer.hasAsked = true;
+            peer.askSent = ask.askSent();
+        }
+        usedBy(member, isNew ? Math.max(1, ask.wanted()) : 0, nowNanos);
     }
 
     /** The member has wanted or spent so many tokens of this node's keys. */

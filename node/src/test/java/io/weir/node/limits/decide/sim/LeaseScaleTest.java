@@ -94,6 +94,24 @@ final class LeaseScaleTest {
         assertThat(stepsForEdgesAtOneRequestASecond(21) - alone).isLessThan(20 * 10 * 7);
     }
 
+    @Test
+    void requestsThatAreResentToASlowOwnerStartNoPings() {
+        Run run = new Run(1, 20);
+        run.pass(20 * SECOND);
+        run.requestOnAll();
+        run.pass(5 * SECOND);
+        long quiet = run.pass(SECOND);
+
+        SimNode owner = Objects.requireNonNull(run.world.placement().ownerOr(null));
+        owner.pause(1_300 * MS);
+        run.requestOnAll();
+        run.pass(6 * SECOND);
+
+        assertThat(run.admitted).as("all but one on the paused node").isEqualTo(2 * 23 - 1);
+        // Pings would add 30 steps a second for each edge node.
+        assertThat(run.pass(SECOND) - quiet).isLessThan(20 * 10);
+    }
+
     private static long stepsForEdgesAtOneRequestASecond(int edges) {
         Run run = new Run(1, edges);
         run.pass(20 * SECOND);
