@@ -67,6 +67,11 @@ class PrioritiesTest {
         return order;
     }
 
+    /** The order in which the bodies begin. The rest of an urgent one may still be on its way from the backend. */
+    private static List<Integer> beginnings(FrameClient client, int first, List<Integer> streams) {
+        return order(client, first, streams).stream().distinct().toList();
+    }
+
     private static int closeWindow(FrameClient client) {
         int first = client.get("/first");
         client.bytes(first, WINDOW);
@@ -83,7 +88,7 @@ class PrioritiesTest {
             int min = client.get("/a", "priority", "u=7");
             int usual = client.get("/b");
             int max = client.get("/c", "priority", "u=0");
-            assertThat(order(client, first, List.of(min, usual, max))).containsExactly(max, usual, min);
+            assertThat(beginnings(client, first, List.of(min, usual, max))).containsExactly(max, usual, min);
         }
     }
 
@@ -101,7 +106,7 @@ class PrioritiesTest {
             byte[] value = "u=6".getBytes(StandardCharsets.US_ASCII);
             client.frame(
                     0x10, 0, 0, ByteBuffer.allocate(7).putInt(one).put(value).array());
-            assertThat(order(client, first, List.of(one, other))).containsExactly(other, one);
+            assertThat(beginnings(client, first, List.of(one, other))).containsExactly(other, one);
         }
     }
 
