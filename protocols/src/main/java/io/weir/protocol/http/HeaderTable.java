@@ -73,12 +73,7 @@ public final class HeaderTable {
         while (to > from && isSpace(bytes[to - 1])) {
             to--;
         }
-        for (int i = from; i < to; i++) {
-            if (!Octets.isValue(bytes[i])) {
-                return HeadFault.BAD_FIELD_VALUE;
-            }
-        }
-        return keep(start, colon, from, to);
+        return Octets.isValueText(bytes, from, to) ? keep(start, colon, from, to) : HeadFault.BAD_FIELD_VALUE;
     }
 
     private static boolean isSpace(byte b) {

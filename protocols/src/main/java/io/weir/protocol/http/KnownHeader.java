@@ -61,6 +61,9 @@ public final class KnownHeader {
 
     private static final int[][] NUMBERS = new int[MAX_LENGTH + 1][];
 
+    /** By length: a bit for the first letter of each candidate. Most names are ruled out by it, and so are their lookalikes. */
+    private static final int[] INITIALS = new int[MAX_LENGTH + 1];
+
     static {
         for (int length = 0; length <= MAX_LENGTH; length++) {
             int wanted = length;
@@ -71,6 +74,7 @@ public final class KnownHeader {
             BYTES[length] = new byte[numbers.length][];
             for (int i = 0; i < numbers.length; i++) {
                 BYTES[length][i] = Octets.ascii(NAMES[numbers[i] - 1]);
+                INITIALS[length] |= initial(BYTES[length][i][0]);
             }
         }
     }
@@ -79,6 +83,17 @@ public final class KnownHeader {
 
     /** The id of the header named {@code buffer[start, end)}. */
     static int of(byte[] buffer, int start, int end) {
+        int length = end - start;
+        int initials = (length <= MAX_LENGTH ? INITIALS[length] : 0) | initial((byte) 'x');
+        return length == 0 || (initials & initial(buffer[start])) == 0 ? OTHER : search(buffer, start, end);
+    }
+
+    /** The same for both cases of a letter. */
+    private static int initial(byte first) {
+        return 1 << (first & 0x1f);
+    }
+
+    private static int search(byte[] buffer, int start, int end) {
         int length = end - start;
         if (length <= MAX_LENGTH) {
             byte[][] candidates = BYTES[length];

@@ -1,5 +1,8 @@
 package io.weir.protocol.http;
 
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 
 /** Table-based character classes (RFC 9110 §5.6.2, RFC 3986 §3.3). */
@@ -10,6 +13,12 @@ public final class Octets {
     private static final byte QUERY = 8;
     private static final byte HOST = 16;
     private static final byte UNRESERVED = 32;
+
+    /** Reads eight bytes at once, the first into the lowest bits. */
+    private static final VarHandle WORDS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
+
+    private static final long EACH_BYTE = 0x0101010101010101L;
+    private static final long TOP_BITS = 0x8080808080808080L;
 
     private static final byte[] CLASS = new byte[256];
     private static final byte[] HEX = new byte[256];
@@ -55,6 +64,43 @@ public final class Octets {
 
     static boolean isValue(byte b) {
         return (CLASS[b & 0xff] & VALUE) != 0;
+    }
+
+    /** The index of the first control character in {@code [start, end)}, or {@code end}. Tab, CR, LF and DEL are among them. */
+    private static int indexOfControl(byte[] buffer, int start, int end) {
+        int i = start;
+        for (; i < end && i <= buffer.length - Long.BYTES; i += Long.BYTES) {
+            long word = (long) WORDS.get(buffer, i);
+            long found = below(word, ' ') | below(word ^ 0x7f * EACH_BYTE, 1);
+            if (found != 0) {
+                return Math.min(end, i + (Long.numberOfTrailingZeros(found) >>> 3));
+            }
+        }
+        while (i < end && isValue(buffer[i]) && buffer[i] != '\t') {
+            i++;
+        }
+        return Math.min(i, end);
+    }
+
+    /** Sets the top bit of the first byte that is below the bound, and of no byte before it. */
+    private static long below(long word, int bound) {
+        return (word - bound * EACH_BYTE) & ~word & TOP_BITS;
+    }
+
+    /** Whether {@code buffer[start, end)} has only characters of a header's value. */
+    static boolean isValueText(byte[] buffer, int start, int end) {
+        int i = indexOfControl(buffer, start, end);
+        while (i < end && isValue(buffer[i])) {
+            i++;
+        }
+        return i == end;
+    }
+
+    /** The index of the first LF in {@code [start, end)}, or {@code end}. */
+    static int indexOfLineFeed(byte[] buffer, int start, int end) {
+        int control = indexOfControl(buffer, start, end);
+        boolean isCrLf = control + 1 < end && buffer[control] == '\r' && buffer[control + 1] == '\n';
+        return isCrLf ? control + 1 : indexOf(buffer, '\n', control, end);
     }
 
     public static boolean isPath(byte b) {

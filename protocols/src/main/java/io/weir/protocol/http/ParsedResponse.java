@@ -34,23 +34,21 @@ public final class ParsedResponse {
         buffer = bytes;
         headers.clear(bytes);
         int line = 0;
-        for (int i = 0; i < limit; i++) {
-            if (bytes[i] == '\n') {
-                if (i == line || bytes[i - 1] != '\r') {
-                    return bad(HeadFault.BARE_LINE_FEED);
-                }
-                int end = i - 1;
-                if (end == line && line > 0) {
-                    headers.endAt(line);
-                    // HTTP/1.0 has no transfer codings, so the framing is ambiguous (RFC 9112 §6.1).
-                    return http10 && headers.chunked() ? bad(HeadFault.BAD_CODING) : i + 1;
-                }
-                fault = line == 0 ? statusLine(end) : headers.add(line, end);
-                if (fault != null) {
-                    return BAD;
-                }
-                line = i + 1;
+        for (int i; (i = Octets.indexOfLineFeed(bytes, line, limit)) < limit; ) {
+            if (i == line || bytes[i - 1] != '\r') {
+                return bad(HeadFault.BARE_LINE_FEED);
             }
+            int end = i - 1;
+            if (end == line && line > 0) {
+                headers.endAt(line);
+                // HTTP/1.0 has no transfer codings, so the framing is ambiguous (RFC 9112 §6.1).
+                return http10 && headers.chunked() ? bad(HeadFault.BAD_CODING) : i + 1;
+            }
+            fault = line == 0 ? statusLine(end) : headers.add(line, end);
+            if (fault != null) {
+                return BAD;
+            }
+            line = i + 1;
         }
         return MORE;
     }

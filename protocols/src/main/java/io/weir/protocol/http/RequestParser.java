@@ -113,16 +113,13 @@ public final class RequestParser {
     public Progress parse(int headLimit, int fieldLimit) {
         byte[] bytes = head.buffer;
         int end = Math.min(limit, headLimit);
-        int i = scan;
-        while (i < end) {
-            if (bytes[i++] == '\n') {
-                scan = i;
-                if (takeLine(i - 1, fieldLimit)) {
-                    return fault == null ? Progress.DONE : Progress.BAD;
-                }
+        while (scan < end) {
+            int lineFeed = Octets.indexOfLineFeed(bytes, scan, end);
+            scan = Math.min(end, lineFeed + 1);
+            if (lineFeed < end && takeLine(lineFeed, fieldLimit)) {
+                return fault == null ? Progress.DONE : Progress.BAD;
             }
         }
-        scan = i;
         if (limit < headLimit) {
             return Progress.MORE;
         }
