@@ -79,9 +79,11 @@ final class ConfigAgent extends AbstractBehavior<AgentCommand> {
         this.store = store;
         this.timer = Periodic.onDemand(context, "configuration-report", TICK, AgentCommand.Tick.TICK);
         timer.wakeAfter(Duration.ZERO);
-        // The proxy drops reports until it has found the writer, which it usually does within these delays.
-        for (Duration delay = FIRST_REPORT; delay.compareTo(TICK) < 0; delay = delay.plus(FIRST_REPORT)) {
-            context.scheduleOnce(delay, context.getSelf(), AgentCommand.Tick.TICK);
+        // A core node's proxy drops reports until it has found the writer, which it usually does within these delays.
+        if (Members.of(context.getSystem()).isCore()) {
+            for (Duration delay = FIRST_REPORT; delay.compareTo(TICK) < 0; delay = delay.plus(FIRST_REPORT)) {
+                context.scheduleOnce(delay, context.getSelf(), AgentCommand.Tick.TICK);
+            }
         }
         Members.onChange(context.getSystem(), timer::wake);
         this.self = context.messageAdapter(ConfigAgentMessage.class, AgentCommand.Wire::new);
