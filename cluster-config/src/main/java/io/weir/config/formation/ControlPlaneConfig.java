@@ -3,10 +3,13 @@ package io.weir.config.formation;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.URL;
+import java.nio.charset.StandardCharsets;
 import java.util.Collections;
 import java.util.Enumeration;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.jar.JarFile;
 
@@ -19,7 +22,12 @@ public final class ControlPlaneConfig {
     public static final String DURABLE_PREFIX = "durable-";
 
     /** The libraries' default settings are parsed again for each other class loader, so all readers use this one. */
-    public static final ClassLoader CLASSES = new WithoutManifests();
+    public static final ClassLoader CLASSES = new Resources(ControlPlaneConfig.class.getClassLoader());
+
+    /** An optional resource with the text of {@link #joinedDefaults}, which is then read in place of its sources. */
+    public static final String JOINED_DEFAULTS = "joined-reference.conf";
+
+    private static final String DEFAULTS = "reference.conf";
 
     private ControlPlaneConfig() {}
 
@@ -56,15 +64,39 @@ public final class ControlPlaneConfig {
         return ConfigFactory.load(CLASSES, weir);
     }
 
-    /** Pekko reads the manifest of each jar to compare versions, which verifies the signed jars at every start. */
-    private static final class WithoutManifests extends ClassLoader {
-        WithoutManifests() {
-            super(ControlPlaneConfig.class.getClassLoader());
+    /** The default settings of all libraries as one text, without the comments that make up most of them. */
+    public static String joinedDefaults() throws IOException {
+        List<URL> files =
+                Collections.list(ControlPlaneConfig.class.getClassLoader().getResources(DEFAULTS));
+        // The first file on the class path takes precedence, but the last value within a file.
+        Collections.reverse(files);
+        StringBuilder joined = new StringBuilder();
+        for (URL file : files) {
+            try (InputStream in = file.openStream()) {
+                new String(in.readAllBytes(), StandardCharsets.UTF_8)
+                        .lines()
+                        .map(String::strip)
+                        .filter(line -> !line.isEmpty() && !line.startsWith("#"))
+                        .forEach(line -> joined.append(line).append('\n'));
+            }
+        }
+        return joined.toString();
+    }
+
+    /** Shortens the start by what it hides from the libraries. */
+    private static final class Resources extends ClassLoader {
+        Resources(ClassLoader parent) {
+            super(parent);
         }
 
         @Override
         public Enumeration<URL> getResources(String name) throws IOException {
-            return name.equals(JarFile.MANIFEST_NAME) ? Collections.emptyEnumeration() : super.getResources(name);
+            // Pekko reads the manifest of each jar to compare versions, which verifies the signed jars.
+            if (name.equals(JarFile.MANIFEST_NAME)) {
+                return Collections.emptyEnumeration();
+            }
+            URL joined = name.equals(DEFAULTS) ? getResource(JOINED_DEFAULTS) : null;
+            return joined == null ? super.getResources(name) : Collections.enumeration(List.of(joined));
         }
     }
 }

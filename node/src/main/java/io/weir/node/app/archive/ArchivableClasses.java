@@ -1,9 +1,11 @@
 package io.weir.node.app.archive;
 
+import io.weir.config.formation.ControlPlaneConfig;
 import java.io.BufferedOutputStream;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
@@ -31,7 +33,7 @@ import org.objectweb.asm.tree.MethodNode;
  *
  * <p>An archive holds classes, but not the links of {@code invokedynamic}, of which a start needs thousands. So the copies have
  * {@link LambdaClasses} and {@link RecordMethods} instead. Those of Scala also lack what only compilers and debuggers read, which the
- * archive would keep in memory. Line numbers remain.
+ * archive would keep in memory. Line numbers remain. The jar also has the libraries' default settings in a form that is quick to parse.
  */
 public final class ArchivableClasses {
     private static final Pattern OWN_JAR = Pattern.compile("weir-(?!cli-).*\\.jar");
@@ -53,6 +55,8 @@ public final class ArchivableClasses {
         try (ZipOutputStream out =
                 new JarOutputStream(new BufferedOutputStream(Files.newOutputStream(target)), manifest())) {
             out.setLevel(Deflater.BEST_SPEED);
+            out.putNextEntry(new ZipEntry(ControlPlaneConfig.JOINED_DEFAULTS));
+            out.write(ControlPlaneConfig.joinedDefaults().getBytes(StandardCharsets.UTF_8));
             for (Path jar : classPath) {
                 String name = String.valueOf(jar.getFileName());
                 boolean isScala = SCALA_JAR.matcher(name).matches();
