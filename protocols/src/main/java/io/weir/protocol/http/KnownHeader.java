@@ -61,7 +61,7 @@ public final class KnownHeader {
 
     private static final int[][] NUMBERS = new int[MAX_LENGTH + 1][];
 
-    /** By length: a bit for the first letter of each candidate. Most names are ruled out by it, and so are their lookalikes. */
+    /** By length: a bit for the first letter of each candidate. A lookalike has the length and the bit of its original. */
     private static final int[] INITIALS = new int[MAX_LENGTH + 1];
 
     static {
@@ -84,6 +84,7 @@ public final class KnownHeader {
     /** The id of the header named {@code buffer[start, end)}. */
     static int of(byte[] buffer, int start, int end) {
         int length = end - start;
+        // X-Forwarded-* has no fixed length.
         int initials = (length <= MAX_LENGTH ? INITIALS[length] : 0) | initial((byte) 'x');
         return length == 0 || (initials & initial(buffer[start])) == 0 ? OTHER : search(buffer, start, end);
     }

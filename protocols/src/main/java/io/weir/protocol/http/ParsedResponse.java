@@ -134,10 +134,8 @@ public final class ParsedResponse {
         boolean known = http10 || bytes[7] == '1';
         reasonStart = Math.min(REASON, end);
         reasonEnd = end;
-        for (int i = reasonStart; i < reasonEnd; i++) {
-            if (!Octets.isValue(bytes[i])) {
-                return HeadFault.BAD_STATUS_LINE;
-            }
+        if (!Octets.isValueText(bytes, reasonStart, reasonEnd)) {
+            return HeadFault.BAD_STATUS_LINE;
         }
         return !known || status < 100 || status > 599 ? HeadFault.BAD_STATUS_LINE : null;
     }

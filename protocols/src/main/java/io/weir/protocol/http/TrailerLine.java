@@ -16,10 +16,8 @@ public final class TrailerLine {
         if (colon == start || colon == end || buffer[colon] != ':') {
             return false;
         }
-        for (int i = colon + 1; i < end; i++) {
-            if (!Octets.isValue(buffer[i])) {
-                return false;
-            }
+        if (!Octets.isValueText(buffer, colon + 1, end)) {
+            return false;
         }
         int known = KnownHeader.of(buffer, start, colon);
         boolean credential = Octets.equalsIgnoreCase(buffer, start, colon, AUTHORIZATION)
