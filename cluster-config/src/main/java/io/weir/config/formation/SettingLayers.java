@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -31,6 +32,7 @@ final class SettingLayers {
     private static final Set<String> FOREIGN = Set.of("pekko");
 
     private static final String SHORT_LOG = "weir.access-log";
+    private static final Map<String, Config> RESOURCES = new ConcurrentHashMap<>();
 
     private final List<String> problems;
 
@@ -64,7 +66,8 @@ final class SettingLayers {
 
     static Config resource(String name) {
         ConfigParseOptions mustExist = ConfigParseOptions.defaults().setAllowMissing(false);
-        return ConfigFactory.parseResources(SettingLayers.class, name, mustExist);
+        return RESOURCES.computeIfAbsent(
+                name, unknown -> ConfigFactory.parseResources(SettingLayers.class, name, mustExist));
     }
 
     private Config file(java.nio.file.Path path) {
