@@ -62,7 +62,7 @@ final class PacedLoad {
         connections.values().forEach(Connection::close);
     }
 
-    private static final class Connection {
+    static final class Connection {
         private final int port;
         private Socket socket;
         private InputStream in;

@@ -1,5 +1,4 @@
 import java.io.IOException;
-import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -238,20 +237,17 @@ final class RequestBench {
         }
     }
 
-    /** Without an HTTP client, whose start would take CPU from the node. */
+    /** New connections, or the start of an HTTP client, would take CPU from the node. */
     private void awaitReady(Subject node, int adminPort) throws IOException, InterruptedException {
-        while (node.process().isAlive()) {
-            try (Socket socket = new Socket("127.0.0.1", adminPort)) {
-                socket.getOutputStream().write("GET /health/ready HTTP/1.1\r\nHost: localhost\r\n\r\n".getBytes());
-                if (new String(socket.getInputStream().readNBytes(12)).endsWith("200")) {
-                    return;
-                }
-            } catch (IOException notYet) {
-                // It does not listen yet.
+        byte[] request = "GET /health/ready HTTP/1.1\r\nHost: localhost\r\n\r\n".getBytes();
+        PacedLoad.Connection admin = new PacedLoad.Connection(adminPort);
+        while (admin.exchange(request) != 200) {
+            if (!node.process().isAlive()) {
+                lab.awaitAnswer(node); // reports the failure
             }
             Thread.sleep(20);
         }
-        lab.awaitAnswer(node);
+        admin.close();
     }
 
     private double wrk(Subject subject) throws IOException, InterruptedException {
