@@ -7,14 +7,20 @@ import io.netty.handler.ssl.ApplicationProtocolConfig.SelectorFailureBehavior;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.OpenSsl;
 import io.netty.handler.ssl.OpenSslContextOption;
+import io.netty.handler.ssl.OpenSslCredential;
+import io.netty.handler.ssl.OpenSslCredentialBuilder;
 import io.netty.handler.ssl.OpenSslServerSessionContext;
+import io.netty.handler.ssl.ReferenceCountedOpenSslContext;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SupportedCipherSuiteFilter;
+import io.netty.internal.tcnative.SSLContext;
 import io.weir.config.model.Listener.ListenerTls;
 import io.weir.config.model.TlsProfile;
 import io.weir.node.dataplane.tls.TlsEngine.TlsProfiles;
 import io.weir.node.state.Certificates.CertificateMaterial;
+import java.lang.reflect.Field;
+import java.security.cert.X509Certificate;
 import java.util.List;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.TrustManager;
@@ -75,13 +81,7 @@ final class ServerContextFactory {
                 .trustManager(trust == null ? REJECT_ALL : trust)
                 .clientAuth(clientAuth)
                 .applicationProtocolConfig(alpn());
-        if (engine == TlsEngine.BORINGSSL) {
-            builder.option(OpenSslContextOption.GROUPS, GROUPS);
-            // Tasks would run on the loop anyway, and each makes the engine leave and reenter the handshake.
-            builder.option(OpenSslContextOption.USE_TASKS, false);
-            builder.enableOcsp(material.ocsp().length > 0 && OpenSsl.isOcspSupported());
-        }
-        SslContext context = builder.build();
+        SslContext context = engine == TlsEngine.BORINGSSL ? buildNative(builder, material) : builder.build();
         if (context.sessionContext() instanceof OpenSslServerSessionContext own) {
             own.setSessionIdContext(sessions);
             own.setSessionCacheEnabled(false); // tickets only, no per-client state
@@ -90,6 +90,48 @@ final class ServerContextFactory {
             }
         }
         return new ServerCertificate(material, context);
+    }
+
+    private static SslContext buildNative(SslContextBuilder builder, CertificateMaterial material) throws SSLException {
+        builder.option(OpenSslContextOption.GROUPS, GROUPS);
+        // Tasks would run on the loop anyway, and each makes the engine leave and reenter the handshake.
+        builder.option(OpenSslContextOption.USE_TASKS, false);
+        boolean staples = material.ocsp().length > 0 && OpenSsl.isOcspSupported();
+        SslContext context = staples ? builder.enableOcsp(true).build() : buildWithCredential(builder, material);
+        // Each handshake, also a resumed one, issues a ticket for the next.
+        SSLContext.setNumTickets(pointer(context), 1);
+        return context;
+    }
+
+    /** Netty's callback would set certificate and key in each handshake. A credential is set once, but cannot staple. */
+    private static SslContext buildWithCredential(SslContextBuilder builder, CertificateMaterial material)
+            throws SSLException {
+        OpenSslCredential credential;
+        try {
+            credential = OpenSslCredentialBuilder.forX509(
+                            material.key(), material.chain().toArray(X509Certificate[]::new))
+                    .build();
+        } catch (IllegalStateException e) {
+            throw new SSLException(e);
+        }
+        try {
+            SslContext context = builder.addCredential(credential).build();
+            SSLContext.setCertificateCallback(pointer(context), null);
+            return context;
+        } finally {
+            credential.release();
+        }
+    }
+
+    /** The handle of tcnative. Netty's public methods return that of BoringSSL, with which tcnative would crash. */
+    private static long pointer(SslContext context) {
+        try {
+            Field field = ReferenceCountedOpenSslContext.class.getDeclaredField("ctx");
+            field.setAccessible(true);
+            return field.getLong(context);
+        } catch (ReflectiveOperationException e) {
+            throw new LinkageError("this version of Netty has no ReferenceCountedOpenSslContext.ctx", e);
+        }
     }
 
     /** A client with no protocol in common is rejected before it reaches the engine. */
