@@ -88,7 +88,7 @@ public final class Octets {
     }
 
     /** Whether {@code buffer[start, end)} has only characters of a header's value. */
-    static boolean isValueText(byte[] buffer, int start, int end) {
+    public static boolean isValueText(byte[] buffer, int start, int end) {
         int i = indexOfControl(buffer, start, end);
         while (i < end && isValue(buffer[i])) {
             i++;
@@ -97,7 +97,7 @@ public final class Octets {
     }
 
     /** The index of the first LF in {@code [start, end)}, or {@code end}. */
-    static int indexOfLineFeed(byte[] buffer, int start, int end) {
+    public static int indexOfLineFeed(byte[] buffer, int start, int end) {
         int control = indexOfControl(buffer, start, end);
         boolean isCrLf = control + 1 < end && buffer[control] == '\r' && buffer[control + 1] == '\n';
         return isCrLf ? control + 1 : indexOf(buffer, '\n', control, end);

@@ -8,6 +8,7 @@ import io.weir.node.dataplane.decide.RetryBudget;
 import io.weir.node.dataplane.decide.RetryRules;
 import io.weir.node.dataplane.fields.HeaderListReader;
 import io.weir.node.dataplane.fields.HeaderListWriter;
+import io.weir.node.dataplane.fields.QpackWriter;
 import io.weir.node.dataplane.loop.LoopContext;
 import io.weir.node.dataplane.loop.NetworkMemory;
 import io.weir.node.dataplane.upstream.UpstreamPools;
@@ -50,6 +51,7 @@ public final class LoopExchanges {
     private @Nullable PreparedRoute[] preparedRoutes = new PreparedRoute[0];
     private final HeaderListReader fieldsReader = new HeaderListReader();
     private final HeaderListWriter fieldsWriter = new HeaderListWriter();
+    private @Nullable QpackWriter qpackWriter;
     private final IdentifiedExchanges identified = new IdentifiedExchanges(this);
     private final int maxRequests;
     /** Read by other threads, for metrics. */
@@ -84,6 +86,13 @@ public final class LoopExchanges {
     /** Converts heads to HTTP/2 headers. */
     public HeaderListWriter fieldsWriter() {
         return fieldsWriter;
+    }
+
+    public QpackWriter qpackWriter() {
+        if (qpackWriter == null) {
+            qpackWriter = new QpackWriter();
+        }
+        return qpackWriter;
     }
 
     AcmeChallengeResponder challenges() {

@@ -116,19 +116,7 @@ public final class HeaderListReader extends DefaultHttp2Headers {
 
     /** RFC 9113 §8.2.1 and RFC 9110 §5.5: no control characters. */
     private static boolean isValue(byte[] bytes, int from, int to) {
-        if (from == to) {
-            return true;
-        }
-        if (isSpace(bytes[from]) || isSpace(bytes[to - 1])) {
-            return false;
-        }
-        for (int i = from; i < to; i++) {
-            byte b = bytes[i];
-            if (b >= 0 && b < ' ' && b != '\t' || b == 127) {
-                return false;
-            }
-        }
-        return true;
+        return from == to || !isSpace(bytes[from]) && !isSpace(bytes[to - 1]) && Octets.isValueText(bytes, from, to);
     }
 
     private static boolean isSpace(byte b) {

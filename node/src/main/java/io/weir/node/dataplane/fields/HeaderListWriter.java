@@ -22,7 +22,8 @@ public final class HeaderListWriter {
     private static final AsciiString KEY = AsciiString.cached("sec-websocket-key");
     private static final AsciiString OK = AsciiString.cached("200");
     private static final AsciiString ACCEPT = AsciiString.cached("sec-websocket-accept");
-    private static final int STATUS_START = 9;
+
+    private final HeaderLines line = new HeaderLines();
 
     private final StringCache names = new StringCache(512, 64, true);
     private final StringCache values = new StringCache(1024, 64, false);
@@ -33,7 +34,7 @@ public final class HeaderListWriter {
     /** Converts a response head. */
     public Http2Headers response(HeadBuffer lines) {
         byte[] bytes = lines.bytes();
-        AsciiString status = values.of(bytes, STATUS_START, STATUS_START + 3);
+        AsciiString status = values.of(bytes, HeaderLines.STATUS_START, HeaderLines.STATUS_START + 3);
         read(bytes, lineEnd(bytes, 0) + 2, lines.length());
         return ReadOnlyHttp2Headers.serverHeaders(false, status, taken());
     }
@@ -127,39 +128,17 @@ public final class HeaderListWriter {
 
     private void read(byte[] bytes, int from, int end) {
         count = 0;
-        int line = from;
-        while (line < end && bytes[line] != '\r') {
-            int lineEnd = lineEnd(bytes, line);
-            take(bytes, line, lineEnd);
-            line = lineEnd + 2;
-        }
-    }
-
-    private void take(byte[] bytes, int start, int end) {
-        int colon = indexOf(bytes, start, ':');
-        int from = colon + 1;
-        while (from < end && isSpace(bytes[from])) {
-            from++;
-        }
-        int to = end;
-        while (to > from && isSpace(bytes[to - 1])) {
-            to--;
-        }
-        switch (SpecialHeader.of(bytes, start, colon)) {
-            case OF_CONNECTIONS -> {}
-            case HOST -> host = values.of(bytes, from, to);
-            case TE -> {
-                if (Octets.equalsIgnoreCase(bytes, from, to, SpecialHeader.TRAILERS.array())) {
-                    keep(bytes, start, colon, SpecialHeader.TRAILERS);
-                }
+        line.reset(from, end);
+        while (line.advance(bytes)) {
+            AsciiString value = line.kind == SpecialHeader.TE
+                    ? SpecialHeader.TRAILERS
+                    : values.of(bytes, line.valueStart, line.valueEnd);
+            if (line.kind == SpecialHeader.HOST) {
+                host = value;
+            } else {
+                keep(bytes, line.nameStart, line.nameEnd, value);
             }
-            case NONE, COOKIE, PRIORITY, CONTENT_LENGTH, MALFORMED ->
-                keep(bytes, start, colon, values.of(bytes, from, to));
         }
-    }
-
-    private static boolean isSpace(byte b) {
-        return b == ' ' || b == '\t';
     }
 
     private void keep(byte[] bytes, int nameStart, int nameEnd, AsciiString value) {

@@ -5,18 +5,14 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelPromise;
-import io.netty.handler.codec.http2.Http2Headers;
-import io.netty.handler.codec.http2.ReadOnlyHttp2Headers;
 import io.netty.handler.codec.quic.DefaultQuicStreamFrame;
 import io.netty.handler.codec.quic.QuicStreamChannel;
-import io.netty.util.AsciiString;
 import io.netty.util.ReferenceCountUtil;
 import io.weir.node.dataplane.body.BodyReader;
 import io.weir.node.dataplane.body.BodyReader.Framing;
 import io.weir.node.dataplane.exchange.Exchange;
 import io.weir.node.dataplane.exchange.LoopExchanges;
 import io.weir.node.dataplane.exchange.ResponseHeadWriter;
-import io.weir.node.dataplane.fields.HeaderListWriter;
 import io.weir.node.dataplane.loop.Chunks;
 import io.weir.node.dataplane.loop.HeadBuffer;
 import io.weir.node.dataplane.loop.Pace;
@@ -28,8 +24,6 @@ import org.jspecify.annotations.Nullable;
  * Netty's encoder would need three. At most one write is outstanding. Confined to its loop.
  */
 final class Http3ResponseWriter implements ChannelFutureListener {
-    private static final Http2Headers CONTINUE = ReadOnlyHttp2Headers.serverHeaders(false, AsciiString.cached("100"));
-
     /** What is collected in one loop iteration before the upstream has to wait. */
     private static final int MAX_COLLECTED = 64 * 1024;
 
@@ -55,20 +49,27 @@ final class Http3ResponseWriter implements ChannelFutureListener {
     }
 
     void sendContinue() {
-        headers(CONTINUE, 0);
+        headers(
+                traffic.qpackWriter()
+                        .response(traffic.loop()
+                                .headBytes()
+                                .clear()
+                                .add("HTTP/1.1 100 Continue")
+                                .line()),
+                0);
     }
 
     void interim(ParsedResponse head) {
         if (unsent() < MAX_COLLECTED) { // they are hints, and a backend may send any number
             HeadBuffer lines = traffic.loop().headBytes();
             ResponseHeadWriter.writeInterim(lines, head);
-            headers(traffic.fieldsWriter().response(lines), 0);
+            headers(traffic.qpackWriter().response(lines), 0);
         }
     }
 
     /** Writes a complete local response. */
     void local(HeadBuffer lines, byte[] content, int length) {
-        headers(traffic.fieldsWriter().response(lines), length);
+        headers(traffic.qpackWriter().response(lines), length);
         part(Unpooled.wrappedBuffer(content), 0, length, true);
     }
 
@@ -77,17 +78,14 @@ final class Http3ResponseWriter implements ChannelFutureListener {
         exchange.decideKeepAlive(true);
         HeadBuffer lines = exchange.headBytes();
         ResponseHeadWriter.write(lines, head, false, exchange);
-        HeaderListWriter fields = traffic.fieldsWriter();
-        headers(head.status() == 101 ? fields.openTunnel(lines) : fields.response(lines), following);
+        headers(traffic.qpackWriter().response(lines), following);
         if (framing == Framing.CHUNKED) {
             chunks = BodyReader.unchunking(true);
         }
     }
 
-    /** The headers do not refer to the loop's scratch buffer, so it is free for the encoding. */
-    private void headers(Http2Headers headers, int following) {
+    private void headers(HeadBuffer section, int following) {
         if (!mute && !ended) {
-            HeadBuffer section = Http3Frames.encode(headers, traffic.loop().headBytes());
             section.writeTo(frame(Http3Frames.HEADERS, section.length(), following));
         }
     }
@@ -117,7 +115,7 @@ final class Http3ResponseWriter implements ChannelFutureListener {
     /** Ends the body, with trailer lines if there are any. */
     void end(byte[] trailers) {
         if (trailers.length > 0) {
-            headers(traffic.fieldsWriter().trailers(trailers), 0);
+            headers(traffic.qpackWriter().trailers(trailers), 0);
         }
         ended = true;
         stream.flushSoon();
