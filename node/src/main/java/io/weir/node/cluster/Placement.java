@@ -1,5 +1,6 @@
 package io.weir.node.cluster;
 
+import com.typesafe.config.ConfigFactory;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -10,6 +11,7 @@ import org.apache.pekko.cluster.ddata.typed.javadsl.DistributedData;
 import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
 import org.apache.pekko.cluster.sharding.typed.javadsl.Entity;
 import org.apache.pekko.cluster.typed.ClusterSingleton;
+import org.apache.pekko.cluster.typed.ClusterSingletonSettings;
 import org.apache.pekko.cluster.typed.SingletonActor;
 
 /**
@@ -30,8 +32,18 @@ public final class Placement {
 
     /** @return the proxy */
     public static <M> ActorRef<M> singleton(ActorSystem<?> system, SingletonActor<M> singleton) {
-        return onCores(
-                system, singleton.name(), () -> ClusterSingleton.get(system).init(singleton));
+        return onCores(system, singleton.name(), () -> {
+            boolean alone = Members.of(system).others().isEmpty();
+            return ClusterSingleton.get(system)
+                    .init(alone ? singleton.withSettings(searchingOften(system)) : singleton);
+        });
+    }
+
+    /** A node that is alone finds its singletons without the network, and waits for them to become ready. */
+    private static ClusterSingletonSettings searchingOften(ActorSystem<?> system) {
+        return ClusterSingletonSettings.fromConfig(
+                ConfigFactory.parseString("singleton-proxy.singleton-identification-interval = 20ms")
+                        .withFallback(system.settings().config().getConfig("pekko.cluster")));
     }
 
     private static <M> ActorRef<M> onCores(ActorSystem<?> system, String name, Supplier<ActorRef<M>> start) {

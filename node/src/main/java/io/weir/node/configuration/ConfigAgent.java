@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
 final class ConfigAgent extends AbstractBehavior<AgentCommand> {
     private static final Duration TICK = Duration.ofMillis(300);
 
-    private static final Duration FIRST_REPORT = Duration.ofMillis(40);
+    private static final Duration FIRST_REPORT = Duration.ofMillis(10);
 
     /** Between the reports of a node that is up to date. The writer requests a report when it needs one. */
     private static final Duration REPEAT = Duration.ofSeconds(30);
@@ -78,10 +78,10 @@ final class ConfigAgent extends AbstractBehavior<AgentCommand> {
         this.work = work;
         this.store = store;
         this.timer = Periodic.onDemand(context, "configuration-report", TICK, AgentCommand.Tick.TICK);
-        timer.wakeAfter(Duration.ZERO);
-        // A core node's proxy drops reports until it has found the writer, which it usually does within these delays.
-        if (Members.of(context.getSystem()).isCore()) {
-            for (Duration delay = FIRST_REPORT; delay.compareTo(TICK) < 0; delay = delay.plus(FIRST_REPORT)) {
+        context.getSelf().tell(AgentCommand.Tick.TICK);
+        // The proxy drops reports until it has found the writer, which a node alone does within these delays.
+        if (Members.of(context.getSystem()).others().isEmpty()) {
+            for (Duration delay = FIRST_REPORT; delay.compareTo(TICK) < 0; delay = delay.plus(delay.dividedBy(2))) {
                 context.scheduleOnce(delay, context.getSelf(), AgentCommand.Tick.TICK);
             }
         }
