@@ -15,6 +15,7 @@ import org.apache.pekko.http.javadsl.ConnectionContext;
 import org.apache.pekko.http.javadsl.Http;
 import org.apache.pekko.http.javadsl.ServerBinding;
 import org.apache.pekko.http.javadsl.ServerBuilder;
+import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.headers.Host;
@@ -48,14 +49,22 @@ public final class AdminServer {
         this.address = new AdminAddress(listening.address());
     }
 
+    /** Initializes the model and the parsers of Pekko HTTP. */
+    public static synchronized void preload() {
+        HttpRequest.create("/").addHeader(HttpHeader.parse("Accept", "text/plain"));
+        HttpResponse.create().withEntity("");
+    }
+
     /** Completes when the socket is bound, or fails with a {@link BindException} naming the address. */
     public static CompletionStage<AdminServer> bind(
             ActorSystem<?> system, AdminListenerSettings listening, NodeLifecycle lifecycle) {
+        preload(); // waits for another thread in it: classes that initialize each other could deadlock
         AdminServer server = new AdminServer(system, listening, lifecycle);
         ServerBuilder plain = server.at(listening.address());
         ServerBuilder builder = listening
                 .tls()
-                .map(engines -> plain.enableHttps(ConnectionContext.httpsServer(engines::get)))
+                .map(engines -> plain.enableHttps(ConnectionContext.httpsServer(engines::get))
+                        .adaptSettings(AdminServer::withSession))
                 .orElse(plain);
         return server.bind(
                         builder,
@@ -112,13 +121,16 @@ public final class AdminServer {
 
     private static ServerSettings settings(ServerSettings settings) {
         // Malformed requests get an error response but are not logged.
-        ParserSettings parser =
-                settings.getParserSettings().withIllegalHeaderWarnings(false).withIncludeSslSessionAttribute(true);
+        ParserSettings parser = settings.getParserSettings().withIllegalHeaderWarnings(false);
         return settings.withParserSettings(parser)
                 // Health checks in HTTP/1.0 have no Host. Everything else still requires one of the API's own.
                 .withDefaultHostHeader(Host.create("localhost"))
                 .withParsingErrorHandler(MalformedRequests.class.getName())
                 .withTimeouts(settings.getTimeouts().withRequestTimeout(REQUEST_TIMEOUT));
+    }
+
+    private static ServerSettings withSession(ServerSettings settings) {
+        return settings.withParserSettings(settings.getParserSettings().withIncludeSslSessionAttribute(true));
     }
 
     private static BindException cannotBind(String what, HostPort address, String setting, Throwable failure) {

@@ -7,11 +7,10 @@ import io.weir.config.formation.NodeSettingsReader.SettingsException;
 import io.weir.node.app.demo.Folders;
 import io.weir.node.configuration.StartFile;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.ServerSocket;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse.BodyHandlers;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -108,13 +107,13 @@ final class PrepareCommand implements Callable<Integer> {
 
     private static void use(Path folder, int adminPort, int dataPort) {
         try {
-            HttpClient client = HttpClient.newHttpClient();
-            for (int look = 0; look < LOOKS && status(client, dataPort, "/via", "") != 200; look++) {
+
+            for (int look = 0; look < LOOKS && !isOk(dataPort, "/via", ""); look++) {
                 Thread.sleep(LOOK_MILLIS);
             }
             String token = Files.readString(folder.resolve("admin-token")).strip();
             for (String path : List.of("/health/ready", "/v1/cluster", "/v1/upstreams", "/metrics", "/v1/config")) {
-                status(client, adminPort, path, token);
+                isOk(adminPort, path, token);
             }
         } catch (IOException e) {
             System.err.println("weir: " + e);
@@ -123,14 +122,16 @@ final class PrepareCommand implements Callable<Integer> {
         }
     }
 
-    private static int status(HttpClient client, int port, String path, String token) throws InterruptedException {
-        HttpRequest request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path))
-                .header("Authorization", "Bearer " + token)
-                .build();
-        try {
-            return client.send(request, BodyHandlers.discarding()).statusCode();
+    /** The classes of an HTTP client would be archived too, and each node would load them. */
+    private static boolean isOk(int port, String path, String token) {
+        String request =
+                "GET %s HTTP/1.1\r\nHost: 127.0.0.1:%s\r\nUser-Agent: weir\r\nAccept: */*\r\nAuthorization: Bearer %s\r\nConnection: close\r\n\r\n";
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
+            socket.getOutputStream().write(request.formatted(path, port, token).getBytes(StandardCharsets.US_ASCII));
+            return new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII)
+                    .startsWith("HTTP/1.1 200");
         } catch (IOException notYet) {
-            return 0;
+            return false;
         }
     }
 }

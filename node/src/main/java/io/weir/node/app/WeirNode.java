@@ -30,6 +30,7 @@ import io.weir.node.cluster.Members;
 import io.weir.node.cluster.Periodic;
 import io.weir.node.dataplane.DataPlane;
 import io.weir.node.dataplane.accept.SystemdNotifier;
+import io.weir.node.dataplane.loop.IoTransport;
 import io.weir.node.dataplane.loop.NetworkMemory;
 import io.weir.node.dataplane.loop.NodeCapacity;
 import io.weir.node.dataplane.tls.BackendTlsCompiler;
@@ -131,6 +132,7 @@ final class WeirNode implements RejoinLoop.Node {
         try {
             NativeLibraries.chooseFolder(settings.dataDir());
 
+            Preload.start(this::preloadDataPlane);
             return runAlone();
         } catch (IOException | RuntimeException e) {
             Optional<IOException> full = DataDirectory.blameFullDisk(
@@ -142,6 +144,11 @@ final class WeirNode implements RejoinLoop.Node {
         } finally {
             held.close();
         }
+    }
+
+    private void preloadDataPlane() {
+        IoTransport.preload(settings.transport());
+        NodeCapacity.ofProcess();
     }
 
     private int runAlone() throws IOException {
@@ -217,6 +224,7 @@ final class WeirNode implements RejoinLoop.Node {
                         DataDirectory.putDurableAside(settings.dataDir()));
             }
         }
+        preloadDataPlane(); // waits for the other thread: classes that initialize each other could deadlock
         ControlWiring control = new ControlWiring(settings, own, snapshots, telemetry, sealing);
         if (!joinsFirst) {
             join(own, ended);

@@ -89,7 +89,7 @@ class LauncherTest {
                 .as("the second time")
                 .doesNotContain("preparing")
                 .contains("-XX:SharedArchiveFile=")
-                .containsPattern(" -cp \\S+/jvm/classes-\\d+\\.jar:\\S+/lib/\\* ");
+                .containsPattern(" -cp \\S+/jvm/classes-\\d+\\.jar ");
 
         script("jdk/bin/java", java.replace("17.0.9", "17.0.10"));
         assertThat(run(distribution(), environment, "node").output())

@@ -47,7 +47,8 @@ class ProcessStartTest {
             "org.bouncycastle",
             "org.shredzone",
             "org.xbill",
-            "picocli");
+            "picocli",
+            "sun.security.ssl");
 
     @TempDir
     private Path folder;

@@ -1,6 +1,6 @@
 package io.weir.node.testkit;
 
-import io.weir.node.app.archive.ArchivableClasses;
+import io.weir.node.app.archive.MergedJar;
 import java.io.BufferedOutputStream;
 import java.io.File;
 import java.io.IOException;
@@ -29,7 +29,7 @@ final class TestHome {
             .map(entry -> Path.of(entry).toAbsolutePath())
             .filter(Files::exists)
             .toList();
-    private static final Path ARCHIVABLE = FOLDER.resolve("classes.jar");
+    private static final Path MERGED = FOLDER.resolve("classes.jar");
     private static final Path FLAGS = Path.of("src/main/dist/jvm");
     private static final Path EXAMPLE = Path.of("../examples/weir.yaml");
 
@@ -50,11 +50,7 @@ final class TestHome {
                 "io.weir.node.app.Main"));
         command.addAll(arguments);
         ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
-        List<String> jars = Stream.concat(
-                        Stream.of(ARCHIVABLE), SOURCES.stream().map(TestHome::jar))
-                .map(Path::toString)
-                .toList();
-        builder.environment().put("CLASSPATH", String.join(File.pathSeparator, jars));
+        builder.environment().put("CLASSPATH", MERGED.toString());
         // For the nodes of a demo.
         builder.environment().put("WEIR_JAVA_OPTS", JIT_FLAG);
         return builder;
@@ -84,7 +80,7 @@ final class TestHome {
                 pack(entry);
             }
         }
-        ArchivableClasses.write(SOURCES.stream().map(TestHome::jar).toList(), ARCHIVABLE);
+        MergedJar.write(SOURCES.stream().map(TestHome::jar).toList(), MERGED);
         Path archive = FOLDER.resolve("classes.jsa");
         Path log = FOLDER.resolve("prepare.log");
         Files.deleteIfExists(archive);

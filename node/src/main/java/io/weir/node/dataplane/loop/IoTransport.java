@@ -41,8 +41,6 @@ import java.net.SocketAddress;
 import java.net.UnixDomainSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.ReadableByteChannel;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -170,24 +168,29 @@ public record IoTransport(
 
     /** Tries each in turn. Kernel support is not enough: io_uring rings can exceed the locked-memory limit. */
     private static Loops best(Function<IoTransport, MultiThreadIoEventLoopGroup> loops) {
-        List<IoTransport> available = new ArrayList<>();
-        if (IoUring.isAvailable()) {
-            available.add(ioUring());
+        Loops started = IoUring.isAvailable() ? tryStart(ioUring(), loops) : null;
+        if (started == null && Epoll.isAvailable()) {
+            started = tryStart(epoll(), loops);
         }
-        if (Epoll.isAvailable()) {
-            available.add(epoll());
+        return started == null ? new Loops(nio(), loops.apply(nio())) : started;
+    }
+
+    private static @Nullable Loops tryStart(
+            IoTransport transport, Function<IoTransport, MultiThreadIoEventLoopGroup> loops) {
+        try {
+            return new Loops(transport, loops.apply(transport));
+        } catch (RuntimeException e) {
+            LOG.warn(
+                    "the transport {} is not available, trying the next one: {}",
+                    transport.name,
+                    rootOf(e).toString());
+            return null;
         }
-        for (IoTransport transport : available) {
-            try {
-                return new Loops(transport, loops.apply(transport));
-            } catch (RuntimeException e) {
-                LOG.warn(
-                        "the transport {} is not available, trying the next one: {}",
-                        transport.name,
-                        rootOf(e).toString());
-            }
-        }
-        return new Loops(nio(), loops.apply(nio()));
+    }
+
+    /** Loads the native library that {@link #start} will use. Returns whether there is one. */
+    public static synchronized boolean preload(Transport wanted) {
+        return wanted != Transport.NIO && (wanted != Transport.EPOLL && IoUring.isAvailable() || Epoll.isAvailable());
     }
 
     private static Loops required(

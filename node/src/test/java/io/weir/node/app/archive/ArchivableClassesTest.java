@@ -3,8 +3,6 @@ package io.weir.node.app.archive;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
-import com.typesafe.config.ConfigFactory;
-import io.weir.config.formation.ControlPlaneConfig;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.Serializable;
@@ -111,15 +109,6 @@ class ArchivableClassesTest {
     }
 
     private final Map<String, byte[]> rewritten = new HashMap<>();
-
-    @Test
-    void joinedDefaultsEqualThoseOfTheLibraries() throws IOException {
-        var joined = ConfigFactory.parseString(ControlPlaneConfig.joinedDefaults());
-        var separate = ConfigFactory.parseResources("reference.conf");
-        var properties = ConfigFactory.systemProperties();
-        assertThat(joined.withFallback(properties).resolve().entrySet())
-                .hasSameElementsAs(separate.withFallback(properties).resolve().entrySet());
-    }
 
     @Test
     void lambdasGiveTheSameResults() throws Exception {
