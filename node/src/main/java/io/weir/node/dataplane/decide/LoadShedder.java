@@ -25,6 +25,10 @@ public final class LoadShedder {
     private static final double MIN_RATE = 10;
     /** For each second in which the loop rejects requests although it has time to spare. */
     private static final double GROWTH = 1.2;
+    /** After so many such seconds in a row, the estimate is far too low, as after a stall of the machine. It then triples. */
+    private static final int SLOW_GROWTHS = 3;
+
+    private static final double FAST_GROWTH = 3;
     /** Shedding ends after this time without a rejection. */
     private static final long CALM = 10 * SECOND;
 
@@ -51,6 +55,8 @@ public final class LoadShedder {
     private long maxLagInWindow;
     /** Requests a second. Without shedding, those of the last window. */
     private double capacity;
+
+    private int growths;
 
     private volatile boolean shedding;
     private long requestQueueEnd;
@@ -115,7 +121,9 @@ public final class LoadShedder {
             capacity = (2 * capacity + throughput) / 3;
         }
         if (shedding && maxLagInWindow < TARGET_LAG && lastRejection - windowStart > 0) {
-            capacity = Math.max(MIN_RATE, capacity) * GROWTH;
+            capacity = Math.max(MIN_RATE, capacity) * (++growths > SLOW_GROWTHS ? FAST_GROWTH : GROWTH);
+        } else {
+            growths = 0;
         }
         windowStart = now;
         servedInWindow = 0;

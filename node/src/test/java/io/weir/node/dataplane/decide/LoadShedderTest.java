@@ -148,6 +148,20 @@ class LoadShedderTest {
     }
 
     @Test
+    void recoversSoonFromACapacityThatWasMeasuredDuringStalls() {
+        Loop loop = new Loop();
+        for (int stall = 0; stall < 3; stall++) {
+            loop.now += SECOND;
+            loop.shedder.onTick(loop.now, SECOND);
+        }
+        loop.run(0.8, 9);
+        assertThat(loop.rejected).isPositive();
+
+        loop.run(0.8, 5);
+        assertThat(loop.rejected).isZero();
+    }
+
+    @Test
     void withoutSheddingOverloadServesNobody() {
         Loop loop = new Loop(0);
         loop.run(3, 10);
