@@ -4,6 +4,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -11,10 +12,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -30,6 +33,7 @@ final class Lab implements AutoCloseable {
     private final Map<String, Integer> ports = new LinkedHashMap<>();
     private final Map<String, String> words = new LinkedHashMap<>();
     private final List<Process> processes = new ArrayList<>();
+    private final Set<String> printed = new HashSet<>();
     private final HttpClient client;
 
     /** @param portNames each gets a free port, {@code @NAME@} in configurations */
@@ -201,6 +205,15 @@ final class Lab implements AutoCloseable {
             }
         }
         System.exit(1);
+    }
+
+    /** Those of all processes that have not been printed yet. */
+    void printWarnings() throws IOException {
+        try (DirectoryStream<Path> logs = Files.newDirectoryStream(work, "*.out")) {
+            for (Path log : logs) {
+                Files.readAllLines(log).stream().filter(line -> line.matches(".* (WARN|ERROR) .*") && printed.add(line)).forEach(System.out::println);
+            }
+        }
     }
 
     /** The certificates here are signed by nobody. */

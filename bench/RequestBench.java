@@ -260,9 +260,10 @@ final class RequestBench {
         return counted(subject, round.errors(), round.cpuMicros());
     }
 
-    private double counted(Subject subject, long failed, double value) {
+    private double counted(Subject subject, long failed, double value) throws IOException {
         if (failed > 0) {
             System.out.println(failed + " requests to " + subject.name() + " failed");
+            lab.printWarnings();
             errors += failed;
         }
         return value;
