@@ -1,6 +1,7 @@
 package io.weir.node.limits;
 
 import io.weir.node.cluster.Members;
+import java.util.List;
 import java.util.function.BooleanSupplier;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -21,6 +22,9 @@ final class LimitAllocation implements StartableAllocationStrategy {
     private final ActorSystem<?> system;
     private final BooleanSupplier requireSplit;
     private final LeastShardAllocationStrategy least = new LeastShardAllocationStrategy(1, 3);
+
+    /** The number of regions in the last round. */
+    private int regionsBefore;
 
     /** @param requireSplit returns whether all groups are split, and brings that about otherwise */
     LimitAllocation(ActorSystem<?> system, BooleanSupplier requireSplit) {
@@ -46,6 +50,11 @@ final class LimitAllocation implements StartableAllocationStrategy {
     /** A group would only move between the newer nodes, again and again. */
     @Override
     public Future<Set<String>> rebalance(Map<ActorRef, IndexedSeq<String>> regions, Set<String> moving) {
+        boolean hasGrown = regions.size() > regionsBefore;
+        regionsBefore = regions.size();
+        if (hasGrown) { // the new node is still starting, and requests would wait for a slow move
+            return Future.successful(Set.from(CollectionConverters.asScala(List.<String>of())));
+        }
         Future<Set<String>> chosen = least.rebalance(regions, moving);
         return Members.of(system).allAreQuiet()
                 ? chosen

@@ -365,6 +365,8 @@ public final class LimitCell {
         long askedNanos;
         /** When it was first sent. Resends keep this time, so that the owner grants only once. */
         long firstAskedNanos;
+        /** Since when requests have had no reply. */
+        long unansweredNanos;
         /** Whether any lease request has been sent. */
         boolean everAsked;
         /** The earliest time at which the owner allows another request. */

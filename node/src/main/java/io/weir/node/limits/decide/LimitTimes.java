@@ -46,6 +46,11 @@ public record LimitTimes(
         return lease / 2;
     }
 
+    /** The resend interval of a request that has had no reply for so long. It grows, so that a slow owner can catch up. */
+    long askAgainAfter(long waitedNanos) {
+        return Math.max(askAgain, Math.min(4 * askAgain, waitedNanos / 4));
+    }
+
     /** After this long, a member either knows of a new edge node or has no share within the limit. */
     long spread() {
         return shareEnd + fence + lease;

@@ -165,7 +165,7 @@ public final class NodeLeases {
             demand.spent(lease.left());
         }
         demand.denied(cell.denied());
-        if (demand.asking && nowNanos - demand.askedNanos < times.askAgain()) {
+        if (demand.asking && !isResendDue(demand, nowNanos)) {
             return;
         }
         long wanted = isWorthAsking(cell, nowNanos) ? wanted(cell, left, nowNanos) : 0;
@@ -178,6 +178,10 @@ public final class NodeLeases {
                 sendReturn(cell, lease, 0);
             }
         }
+    }
+
+    private boolean isResendDue(LeaseDemand demand, long nowNanos) {
+        return nowNanos - demand.askedNanos >= times.askAgainAfter(demand.askedNanos - demand.unansweredNanos);
     }
 
     private boolean isWorthAsking(LimitCell cell, long nowNanos) {
@@ -210,6 +214,9 @@ public final class NodeLeases {
         }
         if (!demand.asking || nowNanos - demand.firstAskedNanos >= times.askAnew()) {
             demand.firstAskedNanos = nowNanos;
+        }
+        if (!demand.asking) {
+            demand.unansweredNanos = nowNanos;
         }
         demand.asking = true;
         demand.everAsked = true;
@@ -351,7 +358,7 @@ public final class NodeLeases {
             installed.remove();
         }
         for (LimitCell cell : asking) {
-            if (nowNanos - cell.demand.askedNanos >= times.askAgain()) {
+            if (isResendDue(cell.demand, nowNanos)) {
                 unanswered = true;
                 calls.add(cell);
             }

@@ -35,6 +35,20 @@ class NodeLeasesTest {
     }
 
     @Test
+    void resendsBackOff() {
+        a.await(Fixture.cell(a, KEY, 0), 1);
+        List<Integer> sent = new ArrayList<>();
+        for (int at = 0; at <= 2_500; at += 50) {
+            a.ping(owner.ping("a", ms(at + 1)), true, null, ms(at + 1));
+            a.tick(ms(at + 1));
+            if (!a.process(ms(at + 1)).isEmpty()) {
+                sent.add(at);
+            }
+        }
+        assertThat(sent).containsExactly(0, 100, 200, 300, 400, 500, 650, 850, 1_100, 1_400, 1_750, 2_150);
+    }
+
+    @Test
     void anAdmissionTakesATokenAndAnEndedLeaseHasNone() {
         LimitCell cell = Fixture.cell(a, KEY, 0);
         assertThat(Fixture.request(a, owner, cell, 2, ms(1))).isEqualTo(2);
