@@ -235,6 +235,11 @@ final class WeirNode implements RejoinLoop.Node {
             control.tokens.announce(settings.name(), listening.token().digest());
             lifecycle.started();
             EdgeLink.setStarved(own.system(), false);
+            if (settings.isolated() == IsolationMode.SERVE) { // the other modes must notice isolation at once
+                EdgeLink.allowRest(own.system(), dataPlane::pollIdle, () -> snapshots
+                        .current()
+                        .revision());
+            }
 
             Periodic.start(
                     own.system(),

@@ -11,6 +11,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.pekko.Done;
@@ -88,6 +90,17 @@ public final class EdgeLink {
         Home.get(system).starved = starved;
     }
 
+    /**
+     * Lets this node send fewer heartbeats while it has no traffic.
+     *
+     * @param idle whether it has had none since the last call
+     * @param revision of its live configuration
+     */
+    public static void allowRest(ActorSystem<?> system, BooleanSupplier idle, LongSupplier revision) {
+        Home.get(system).ownRevision = revision;
+        Home.get(system).idle = idle;
+    }
+
     /** Whether the home is known to have entries that this node lacks, or a later revision. False on a core node. */
     public static boolean isBehind(ActorSystem<?> system, long revision) {
         Home home = Home.get(system);
@@ -148,14 +161,25 @@ public final class EdgeLink {
         @Override
         public boolean hasEnded(String core) {
             Members members = Members.of(system);
-            return members.cores().stream()
-                    .anyMatch(member -> members.ended().contains(Members.id(member))
-                            && member.address().toString().equals(core));
+            return !members.ended().isEmpty()
+                    && members.cores().stream()
+                            .anyMatch(member -> members.ended().contains(Members.id(member))
+                                    && member.address().toString().equals(core));
         }
 
         @Override
         public boolean isStarved() {
             return home.starved;
+        }
+
+        @Override
+        public boolean isIdle() {
+            return home.idle.getAsBoolean();
+        }
+
+        @Override
+        public long revision() {
+            return home.ownRevision.getAsLong();
         }
 
         @Override

@@ -214,6 +214,12 @@ public final class EdgeRoster implements Extension {
         }
 
         @Override
+        public boolean hasEnded(EdgeMessage.Node edge) {
+            Set<String> ended = Members.of(system).ended();
+            return !ended.isEmpty() && ended.contains(Members.id(member(edge)));
+        }
+
+        @Override
         public void probe(EdgeMessage.Node edge, Consumer<Boolean> ended) {
             CutOffNodes.probe(member(edge)).thenAccept(closed -> actor.tell(() -> ended.accept(closed)));
         }

@@ -5,6 +5,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Extension;
@@ -29,6 +31,8 @@ final class Home implements Extension {
     volatile long revision;
 
     volatile boolean starved;
+    volatile BooleanSupplier idle = () -> false;
+    volatile LongSupplier ownRevision = () -> 0;
     volatile Runnable onReconnect = () -> {};
 
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();

@@ -152,6 +152,15 @@ public final class DataPlane implements EndpointObservations, Probes {
                 traffic.stream().anyMatch(one -> one.loop().shedder().isShedding()));
     }
 
+    /** Whether there has been no request and no new connection since the last call. Any thread. */
+    public boolean pollIdle() {
+        boolean idle = true;
+        for (LoopExchanges one : traffic) {
+            idle &= one.pollIdle();
+        }
+        return idle;
+    }
+
     LoopContext loop(int index) {
         return traffic.get(index).loop();
     }

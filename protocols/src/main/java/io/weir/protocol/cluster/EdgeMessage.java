@@ -34,8 +34,9 @@ public sealed interface EdgeMessage extends ClusterMessage {
      *
      * @param version of the sender's list of members
      * @param starved the sender is starting, and short of CPU
+     * @param rests the sender has no traffic, and may leave out the next heartbeats
      */
-    record Heartbeat(Node edge, long version, boolean starved) implements EdgeMessage {}
+    record Heartbeat(Node edge, long version, boolean starved, boolean rests) implements EdgeMessage {}
 
     /**
      * Also sent when the members change.

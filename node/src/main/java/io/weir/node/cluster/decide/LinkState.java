@@ -11,9 +11,17 @@ import org.jspecify.annotations.Nullable;
 /**
  * An edge node's side of its membership. It finds a core node as its home, sends it a heartbeat each second, and receives the
  * members from it. It changes its home when that one fails, and so also follows core nodes that form a new cluster.
+ *
+ * <p>Without traffic it <em>rests</em>: it announces that in a heartbeat, and after the reply leaves out the next ones. Neither side
+ * counts that time as silence.
  */
 public final class LinkState {
     public static final Duration HEARTBEAT = Duration.ofSeconds(1);
+
+    /** The heartbeats that one rest leaves out. */
+    static final int REST_HEARTBEATS = 9;
+
+    private static final long REST_AFTER_NANOS = Duration.ofSeconds(20).toNanos();
 
     /** After one heartbeat without a reply, the other core nodes are asked. */
     private static final long SEARCH_NANOS = Duration.ofMillis(1500).toNanos();
@@ -47,6 +55,12 @@ public final class LinkState {
 
         /** Whether this node is starting, and short of CPU. */
         boolean isStarved();
+
+        /** Whether this node has had no traffic since the last call. */
+        boolean isIdle();
+
+        /** Of the configuration that this node runs. */
+        long revision();
 
         /** This node has a new home, or may have missed messages of its home. */
         void registered(String core);
@@ -96,23 +110,45 @@ public final class LinkState {
     private int searches;
     private boolean leaving;
 
+    private long busyNanos;
+    private boolean restAnnounced;
+    private int restLeft;
+
+    /** Whether a heartbeat was left out since the last view. */
+    private boolean rested;
+
     public LinkState(Node self, Effects effects, long now) {
         this.self = self;
         this.effects = effects;
         begunNanos = now;
+        busyNanos = now;
         tickNanos = now;
     }
 
     /** Call once for each {@link #HEARTBEAT}. */
     public void tick(long now) {
+        if (!effects.isIdle() || chosen == null || !chosen.equals(home) || effects.hasEnded(chosen)) {
+            busyNanos = now;
+            restAnnounced = false;
+            restLeft = 0;
+        }
         // The silence of the home means nothing while this node was held up itself.
         long late = Math.max(0, now - tickNanos - HEARTBEAT.toNanos());
+        restLeft = late < HEARTBEAT.toNanos() / 2 ? restLeft : 0;
         chosenNanos = Math.min(now, chosenNanos + late);
         viewNanos = Math.min(now, viewNanos + late);
         tickNanos = now;
         if (leaving) {
             return;
         }
+        if (restLeft > 0) {
+            restLeft--;
+            rested = true;
+            chosenNanos = now;
+            viewNanos = now;
+            return;
+        }
+        restAnnounced = now - busyNanos > REST_AFTER_NANOS;
         heartbeat();
         if (home != null && now - viewNanos > ISOLATED_NANOS) {
             home = null;
@@ -136,7 +172,7 @@ public final class LinkState {
     private void heartbeat() {
         if (chosen != null) {
             boolean starved = effects.isStarved() && tickNanos - begunNanos < MAX_STARVED_NANOS;
-            effects.send(chosen, new EdgeMessage.Heartbeat(self, version, starved));
+            effects.send(chosen, new EdgeMessage.Heartbeat(self, version, starved, restAnnounced));
         }
     }
 
@@ -147,6 +183,8 @@ public final class LinkState {
             return;
         } else if (message instanceof EdgeMessage.Offer offer && needsHome(now)) {
             chosen = offer.core();
+            restAnnounced = false;
+            restLeft = 0;
             chosenNanos = now;
             version = 0;
             heartbeat();
@@ -186,7 +224,11 @@ public final class LinkState {
         }
         boolean isNew = !sameHome || registration != view.registration();
         // A change also goes on without a node that is merely late.
-        boolean wasAway = home == null || stay != view.stay() || wasSilent && (isNew || revision != view.revision());
+        boolean wasAway = home == null
+                || stay != view.stay()
+                || wasSilent && (isNew || revision != view.revision())
+                || rested && view.revision() > effects.revision();
+        rested = false;
         home = view.core();
         registration = view.registration();
         revision = view.revision();
@@ -199,7 +241,13 @@ public final class LinkState {
         if (wasAway) {
             effects.reconnected();
         }
-        if (repairs.isDue(view.entries() != effects.entriesDigest(), now)) {
+        boolean differs = view.entries() != effects.entriesDigest();
+        // A view with members may be no reply.
+        if (restAnnounced && members == null && !differs) {
+            restAnnounced = false;
+            restLeft = REST_HEARTBEATS;
+        }
+        if (repairs.isDue(differs, now)) {
             effects.repairEntries();
         }
         if (members != null) {

@@ -17,7 +17,6 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.UnaryOperator;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -69,6 +68,9 @@ public final class RosterState {
         /** Changes an entry on all core nodes that reply in time, passes the result to {@link #hold}, and runs {@code then}. */
         void write(String edge, UnaryOperator<Optional<Entry>> change, Runnable then);
 
+        /** Whether the process of the node is known to be gone. */
+        boolean hasEnded(Node edge);
+
         /** Finds out whether the port of the node is closed. */
         void probe(Node edge, Consumer<Boolean> ended);
 
@@ -103,6 +105,7 @@ public final class RosterState {
     /** When the watched edge nodes were last heard. */
     private final Map<Id, Long> heardNanos = new HashMap<>();
 
+    private final Set<Id> resting = new HashSet<>();
     private final Set<Id> registering = new HashSet<>();
 
     private final Set<Id> probing = new HashSet<>();
@@ -159,7 +162,12 @@ public final class RosterState {
         }
         Long before = heardNanos.put(id, now);
         if (before != null && entry != null && entry.edge.reachable()) {
-            patience.late(now - before - LinkState.HEARTBEAT.toNanos(), now);
+            patience.late(now - before - restNanos(id) - LinkState.HEARTBEAT.toNanos(), now);
+        }
+        if (heartbeat.rests()) {
+            resting.add(id);
+        } else {
+            resting.remove(id);
         }
         if (registering.contains(id)) {
             return;
@@ -187,6 +195,10 @@ public final class RosterState {
                 sendView(written, true);
             }
         });
+    }
+
+    private long restNanos(Id edge) {
+        return resting.contains(edge) ? LinkState.REST_HEARTBEATS * LinkState.HEARTBEAT.toNanos() : 0;
     }
 
     /** Nodes that share too few processors start one after the other. Together they would starve the core nodes too. */
@@ -294,12 +306,15 @@ public final class RosterState {
         if (lateNanos > TICK.toNanos() || !cores.majority) {
             heardNanos.clear();
         }
-        heardNanos
-                .keySet()
-                .retainAll(watched.stream().map(entry -> Id.of(entry.edge)).collect(Collectors.toSet()));
+        Set<Id> ids = new HashSet<>();
+        long extraNanos = patience.extraNanos(now);
         for (Entry entry : watched) {
-            check(entry, now - heardNanos.computeIfAbsent(Id.of(entry.edge), edge -> now), patience.extraNanos(now));
+            Id id = Id.of(entry.edge);
+            ids.add(id);
+            check(entry, now - heardNanos.computeIfAbsent(id, edge -> now) - restNanos(id), extraNanos);
         }
+        heardNanos.keySet().retainAll(ids);
+        resting.retainAll(ids);
         if (!watched.isEmpty()) {
             scheduleTick(now);
         }
@@ -316,7 +331,7 @@ public final class RosterState {
             Node silent = new Node(edge.address(), edge.uid(), edge.roles(), edge.status(), false);
             replace(entry, Optional.of(new Entry(silent, entry.home, entry.registration, entry.stay)));
         }
-        if (silentNanos > PROBE_NANOS && probing.add(Id.of(edge))) {
+        if ((silentNanos > PROBE_NANOS || effects.hasEnded(edge)) && probing.add(Id.of(edge))) {
             effects.probe(edge, ended -> {
                 probing.remove(Id.of(edge));
                 if (ended) {

@@ -31,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -56,6 +57,8 @@ public final class LoopExchanges {
     private final int maxRequests;
     /** Read by other threads, for metrics. */
     private final AtomicInteger requests = new AtomicInteger();
+
+    private final AtomicBoolean used = new AtomicBoolean();
 
     private boolean draining;
     private long drainStartNanos;
@@ -170,6 +173,12 @@ public final class LoopExchanges {
     /** Counts requests in progress. One with a large head counts as several. */
     void countRequests(int change) {
         requests.setOpaque(requests.getPlain() + change);
+        used.setOpaque(true);
+    }
+
+    /** Whether there has been no request and no new connection since the last call. Any thread. */
+    public boolean pollIdle() {
+        return !used.getAndSet(false) && requests() == 0;
     }
 
     public int requests() {
@@ -198,6 +207,7 @@ public final class LoopExchanges {
 
     public void opened(OpenConnection connection) {
         connections.add(connection);
+        used.setOpaque(true);
         loop.recorder().connectionOpened();
     }
 

@@ -138,6 +138,9 @@ class EdgeSimulationTest {
                     world.edges.stream().noneMatch(edge -> edge.servedUnknown),
                     "all core nodes know a node before it serves");
             idle();
+            if (world.random.nextBoolean()) {
+                rest();
+            }
             List<Runnable> faults = List.of(
                     this::edgesCrash,
                     this::edgesLeave,
@@ -155,6 +158,18 @@ class EdgeSimulationTest {
             long before = world.messages;
             world.run(5 * SECOND);
             expect(world.messages - before <= 11L * world.edges.size(), "one heartbeat and one reply a second");
+        }
+
+        private void rest() {
+            phase = "rest";
+            live().forEach(edge -> edge.idle = true);
+            world.run(22 * SECOND + world.random.nextLong(10 * SECOND));
+            long before = world.messages;
+            world.revision++;
+            settle(20 * SECOND);
+            expect(world.messages - before <= 5L * world.edges.size(), "one heartbeat and one reply in ten seconds");
+            expect(live().stream().allMatch(edge -> edge.liveRevision == world.revision), "a missed change is noticed");
+            expectUndisturbed();
         }
 
         private void edgesCrash() {
@@ -211,9 +226,11 @@ class EdgeSimulationTest {
         private void edgeIsCutOff() {
             phase = "an edge node is cut off";
             Edge edge = any(live());
+            edge.idle &= world.random.nextBoolean();
+            world.run(2 * SECOND);
             edge.deaf = true;
             edge.mute = true;
-            world.run(5 * SECOND);
+            world.run((edge.idle ? 14 : 5) * SECOND);
             expect(edge.home == null, "it knows that it is isolated");
             expect(edge.givenUp > 0, "changes no longer wait for it");
             world.run(3 * SECOND);
@@ -230,6 +247,7 @@ class EdgeSimulationTest {
                 if (live().isEmpty()) {
                     grow(1);
                 }
+                any(live()).idle ^= step % 8 == 0;
                 disturb(any(live()), any(world.cores));
                 world.run(world.random.nextLong(2 * SECOND));
             }

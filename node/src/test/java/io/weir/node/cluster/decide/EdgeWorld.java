@@ -39,6 +39,9 @@ final class EdgeWorld {
         LOST_MEMBERS_ARE_NOT_SENT_AGAIN,
         SILENCE_COUNTS_AS_ENDED,
         CLOSED_PORT_IS_IGNORED,
+        REST_COUNTS_AS_SILENCE,
+        TRAFFIC_ENDS_NO_REST,
+        CHANGE_DURING_A_REST_IS_MISSED,
         REMOVAL_IGNORES_A_NEW_REGISTRATION
     }
 
@@ -47,6 +50,9 @@ final class EdgeWorld {
     final List<Edge> edges = new ArrayList<>();
     long now;
     long messages;
+
+    /** Of the core nodes. */
+    long revision = 1;
 
     /** The share of the messages between edge and core nodes that is lost. */
     double loss;
@@ -251,6 +257,12 @@ final class EdgeWorld {
         }
 
         @Override
+        public boolean hasEnded(Node node) {
+            Host host = hosts.get(node.address());
+            return host != null && !host.alive && !host.mute;
+        }
+
+        @Override
         public void probe(Node node, Consumer<Boolean> ended) {
             Host host = hosts.get(node.address());
             boolean replies = host != null && !host.deaf && !host.mute;
@@ -284,7 +296,7 @@ final class EdgeWorld {
 
         @Override
         public long revision() {
-            return 1;
+            return revision;
         }
 
         @Override
@@ -294,7 +306,11 @@ final class EdgeWorld {
 
         @Override
         void receive(EdgeMessage message) {
-            state.onMessage(message, clock());
+            state.onMessage(
+                    mistake == Mistake.REST_COUNTS_AS_SILENCE && message instanceof EdgeMessage.Heartbeat beat
+                            ? new EdgeMessage.Heartbeat(beat.edge(), beat.version(), beat.starved(), false)
+                            : message,
+                    clock());
         }
 
         @Override
@@ -321,6 +337,9 @@ final class EdgeWorld {
 
     final class Edge extends Host implements LinkState.Effects {
         boolean starved;
+        boolean idle;
+        long liveRevision = revision;
+        private boolean wasIdle;
 
         final LinkState state = new LinkState(node(true), this, clock());
 
@@ -390,6 +409,17 @@ final class EdgeWorld {
         }
 
         @Override
+        public boolean isIdle() {
+            wasIdle = idle || wasIdle && mistake == Mistake.TRAFFIC_ENDS_NO_REST;
+            return wasIdle;
+        }
+
+        @Override
+        public long revision() {
+            return mistake == Mistake.CHANGE_DURING_A_REST_IS_MISSED ? revision : liveRevision;
+        }
+
+        @Override
         public void registered(String core) {
             servedUnknown |= members.isEmpty()
                     && majority().stream().anyMatch(one -> one.entry(this).isEmpty());
@@ -402,6 +432,7 @@ final class EdgeWorld {
             trace("catches up");
             mustCatchUp = false;
             catchUps++;
+            liveRevision = revision;
         }
 
         @Override
