@@ -8,27 +8,26 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * HTTP/3 by ngtcp2's client, with as many connections as {@link H2Load}. The listener limits their streams. The client reports no results,
- * so the node's metrics count the responses.
+ * The same load over HTTP/3, by ngtcp2's client, and over HTTP/2. That client has one connection, so both get a process for each
+ * connection. The listener limits their streams. The client reports no results, so the node's metrics count the responses.
  */
 record Http3Load(int adminPort, Path tokenFile) {
-    private static final int REQUESTS_EACH = 1500;
+    private static final int REQUESTS_EACH = 4000;
 
     /** The node shows its counts once a second. */
-    private static final long METRICS_MILLIS = 1100;
+    static final long METRICS_MILLIS = 1100;
 
-    H2Load.Round round(Subject subject) throws IOException, InterruptedException {
-        Thread.sleep(METRICS_MILLIS);
+    H2Load.Round round(Subject subject, boolean quic) throws IOException, InterruptedException {
+        String port = String.valueOf(URI.create(subject.url()).getPort());
+        List<String> command = quic
+                ? List.of("gtlsclient", "-q", "--exit-on-all-streams-close", "--no-pmtud", "-n" + REQUESTS_EACH, "127.0.0.1", port, subject.url())
+                : List.of("h2load", "-m" + H2Load.STREAMS, "-n" + REQUESTS_EACH, subject.url());
         double served = served();
         double before = subject.cpuMicros();
         long begin = System.nanoTime();
         List<Process> clients = new ArrayList<>();
         for (int i = 0; i < H2Load.CONNECTIONS; i++) {
-            clients.add(new ProcessBuilder(
-                            "gtlsclient", "-q", "--exit-on-all-streams-close", "--no-pmtud", "-n" + REQUESTS_EACH,
-                            "127.0.0.1", String.valueOf(URI.create(subject.url()).getPort()), subject.url())
-                    .inheritIO()
-                    .start());
+            clients.add(new ProcessBuilder(command).inheritIO().redirectOutput(ProcessBuilder.Redirect.DISCARD).start());
         }
         for (Process client : clients) {
             client.waitFor();

@@ -110,8 +110,8 @@ record Options(
         return new Options(
                 kind,
                 rows,
-                rounds > 0 ? rounds : alternates ? (quick ? 3 : 5) : quick ? 2 : 3,
-                seconds > 0 ? seconds : alternates ? (quick ? 1 : 3) : quick ? 2 : 5,
+                rounds > 0 ? rounds : alternates ? (quick ? 3 : 9) : quick ? 2 : 3,
+                seconds > 0 ? seconds : alternates ? (quick ? 1 : 2) : quick ? 2 : 5,
                 quick,
                 onlyWeir,
                 date,

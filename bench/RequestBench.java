@@ -190,10 +190,11 @@ final class RequestBench {
         lab.word("PROTOCOLS", "h3, h2");
         Subject node = spawn(Map.entry(Subject.WEIR, options.home()), "https", "weir-tls.yaml", "off");
         lab.awaitAnswer(node);
+        Thread.sleep(Http3Load.METRICS_MILLIS);
         Subject overTcp = new Subject("weir, HTTP/2", node.process(), node.url(), List.of());
         Http3Load load = new Http3Load(lab.port("NODE" + started + "-ADMIN"), lab.work.resolve("weir-node" + started + "/admin-token"));
         table.row("HTTP/3: us", overTcp.name(), 1.5, List.of(node, overTcp), one -> {
-            H2Load.Round round = one == node ? load.round(one) : H2Load.round(one, table.seconds(), List.of());
+            H2Load.Round round = load.round(one, one == node);
             return counted(one, round.errors(), round.cpuMicros());
         });
     }
