@@ -70,9 +70,12 @@ public final class CursorPull<C> {
                 .thenApply(saved -> true));
     }
 
+    /** Further calls do nothing. */
     public void start() {
-        started = true;
-        calls.onChange(timer::wake);
+        if (!started) {
+            started = true;
+            calls.onChange(timer::wake);
+        }
     }
 
     /** This node has produced something. */

@@ -71,7 +71,7 @@ public final class EdgeLink {
                 "edge-heartbeat",
                 Duration.ZERO,
                 LinkState.HEARTBEAT,
-                () -> link.actor.tell(() -> link.state.tick(System.nanoTime())),
+                () -> link.actor.tell(link::tick),
                 system.dispatchers().lookup(SystemActors.membershipDispatcher(system)));
         CoordinatedShutdown.get(system.classicSystem())
                 .addTask(CoordinatedShutdown.PhaseClusterLeave(), "weir-edge-leave", () -> {
@@ -101,6 +101,11 @@ public final class EdgeLink {
         Home.get(system).idle = idle;
     }
 
+    /** Whether this is an edge node that has had no traffic for a while. */
+    public static boolean isResting(ActorSystem<?> system) {
+        return Home.get(system).resting;
+    }
+
     /** Whether the home is known to have entries that this node lacks, or a later revision. False on a core node. */
     public static boolean isBehind(ActorSystem<?> system, long revision) {
         Home home = Home.get(system);
@@ -109,6 +114,11 @@ public final class EdgeLink {
 
     private static Member withStatus(Member member, MemberStatus status) {
         return new Member(member.uniqueAddress(), member.upNumber(), status, member.roles(), member.appVersion());
+    }
+
+    private void tick() {
+        state.tick(System.nanoTime());
+        home.resting = state.isResting();
     }
 
     private void leave() {

@@ -31,6 +31,7 @@ final class Home implements Extension {
     volatile long revision;
 
     volatile boolean starved;
+    volatile boolean resting;
     volatile BooleanSupplier idle = () -> false;
     volatile LongSupplier ownRevision = () -> 0;
     volatile Runnable onReconnect = () -> {};

@@ -62,6 +62,8 @@ public final class Members {
 
     private final Member self;
     private final List<Member> members;
+    private final List<Member> cores;
+    private final int reachableCores;
     private final Set<Member> unreachable;
     private final @Nullable Address leader;
     private final Set<String> ended;
@@ -81,6 +83,8 @@ public final class Members {
         this.members = members.stream().sorted(Member.ordering()).toList();
         this.unreachable = unreachable;
         this.leader = leader;
+        this.cores = where(member -> isCore(member));
+        this.reachableCores = (int) cores.stream().filter(this::isReachable).count();
     }
 
     /** The current view. Any thread, never blocks. */
@@ -155,7 +159,7 @@ public final class Members {
 
     /** The core nodes among {@link #all}. Majorities are counted over them. */
     public List<Member> cores() {
-        return where(Members::isCore);
+        return cores;
     }
 
     /** The edge nodes among {@link #all}. */
@@ -250,18 +254,13 @@ public final class Members {
 
     /** Whether more than half of {@link #cores} are reachable. Neither half of an even split has a majority. */
     public boolean seesMajority() {
-        return reachableCores() * 2 > cores().size();
+        return reachableCores * 2 > cores().size();
     }
 
     /** Whether this node is on the side of a partition that loses. Of two halves, the one with the lowest address wins. */
     public boolean isIsolated() {
-        List<Member> cores = cores();
-        int twice = reachableCores() * 2;
+        int twice = reachableCores * 2;
         return twice < cores.size() || twice == cores.size() && twice > 0 && !isReachable(cores.get(0));
-    }
-
-    private int reachableCores() {
-        return where(member -> isCore(member) && isReachable(member)).size();
     }
 
     /** The member's {@code weir.node.name}. */

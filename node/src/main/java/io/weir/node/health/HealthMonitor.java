@@ -3,6 +3,7 @@ package io.weir.node.health;
 import io.weir.config.model.Upstream;
 import io.weir.config.model.Upstream.Health;
 import io.weir.node.balancing.Shares;
+import io.weir.node.cluster.EdgeLink;
 import io.weir.node.cluster.Members;
 import io.weir.node.cluster.Periodic;
 import io.weir.node.cluster.SystemActors;
@@ -65,6 +66,7 @@ final class HealthMonitor extends AbstractBehavior<HealthCommand> {
 
     private static final Duration OUTLIER_INTERVAL = Duration.ofSeconds(1);
     private static final Duration DIGEST_INTERVAL = Duration.ofSeconds(10);
+    private static final int RESTING_DIGEST_INTERVALS = 6;
     private static final Duration OLD_NODES_INTERVAL = Duration.ofSeconds(1);
 
     private final HealthPorts ports;
@@ -90,6 +92,7 @@ final class HealthMonitor extends AbstractBehavior<HealthCommand> {
     private final OnDemandTask digestTimer;
     private final OnDemandTask oldNodesTimer;
     private Map<String, ActorRef<HealthMessage>> peers = Map.of();
+    private long repairs;
     private final EndpointLog log;
     private Set<String> live = Set.of();
     private Map<String, String> zones = Map.of();
@@ -175,7 +178,10 @@ final class HealthMonitor extends AbstractBehavior<HealthCommand> {
     }
 
     private void repair() {
-        gossip.repair();
+        if (++repairs % RESTING_DIGEST_INTERVALS == 0
+                || !EdgeLink.isResting(getContext().getSystem())) {
+            gossip.repair();
+        }
         if (!peers.isEmpty()) {
             digestTimer.wake();
         }

@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The one timer by which a node notices that it was held up. It runs on the scheduler's own thread. Thread-safe. */
 final class PauseTimer {
-    static final Duration INTERVAL = Duration.ofMillis(300);
+    /** On the grid of the {@link TicklessScheduler}, so it wakes no thread of its own. */
+    static final Duration INTERVAL = Duration.ofMillis(500);
 
     /** While requests wait for the node to catch up. */
     private static final Duration CATCH_UP_INTERVAL = Duration.ofMillis(50);

@@ -56,10 +56,13 @@ public final class ClusterTraffic implements TrafficService {
         system.systemActorOf(wire(own), WIRE, Props.empty());
         copies = new CursorPull<>(COPY, calls, Periodic.scheduler(system), new Copy());
         report = calls.onCore(REPORT, any -> copies.pullAll(false).thenApply(this::concluded));
-        copies.start();
+        if (calls.isCore()) { // an edge node has nothing to announce before its first count
+            copies.start();
+        }
         own.onRequest(Periodic.onDemand(system, "api-version-counts", READ_COUNTERS, () -> {
             boolean counted = own.read();
             if (counted) {
+                copies.start();
                 copies.changed();
             }
             return counted;

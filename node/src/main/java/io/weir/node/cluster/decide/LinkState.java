@@ -148,7 +148,7 @@ public final class LinkState {
             viewNanos = now;
             return;
         }
-        restAnnounced = now - busyNanos > REST_AFTER_NANOS;
+        restAnnounced = isResting();
         heartbeat();
         if (home != null && now - viewNanos > ISOLATED_NANOS) {
             home = null;
@@ -257,6 +257,10 @@ public final class LinkState {
         }
         searches = 0;
         logged.clear();
+    }
+
+    public boolean isResting() {
+        return tickNanos - busyNanos > REST_AFTER_NANOS;
     }
 
     public void leave() {
