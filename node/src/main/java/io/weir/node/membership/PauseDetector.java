@@ -83,7 +83,7 @@ public final class PauseDetector {
     }
 
     /**
-     * Called several times a second, and more often while {@link #isCatchingUp}.
+     * Called twice a second, and more often while {@link #isCatchingUp}.
      *
      * @param nowNanos the monotonic clock used for requests
      * @param nowMillis the wall clock, which keeps running during system sleep
