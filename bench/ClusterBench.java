@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -102,8 +103,30 @@ final class ClusterBench {
         List<PacedLoad.Result> results = load.stop();
         // The first window includes the burst of a full bucket.
         atLeast("share", "share of an exceeded limit, first 5 s", 99, share(results, begun, 5, RATE));
+        note("share", "the wait for a key's first response", meanByKey(results, own -> (first(own, 200) - begun) / 1e6), "ms");
+        double denied = meanByKey(results, own -> 100.0 * admitted(own, first(own, 429), 5) / (RATE * 5));
+        note("share", "share in the 5 s after a key's first 429", denied, "%");
         atLeast("share", "share of an exceeded limit, later", 99, share(results, begun + 5 * SECOND, 7, 0));
         atMost("share", "requests above B + r*w", 0, excess(results), "");
+
+        Thread.sleep(2000); // until the buckets are full
+        long again = System.nanoTime();
+        load = exceed(fleet, "share");
+        Thread.sleep(5000);
+        note("share", "the first 5 s of the same load again", share(load.stop(), again, 5, RATE), "%");
+    }
+
+    private static double meanByKey(List<PacedLoad.Result> results, ToDoubleFunction<List<PacedLoad.Result>> measure) {
+        return byKey(results).mapToDouble(measure).average().orElse(0);
+    }
+
+    /** When the first response with that status arrived. */
+    private static long first(List<PacedLoad.Result> results, int status) {
+        return results.stream()
+                .filter(result -> result.status() == status)
+                .mapToLong(PacedLoad.Result::doneNanos)
+                .min()
+                .orElseGet(System::nanoTime);
     }
 
     private void freeze(Fleet fleet) throws IOException, InterruptedException {
