@@ -31,7 +31,7 @@ import java.util.zip.ZipFile;
 /**
  * Merges a node's class path into one jar, because a start would open each jar and search it for each resource. The launcher runs
  * this once for each installation and Java. The jar has {@link ArchivableClasses} and the {@link LibraryDefaults}. Jars with native
- * libraries are large, so its manifest only refers to them.
+ * libraries are large, so its manifest only refers to them, as it does to jars that refer to others.
  */
 public final class MergedJar {
     private static final Pattern OWN_JAR = Pattern.compile("weir-(?!cli-).*\\.jar");
@@ -66,7 +66,7 @@ public final class MergedJar {
         List<Path> copied = new ArrayList<>();
         List<Path> linked = new ArrayList<>();
         for (Path jar : classPath) {
-            (hasNativeLibrary(jar) ? linked : copied).add(jar.toRealPath());
+            (staysApart(jar) ? linked : copied).add(jar.toRealPath());
         }
         Manifest manifest = manifest(target.resolveSibling(".").toRealPath(), linked);
         try (JarOutputStream out =
@@ -76,9 +76,11 @@ public final class MergedJar {
         }
     }
 
-    private static boolean hasNativeLibrary(Path jar) throws IOException {
-        try (ZipFile in = new ZipFile(jar.toFile())) {
-            return in.stream().map(ZipEntry::getName).anyMatch(NATIVE_LIBRARY.asMatchPredicate());
+    private static boolean staysApart(Path jar) throws IOException {
+        try (JarFile in = new JarFile(jar.toFile(), false)) {
+            Manifest manifest = in.getManifest();
+            return manifest != null && manifest.getMainAttributes().containsKey(Attributes.Name.CLASS_PATH)
+                    || in.stream().map(ZipEntry::getName).anyMatch(NATIVE_LIBRARY.asMatchPredicate());
         }
     }
 

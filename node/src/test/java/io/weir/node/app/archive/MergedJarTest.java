@@ -61,6 +61,15 @@ class MergedJarTest {
     }
 
     @Test
+    void keepsTheClassPathOfAManifest() throws IOException {
+        jar("other.jar", Map.of("file", "text"));
+        try (URLClassLoader merged =
+                merge(jar("first.jar", Map.of("META-INF/MANIFEST.MF", "Class-Path: other.jar\n")))) {
+            assertThat(merged.getResourceAsStream("file")).hasContent("text");
+        }
+    }
+
+    @Test
     void storesTheResolvedDefaults() throws IOException {
         try (URLClassLoader merged = merge()) {
             for (LibraryDefaults defaults : LibraryDefaults.values()) {
