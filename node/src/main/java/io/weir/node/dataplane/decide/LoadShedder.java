@@ -74,6 +74,16 @@ public final class LoadShedder {
         this.windowStart = now;
     }
 
+    /**
+     * The part of a lag that the loop's own work explains, if it gets a third of a processor. Rejecting requests does not shorten a wait
+     * for other processes, so that would lower the rate without end.
+     *
+     * @param cpu the loop's CPU time since its last tick
+     */
+    public static long ownLag(long lag, long cpu) {
+        return Math.min(lag, 3 * cpu);
+    }
+
     /** Any thread. */
     public boolean isShedding() {
         return shedding;

@@ -13,6 +13,8 @@ import io.weir.node.state.TrafficRecorder;
 import io.weir.node.support.LogThrottle;
 import io.weir.node.support.PeriodicWork;
 import io.weir.protocol.http.value.HttpDate;
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadMXBean;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.concurrent.Future;
@@ -33,6 +35,7 @@ public final class LoopContext {
     private static final Duration WARM_UP = Duration.ofSeconds(8);
 
     private static final Logger LOG = LoggerFactory.getLogger(LoopContext.class);
+    private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
     private static final PeriodicWork TICKS = PeriodicWork.of("event-loop-timeouts");
 
     private final int index;
@@ -50,6 +53,7 @@ public final class LoopContext {
 
     private final LogThrottle overloadWarnings = new LogThrottle();
     private long random;
+    private long cpuAtTick;
     private volatile long dueAt = System.nanoTime();
     private final Runnable tick = this::tick;
 
@@ -92,13 +96,24 @@ public final class LoopContext {
         long now = System.nanoTime();
         timer.postpone(Math.max(0, now - dueAt - LATE_NANOS));
 
-        shedder.onTick(now, Math.max(0, now - dueAt));
+        long cpu = cpuNanos();
+        shedder.onTick(now, Math.max(0, lag(now, cpu)));
+        cpuAtTick = cpu;
         if (shedder.isShedding() && overloadWarnings.tryAcquire()) {
             LOG.warn(
                     "the node is overloaded: it rejects the requests that an event loop has no time for with 503. Add nodes or CPUs");
         }
         timer.advance(now);
         schedule(now, timer.nextAdvance(MAX_SLEEP.toNanos()));
+    }
+
+    private long lag(long now, long cpu) {
+        return LoadShedder.ownLag(now - dueAt, cpu - cpuAtTick);
+    }
+
+    private static long cpuNanos() {
+        long cpu = THREADS.isCurrentThreadCpuTimeSupported() ? THREADS.getCurrentThreadCpuTime() : -1;
+        return cpu < 0 ? System.nanoTime() : cpu;
     }
 
     private void wake() {
@@ -127,13 +142,13 @@ public final class LoopContext {
     /** Whether the loop has time for another request. Call only while the shedder is alert. */
     public boolean admitsRequest(Importance importance) {
         long now = System.nanoTime();
-        return shedder.admitsRequest(now, now - dueAt, importance);
+        return shedder.admitsRequest(now, lag(now, cpuNanos()), importance);
     }
 
     /** Whether the loop has time for another TLS handshake. */
     public boolean admitsHandshake() {
         long now = System.nanoTime();
-        return !shedder.isAlert() || shedder.admitsHandshake(now, now - dueAt);
+        return !shedder.isAlert() || shedder.admitsHandshake(now, lag(now, cpuNanos()));
     }
 
     public int index() {

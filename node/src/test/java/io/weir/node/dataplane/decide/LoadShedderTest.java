@@ -161,6 +161,19 @@ class LoadShedderTest {
         assertThat(loop.rejected).isZero();
     }
 
+    @ParameterizedTest
+    @CsvSource({"50, false", "330, true", "1000, true"})
+    void shedsOnlyIfItsOwnWorkMakesItLate(long cpuMillisEachSecond, boolean sheds) {
+        LoadShedder shedder = new LoadShedder(500 * MILLI, 0, 0);
+        for (long now = SECOND; now < 10 * SECOND; now += SECOND) {
+            shedder.onTick(now, LoadShedder.ownLag(SECOND, cpuMillisEachSecond * MILLI));
+            for (int request = 0; request < 200; request++) {
+                shedder.admitsRequest(now, 0, Importance.NORMAL);
+            }
+        }
+        assertThat(shedder.isShedding()).isEqualTo(sheds);
+    }
+
     @Test
     void withoutSheddingOverloadServesNobody() {
         Loop loop = new Loop(0);
