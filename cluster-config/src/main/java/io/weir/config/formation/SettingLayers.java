@@ -230,6 +230,9 @@ final class SettingLayers {
         private static final Map<String, String> BY_VARIABLE = Stream.concat(ALL.stream(), RENAMED.keySet().stream())
                 .collect(Collectors.toMap(SettingKeys::variable, Function.identity()));
 
+        private static final Set<String> OF_CLIENTS =
+                Set.of("WEIR_SERVER", "WEIR_CONTEXT", "WEIR_TOKEN_FILE", "WEIR_CA_FILE", "WEIR_CERT_FILE");
+
         private SettingKeys() {}
 
         /** {@code weir.node.data-dir} is {@code WEIR_NODE_DATA_DIR}: capitals, dots and dashes become underscores. */
@@ -247,7 +250,7 @@ final class SettingLayers {
                 String key = BY_VARIABLE.get(variable);
                 if (key != null) {
                     settings.put(RENAMED.getOrDefault(key, key), value);
-                } else if (variable.startsWith("WEIR_")) {
+                } else if (variable.startsWith("WEIR_") && !OF_CLIENTS.contains(variable)) {
                     Suggestion.nearest(variable, BY_VARIABLE.keySet())
                             .ifPresent(near -> problems.add("environment variable " + variable
                                     + ": is not a known setting; did you mean " + near + "?"));

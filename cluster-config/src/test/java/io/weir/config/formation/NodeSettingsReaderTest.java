@@ -310,7 +310,17 @@ class NodeSettingsReaderTest {
         assertThat(problems(List.of(), Map.of("WEIR_NODE_NAMES", "a")))
                 .containsExactly(
                         "environment variable WEIR_NODE_NAMES: is not a known setting; did you mean WEIR_NODE_NAME?");
-        assertThat(read(List.of(), Map.of("WEIR_PORT_8180_TCP_ADDR", "10.0.0.1", "WEIR_SERVICE_HOST", "10.0.0.1"))
+        assertThat(read(
+                                List.of(),
+                                Map.of(
+                                        "WEIR_PORT_8180_TCP_ADDR",
+                                        "10.0.0.1",
+                                        "WEIR_SERVICE_HOST",
+                                        "10.0.0.1",
+                                        "WEIR_CA_FILE",
+                                        "ca.pem",
+                                        "WEIR_CERT_FILE",
+                                        "own.pem"))
                         .name())
                 .isEqualTo("box-1.local");
     }
