@@ -22,6 +22,7 @@ public final class StalenessGuard {
 
     private final Queue<Waiting> waiting = new ConcurrentLinkedQueue<>();
     private volatile long until = System.nanoTime() + CENTURY;
+    private volatile boolean expired;
     private volatile boolean ended;
 
     private record Waiting(long sinceNanos, Runnable then) {}
@@ -40,7 +41,17 @@ public final class StalenessGuard {
 
     /** Runs {@code then} on {@code executor} when the node has caught up or the wait times out. */
     public void await(long nowNanos, Executor executor, Continuation then) {
-        waiting.add(new Waiting(nowNanos, () -> executor.execute(() -> then.run(!isStale(System.nanoTime())))));
+        waiting.add(new Waiting(nowNanos, () -> {
+            boolean hadCaughtUp = !expired;
+            executor.execute(() -> {
+                boolean stale = isStale(System.nanoTime());
+                if (stale && hadCaughtUp && expired && !ended) { // again, before the executor has come to it
+                    await(nowNanos, executor, then);
+                } else {
+                    then.run(!stale);
+                }
+            });
+        }));
         if (ended) {
             release();
         }
@@ -49,11 +60,13 @@ public final class StalenessGuard {
     /** Marks the state as current until this time and releases all waiters. */
     public void extend(long untilNanos) {
         until = untilNanos;
+        expired = false;
         release();
     }
 
     /** Marks the state as stale from now on. */
     public void expire(long nowNanos) {
+        expired = true;
         until = nowNanos - 1;
     }
 

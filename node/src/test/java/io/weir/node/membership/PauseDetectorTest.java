@@ -94,6 +94,25 @@ final class PauseDetectorTest {
     }
 
     @Test
+    void aRequestWaitsForASecondCatchUpThatFollowsAtOnce() {
+        StalenessGuard guard = new StalenessGuard();
+        List<Runnable> loop = new ArrayList<>();
+        long start = System.nanoTime();
+        long later = start + TimeUnit.DAYS.toNanos(1);
+        guard.expire(start);
+        guard.await(start, loop::add, current -> goneOn.add("current: " + current));
+
+        guard.extend(later);
+        guard.expire(start);
+        loop.remove(0).run();
+        assertThat(goneOn).isEmpty();
+
+        guard.extend(later);
+        loop.remove(0).run();
+        assertThat(goneOn).containsExactly("current: true");
+    }
+
+    @Test
     void requestsGoOnAsSoonAsWhatTheyNeedIsKnown() {
         nowMillis += 10_000;
         configuration.await(now(), Runnable::run, current -> goneOn.add("open"));
