@@ -94,7 +94,7 @@ final class RevisionLedger {
         highest = Recovery.highest(reports.values());
         LOG.info(
                 "this node coordinates changes of the configuration from now on; live in the cluster: {}",
-                live.number() == 0 ? "none yet, send one with PUT /v1/config" : "revision " + live.number());
+                live.number() == 0 ? "none yet" : "revision " + live.number());
     }
 
     /** The revision that a proposal would become. */
