@@ -173,7 +173,7 @@ final class Downing {
      */
     static final class Overload {
         private static final long LATE_NANOS =
-                PauseTimer.INTERVAL.plusMillis(500).toNanos();
+                PauseTimer.INTERVAL.plusMillis(400).toNanos();
         private static final long RECENT_NANOS = Duration.ofSeconds(10).toNanos();
 
         private volatile long tickNanos;
