@@ -260,6 +260,13 @@ public final class ProcessCluster implements AutoCloseable {
             new ProcessBuilder("kill", "-" + name, Long.toString(nodes.get(node).pid()))
                     .start()
                     .waitFor();
+            // A process runs on until one of its threads has taken the signal.
+            Path status = Path.of("/proc/" + nodes.get(node).pid() + "/status");
+            while (name.equals("STOP")
+                    && Files.exists(status)
+                    && !Files.readString(status).contains("(stopped)")) {
+                Await.sleep(5);
+            }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         } catch (InterruptedException e) {
