@@ -41,6 +41,7 @@
     <archunit.version>1.4.1</archunit.version>
     <scalatest.version>3.2.20</scalatest.version>
     <scalatest-junit.version>3.2.19.0</scalatest-junit.version>
+    <jazzer.version>0.30.0</jazzer.version>
     <errorprone.version>2.42.0</errorprone.version>
     <nullaway.version>0.14.2</nullaway.version>
     <!-- Checks for libraries that Weir does not use, such as Android, Guava, Guice and JUnit 4. They would take a fifth of the time. -->
@@ -178,7 +179,7 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.5.4</version>
           <configuration>
-            <argLine>@{argLine} ${weir.jvm.opens} "-Djava.io.tmpdir=${weir.test.tmp}" -Djdk.tls.rejectClientInitiatedRenegotiation=true -Xms1g -Xmn500m -Xmx1500m -XX:ReservedCodeCacheSize=160m -XX:MetaspaceSize=256m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -XX:+UseSerialGC -XX:TieredStopAtLevel=${weir.test.jit} -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</argLine>
+            <argLine>@{argLine} ${weir.jvm.opens} "-Djava.io.tmpdir=${weir.test.tmp}" -Djdk.tls.rejectClientInitiatedRenegotiation=true -Xms1g -Xmn500m -Xmx1500m -XX:ReservedCodeCacheSize=160m -XX:MetaspaceSize=256m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -XX:+UseSerialGC -XX:TieredStopAtLevel=${weir.test.jit}</argLine>
             <systemPropertyVariables>
               <weir.long>${weir.long}</weir.long>
               <weir.fork>0${surefire.forkNumber}</weir.fork>

@@ -55,9 +55,6 @@ public final class JvmChild implements AutoCloseable {
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "@src/main/dist/jvm/node.args",
                 "-XX:TieredStopAtLevel=1",
-                // It has no class data archive, so each class would be verified at each start.
-                "-XX:+UnlockDiagnosticVMOptions",
-                "-XX:-BytecodeVerificationRemote",
                 "-cp",
                 classPath,
                 "io.weir.node.app.Main");

@@ -1,0 +1,150 @@
+# shellcheck shell=sh
+# `./weir test`. The launcher sources this file, which uses its functions and variables.
+
+# unit_tests FIND-ARGUMENT...: the test classes there that start no gateway, cluster or process.
+unit_tests() {
+    find "$@" -name '*Test.java' -exec grep -LE \
+        'TestGateway|CacheCircle|NoLeaks|Process(Cluster|Builder)|JvmChild|ConfigNodes|LoneMember|AdminClient|Pebble|pekko|archunit' {} + || true
+}
+
+# The changed test classes, and the unit tests in the packages of all changed sources.
+changed_tests() {
+    { git diff --name-only HEAD; git ls-files --others --exclude-standard; } | grep '/src/' | while read -r file; do
+        case $file in *Test.java) [ ! -f "$file" ] || echo "$file" ;; esac
+        package=$(dirname -- "$file" | sed 's:/src/main/:/src/test/:')
+        case $file in *.java) found=$(unit_tests "$package" -maxdepth 1 2>/dev/null) ;; *) found= ;; esac
+        echo "${found:-$(unit_tests "${file%%/src/*}/src")}"
+    done
+}
+
+run_fast_tests() {
+    cd "$root"
+    if [ $# = 0 ]; then
+        tests=$(changed_tests | sort -u)
+    else
+        module=${1%/}
+        [ -d "$module/src" ] || module=policies/$module
+        [ -d "$module/src" ] || fail "there is no module '$1'. Modules: $(echo */src policies/*/src | sed 's:/src::g; s:policies/::g')"
+        tests=$(unit_tests "$module/src")
+    fi
+    if [ -z "$tests" ]; then
+        echo "weir: no tests to run: no source has changed since the last commit, or the module has no unit tests." >&2
+        exit 0
+    fi
+    find_java
+    find_maven
+    remove_reports
+    status=0
+    maven -Punlinted -Dweir.specs.phase=none -DforkCount=1 \
+        -am -pl "$(echo "$tests" | sed 's:/src/.*::' | sort -u | paste -s -d , -)" \
+        "-Dtest=$(echo "$tests" | sed 's:.*/src/test/java/::' | paste -s -d , -)" test || status=1
+    summarize 5
+    exit $status
+}
+
+remove_reports() {
+    rm -rf ./*/target/unlinted/surefire-reports policies/*/target/unlinted/surefire-reports
+}
+
+# summarize COUNT: that many of the slowest test classes, and the tests that were skipped or have failed.
+summarize() {
+    find . -path '*/target/unlinted/surefire-reports/TEST-*.xml' -exec cat {} + | awk -v count="$1" '
+        function attribute(name) {
+            return match($0, " " name "=\"[^\"]*") ? substr($0, RSTART + length(name) + 3, RLENGTH - length(name) - 3) : ""
+        }
+        function short(name) { sub(/.*\./, "", name); return name }
+        function list(title, lines) { printf "\n%s:%s\n", title, lines == "" ? " none" : lines }
+        /<testsuite / { seconds[short(attribute("name"))] += attribute("time") }
+        /^  <testcase / { test = "\n  " short(attribute("classname")) "." attribute("name") }
+        /^    <skipped/ {
+            reason = attribute("message")
+            if (reason == "") { reason = $0; sub(/.*Exception: (Assumption failed: )?/, "", reason) }
+            skipped = skipped test ": " reason
+        }
+        /^    <(failure|error)/ { failed = failed test }
+        END {
+            print "\nSlowest test classes:"
+            fflush()
+            slowest = "sort -rn | head -n " count
+            for (name in seconds) printf "%7.1f s  %s\n", seconds[name], name | slowest
+            close(slowest)
+            list("Skipped", skipped)
+            list("Failed", failed)
+        }'
+}
+
+# The linters, the formatter and the distribution. At a low priority, they use the CPU while tests wait.
+lint() {
+    MAVEN_OPTS="-Xms1g -Xmn600m ${MAVEN_OPTS:-}" nice -n 7 mvn -B --no-transfer-progress -Dstyle.color=never -DskipTests -Dweir.specs.phase=none "$@" verify \
+        </dev/null >target/lint.log 2>&1
+}
+
+# Two runs of Maven must not download at once. If the linters lack a library, they wait until the tests have all of theirs.
+lint_beside_tests() {
+    ! lint --offline || return 0
+    until [ -d node/target/unlinted/surefire-reports ] || [ -f target/tested ]; do sleep 1; done
+    lint
+}
+
+# Sets $scratch, a new folder for the files of tests. Nodes sync much of what they write, so it is in memory if 4 GB are free there.
+make_scratch() {
+    if [ -z "${TMPDIR:-}" ] && [ "$(df -Pk /dev/shm 2>/dev/null | awk 'NR == 2 { print ($4 > 4000000) }')" = 1 ] &&
+        ! grep -q ' /dev/shm .*noexec' /proc/mounts; then
+        scratch=$(mktemp -d /dev/shm/weir.XXXX)
+    else
+        scratch=$(mktemp -d "${TMPDIR:-/tmp}/weir.XXXX")
+    fi
+    trap 'rm -rf "$scratch"' EXIT
+}
+
+run_tests() {
+    if [ "${1:-}" = --fast ]; then
+        shift
+        run_fast_tests "$@"
+    fi
+    mode=
+    if [ "${1:-}" = --long ]; then
+        shift
+        mode=-Plong
+    fi
+    missing=
+    command -v curl >/dev/null || missing="$missing curl"
+    command -v openssl >/dev/null || missing="$missing openssl"
+    command -v rpmbuild >/dev/null || missing="$missing rpm"
+    # An ACME server for tests, with its DNS.
+    command -v pebble >/dev/null && command -v pebble-challtestsrv >/dev/null || missing="$missing pebble"
+    command -v prometheus >/dev/null || missing="$missing prometheus"
+    PATH=$PATH:/usr/sbin command -v nginx >/dev/null || missing="$missing nginx-light"
+    PATH=$PATH:/usr/sbin command -v haproxy >/dev/null || missing="$missing haproxy"
+    # Partitions in network namespaces.
+    PATH=$PATH:/usr/sbin:/sbin command -v ip >/dev/null || missing="$missing iproute2"
+    command -v socat >/dev/null || missing="$missing socat"
+    # A client of HTTP/3 that is not built on Netty.
+    command -v gtlsclient >/dev/null || missing="$missing ngtcp2-client"
+    command -v chromium >/dev/null || missing="$missing chromium"
+    command -v chromedriver >/dev/null || missing="$missing chromium-driver"
+    # shellcheck disable=SC2086
+    [ -z "$missing" ] || install $missing
+    find_kubernetes || echo "weir: kube-apiserver, etcd or helm is missing, so the tests with Kubernetes are skipped" >&2
+    find_java
+    find_maven
+    cd "$root"
+    began=$(date +%s)
+    remove_reports
+    mkdir -p target
+    rm -f target/tested
+    lint_beside_tests &
+    linting=$!
+    # The shell shields background jobs from Ctrl-C.
+    trap 'kill $linting $(pgrep -P $linting); exit 130' INT TERM
+    make_scratch
+    tests=passed
+    maven -T 2 -Punlinted $mode "-Dweir.test.tmp=$scratch" "$@" test || tests=FAILED
+    touch target/tested
+    linters=passed
+    wait $linting || { linters=FAILED; cat target/lint.log; }
+    summarize 30
+    took=$(($(date +%s) - began))
+    printf '\nTests %s, linters %s, in %d min %d s.\n' $tests $linters $((took / 60)) $((took % 60))
+    [ $tests = passed ] && [ $linters = passed ]
+}
