@@ -74,8 +74,6 @@
       <dependency><groupId>org.yaml</groupId><artifactId>snakeyaml</artifactId><version>2.5</version></dependency>
       <dependency><groupId>io.github.java-diff-utils</groupId><artifactId>java-diff-utils</artifactId><version>4.16</version></dependency>
       <dependency><groupId>org.lmdbjava</groupId><artifactId>lmdbjava</artifactId><version>0.9.3</version></dependency>
-      <!-- The version that lmdbjava brings. -->
-      <dependency><groupId>org.ow2.asm</groupId><artifactId>asm-commons</artifactId><version>9.7.1</version></dependency>
       <dependency><groupId>com.datadoghq</groupId><artifactId>sketches-java</artifactId><version>0.8.3</version></dependency>
       <!-- Only the scripts in these five are used. DashboardFiles has the versions of the first four in its paths. -->
       <dependency><groupId>org.mvnpm</groupId><artifactId>htm</artifactId><version>3.1.1</version></dependency>

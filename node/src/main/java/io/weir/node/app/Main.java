@@ -16,7 +16,6 @@ import java.nio.file.Path;
 import java.security.Security;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -59,8 +58,7 @@ public final class Main {
     public static void main(String[] args) {
         lookUpNamesAgain();
         NetworkBudget.takeOver();
-        Optional<NodeCommand> node = NodeCommand.parse(List.of(args));
-        System.exit(node.isPresent() ? node.get().call() : new CommandLine(new Main()).execute(args));
+        System.exit(new CommandLine(new Main()).execute(args));
     }
 
     /** {@code weir audit FILE...}. */

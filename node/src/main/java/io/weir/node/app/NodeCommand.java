@@ -15,9 +15,7 @@ import io.weir.node.telemetry.Logging;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -54,34 +52,6 @@ final class NodeCommand implements Callable<Integer> {
             description =
                     "Forms a cluster without the other seeds: for the last node that is left. No other node may run.")
     private boolean formCluster;
-
-    /**
-     * Reads the usual command lines without picocli, which takes a twentieth of a node's start. Empty for all others, such as
-     * help and mistakes.
-     */
-    static Optional<NodeCommand> parse(List<String> arguments) {
-        Deque<String> words = new ArrayDeque<>(arguments);
-        if (!"node".equals(words.poll())) {
-            return Optional.empty();
-        }
-        NodeCommand command = new NodeCommand();
-        while (!words.isEmpty()) {
-            String[] option = words.remove().split("=", 2);
-            String value = option.length == 2 ? option[1] : words.poll();
-            if (value == null || value.isEmpty() || value.startsWith("-") || value.startsWith("@")) {
-                return Optional.empty();
-            } else if (option[0].equals("--set")) {
-                command.sets.add(value);
-            } else if (option[0].equals("--config") && command.config == null) {
-                command.config = Path.of(value);
-            } else if (option[0].equals("--log-format") && value.equals("json") && command.log == Logging.Format.TEXT) {
-                command.log = Logging.Format.JSON;
-            } else {
-                return Optional.empty();
-            }
-        }
-        return Optional.of(command);
-    }
 
     /** Returns when the node has stopped or failed to start. */
     @Override

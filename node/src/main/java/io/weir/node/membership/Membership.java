@@ -31,7 +31,6 @@ import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.Address;
-import org.apache.pekko.actor.BootstrapSetup;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.PoisonPill;
@@ -155,10 +154,7 @@ public final class Membership {
 
     private static ActorSystem<Void> create(Config config) {
         try {
-            return ActorSystem.create(
-                    Behaviors.empty(),
-                    ControlPlaneConfig.SYSTEM_NAME,
-                    BootstrapSetup.create(config).withClassloader(ControlPlaneConfig.CLASSES));
+            return ActorSystem.create(Behaviors.empty(), ControlPlaneConfig.SYSTEM_NAME, config);
         } catch (RemoteTransportException e) {
             throw new IllegalStateException(e.getMessage() + " (see weir.cluster.address and weir.cluster.port)", e);
         }

@@ -2,7 +2,6 @@ package io.weir.node.telemetry;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import io.weir.config.formation.LibraryDefaults;
 import io.weir.node.telemetry.Measure.LatencyBuckets;
 import java.time.Duration;
 import java.util.Collections;
@@ -36,7 +35,7 @@ final class Instruments {
 
     private static final Option<Duration> NO_UPDATES = Option.empty();
     private static final Config SETTINGS = ConfigFactory.parseResources(Instruments.class, "kamon.conf")
-            .withFallback(LibraryDefaults.KAMON.with(ConfigFactory.empty()))
+            .withFallback(ConfigFactory.defaultReference())
             .resolve();
     private static final DynamicRange DURATIONS = new DynamicRange(1, LatencyBuckets.MAX_MICROS, 2);
 

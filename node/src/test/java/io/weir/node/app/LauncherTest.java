@@ -73,7 +73,6 @@ class LauncherTest {
         String java =
                 """
                 for argument in "$@"; do
-                    case $argument in *.jar.[0-9]*) echo x > "$argument"; exit 0;; esac
                     case $argument in -XX:ArchiveClassesAtExit=*) [ -n "$NOTIFY_SOCKET" ] || echo x > "${argument#*=}"; exit 0;; esac
                 done
                 case $1 in -version) echo "openjdk version \\"17.0.9\\"" >&2;; *) echo "$@";; esac
@@ -88,16 +87,15 @@ class LauncherTest {
         assertThat(run(distribution(), environment, "node").output())
                 .as("the second time")
                 .doesNotContain("preparing")
-                .contains("-XX:SharedArchiveFile=")
-                .containsPattern(" -cp \\S+/jvm/classes-\\d+\\.jar ");
+                .contains("-XX:SharedArchiveFile=");
 
         script("jdk/bin/java", java.replace("17.0.9", "17.0.10"));
         assertThat(run(distribution(), environment, "node").output())
                 .as("with another Java")
                 .contains("preparing");
         assertThat(flags.toFile().list())
-                .as("the archive and the jar that are kept")
-                .hasSize(2);
+                .as("the archive that is kept")
+                .hasSize(1);
     }
 
     @Test

@@ -46,15 +46,13 @@ class ProcessStartTest {
             "okhttp3",
             "org.bouncycastle",
             "org.shredzone",
-            "org.xbill",
-            "picocli",
-            "sun.security.ssl");
+            "org.xbill");
 
     @TempDir
     private Path folder;
 
     @Test
-    void aPlainProxyLoadsNoUnusedLibraryAndGeneratesFewLambdas() throws IOException {
+    void aPlainProxyLoadsNoUnusedLibraryAndMostClassesFromTheArchive() throws IOException {
         List<String> loaded = classesOfAStart();
 
         assertThat(loaded).anyMatch(line -> line.startsWith("org.lmdbjava."));
@@ -65,8 +63,8 @@ class ProcessStartTest {
                 .isEmpty();
         assertThat(loaded.size()).as("classes").isLessThan(MAX_CLASSES);
         assertThat(loaded)
-                .as("lambdas of Pekko that are not archived")
-                .filteredOn(line -> line.startsWith("org.apache.pekko") && !line.contains("shared objects file"))
+                .as("classes of Pekko that are read from jars")
+                .filteredOn(line -> line.startsWith("org.apache.pekko") && line.contains("source: file:"))
                 .hasSizeLessThan(200);
     }
 

@@ -1,6 +1,6 @@
 package io.weir.node.testkit;
 
-import io.weir.node.app.archive.MergedJar;
+import io.weir.policy.api.testkit.Scale;
 import java.io.BufferedOutputStream;
 import java.io.File;
 import java.io.IOException;
@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.jar.JarEntry;
 import java.util.jar.JarOutputStream;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.zip.Deflater;
 
@@ -21,15 +22,16 @@ final class TestHome {
     static final Path FOLDER = Path.of("target/test-home").toAbsolutePath();
     static final String ARCHIVE_FLAG = "-XX:SharedArchiveFile=" + FOLDER.resolve("classes.jsa");
 
-    /** Optimizing would take half the CPU of a process that lives for seconds. */
-    static final String JIT_FLAG = "-XX:TieredStopAtLevel=1";
+    /** Optimizing would take half the CPU of a process that lives for seconds, so only the long run does it. */
+    static final String JIT_FLAG = "-XX:TieredStopAtLevel=" + Scale.of(1, 4);
 
     private static final List<Path> SOURCES = Stream.of(
                     System.getProperty("java.class.path").split(File.pathSeparator))
             .map(entry -> Path.of(entry).toAbsolutePath())
             .filter(Files::exists)
             .toList();
-    private static final Path MERGED = FOLDER.resolve("classes.jar");
+    private static final String CLASS_PATH =
+            SOURCES.stream().map(entry -> jar(entry).toString()).collect(Collectors.joining(File.pathSeparator));
     private static final Path FLAGS = Path.of("src/main/dist/jvm");
     private static final Path EXAMPLE = Path.of("../examples/weir.yaml");
 
@@ -50,7 +52,7 @@ final class TestHome {
                 "io.weir.node.app.Main"));
         command.addAll(arguments);
         ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
-        builder.environment().put("CLASSPATH", MERGED.toString());
+        builder.environment().put("CLASSPATH", CLASS_PATH);
         // For the nodes of a demo.
         builder.environment().put("WEIR_JAVA_OPTS", JIT_FLAG);
         return builder;
@@ -80,7 +82,6 @@ final class TestHome {
                 pack(entry);
             }
         }
-        MergedJar.write(SOURCES.stream().map(TestHome::jar).toList(), MERGED);
         Path archive = FOLDER.resolve("classes.jsa");
         Path log = FOLDER.resolve("prepare.log");
         Files.deleteIfExists(archive);
