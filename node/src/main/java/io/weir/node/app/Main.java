@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.security.Security;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -58,6 +59,13 @@ public final class Main {
     public static void main(String[] args) {
         lookUpNamesAgain();
         NetworkBudget.takeOver();
+        if (args.length > 0 && args[0].equals("node")) {
+            Preload.startControlPlane();
+            // Otherwise picocli would first inspect all other commands.
+            System.exit(new CommandLine(new NodeCommand())
+                    .setCommandName("weir node")
+                    .execute(Arrays.copyOfRange(args, 1, args.length)));
+        }
         System.exit(new CommandLine(new Main()).execute(args));
     }
 

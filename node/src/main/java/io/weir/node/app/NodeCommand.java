@@ -6,7 +6,6 @@ import io.weir.config.formation.NodeSettingsReader;
 import io.weir.config.formation.NodeSettingsReader.SettingSources;
 import io.weir.config.formation.NodeSettingsReader.SettingsException;
 import io.weir.config.parse.Configuration;
-import io.weir.node.admin.AdminServer;
 import io.weir.node.configuration.StartFile;
 import io.weir.node.plugins.Plugins;
 import io.weir.node.support.EssentialThreads;
@@ -56,7 +55,6 @@ final class NodeCommand implements Callable<Integer> {
     /** Returns when the node has stopped or failed to start. */
     @Override
     public Integer call() {
-        Preload.start(AdminServer::preload);
         Logging.use(log);
         EssentialThreads.endProcessOnFailure();
         Thread.setDefaultUncaughtExceptionHandler((thread, failure) -> LoggerFactory.getLogger(NodeCommand.class)
