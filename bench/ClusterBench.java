@@ -39,8 +39,6 @@ final class ClusterBench {
     }
 
     void run() throws IOException, InterruptedException {
-        // The launcher makes its class archive now, and not in a measured start.
-        Lab.output(options.launcher(), "node", "--help");
         try (Lab lab = new Lab(options, "BACKEND")) {
             lab.word("RATE", Integer.toString(RATE));
             lab.nginx("backend", "backend.conf");

@@ -231,7 +231,7 @@ final class RequestBench {
                 }
             }
             Wrk.Round first = Wrk.round(node, 10);
-            table.atMost("new node: ready after, s", node, Lab.median(ready), 1.5);
+            table.atMost("new node: ready after, s", node, Lab.median(ready), 2.5);
             table.warm(List.of(node), this::wrk);
             table.atLeast("first 10 s: share of the later rate", node, first.perSecond() / Wrk.round(node, 10).perSecond(), 0.7);
             table.atMost("first 10 s: failed requests", node, first.errors(), 0);

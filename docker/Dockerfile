@@ -17,7 +17,7 @@ COPY --from=build /opt /opt
 ENV JAVA_HOME=/opt/java PATH=/opt/weir:$PATH
 # The class archives are created now, because the root file system may be read-only later.
 # The folders belong to group 0 as well: some platforms run containers as a random user of that group.
-RUN weir node --help >/dev/null && weir status --help >/dev/null \
+RUN weir prepare \
     && useradd --system --uid 10001 --home-dir /var/lib/weir --create-home weir \
     && install -d -o weir -m 0700 /etc/weir/certs \
     && chgrp -R 0 /var/lib/weir /etc/weir \

@@ -23,34 +23,37 @@ import java.util.concurrent.FutureTask;
 import picocli.CommandLine.Command;
 
 /**
- * {@code weir prepare}: briefly runs and exercises a cluster of two nodes so that the JVM can archive the classes needed at startup.
- * The launcher calls it once per Java installation.
+ * The trial run from which the launcher makes a node's class archive: it briefly exercises a cluster of two nodes.
  */
 @Command(name = "prepare", hidden = true, description = "Runs a node for a moment.")
 final class PrepareCommand implements Callable<Integer> {
-    private static final int LOOKS = 300;
+    /** At the lowest priority on a busy machine, the trial takes minutes. */
+    private static final int LOOKS = 6000;
+
     private static final long LOOK_MILLIS = 100;
+    private static final int READ_TIMEOUT_MILLIS = 60_000;
 
     @Override
     public Integer call() throws IOException, SettingsException, InterruptedException, ExecutionException {
-
         Path folder = Files.createTempDirectory("weir-prepare");
         int[] ports = freePorts(6);
         WeirNode first = node(folder, ports, 0);
         WeirNode second = node(folder, ports, 1);
-        new Thread(
-                        () -> {
-                            use(folder.resolve("1"), ports[3], ports[1]);
-
-                            second.leave();
-                            first.leave();
-                        },
-                        "weir-prepare")
-                .start();
+        FutureTask<Boolean> served = new FutureTask<>(() -> {
+            try {
+                return use(folder.resolve("1"), ports[3], ports[1]);
+            } finally {
+                second.leave();
+                first.leave();
+            }
+        });
+        new Thread(served, "weir-prepare").start();
         FutureTask<Integer> other = new FutureTask<>(second::run);
         new Thread(other, "weir-prepare-second").start();
         try {
-            return Math.max(first.run(), other.get());
+            int status = Math.max(first.run(), other.get());
+            // The archive of a trial that served nothing would lack the classes of requests.
+            return status == 0 && !served.get() ? 1 : status;
         } finally {
             Folders.remove(folder);
         }
@@ -105,21 +108,19 @@ final class PrepareCommand implements Callable<Integer> {
                 .replace("@PORT@", Integer.toString(port));
     }
 
-    private static void use(Path folder, int adminPort, int dataPort) {
-        try {
-
-            for (int look = 0; look < LOOKS && !isOk(dataPort, "/via", ""); look++) {
-                Thread.sleep(LOOK_MILLIS);
+    /** Whether the node has served a request. */
+    private static boolean use(Path folder, int adminPort, int dataPort) throws IOException, InterruptedException {
+        for (int look = 0; !isOk(dataPort, "/via", ""); look++) {
+            if (look == LOOKS) {
+                return false;
             }
-            String token = Files.readString(folder.resolve("admin-token")).strip();
-            for (String path : List.of("/health/ready", "/v1/cluster", "/v1/upstreams", "/metrics", "/v1/config")) {
-                isOk(adminPort, path, token);
-            }
-        } catch (IOException e) {
-            System.err.println("weir: " + e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+            Thread.sleep(LOOK_MILLIS);
         }
+        String token = Files.readString(folder.resolve("admin-token")).strip();
+        for (String path : List.of("/health/ready", "/v1/cluster", "/v1/upstreams", "/metrics", "/v1/config")) {
+            isOk(adminPort, path, token);
+        }
+        return true;
     }
 
     /** The classes of an HTTP client would be archived too, and each node would load them. */
@@ -127,6 +128,7 @@ final class PrepareCommand implements Callable<Integer> {
         String request =
                 "GET %s HTTP/1.1\r\nHost: 127.0.0.1:%s\r\nUser-Agent: weir\r\nAccept: */*\r\nAuthorization: Bearer %s\r\nConnection: close\r\n\r\n";
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
+            socket.setSoTimeout(READ_TIMEOUT_MILLIS);
             socket.getOutputStream().write(request.formatted(path, port, token).getBytes(StandardCharsets.US_ASCII));
             return new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII)
                     .startsWith("HTTP/1.1 200");

@@ -1,17 +1,30 @@
 package io.weir.node.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.weir.policy.api.testkit.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The launcher as far as it goes without building: in a distribution, and when something is missing. */
 class LauncherTest {
@@ -64,53 +77,152 @@ class LauncherTest {
         Path home = folder.resolve("weir-test");
         Outcome outcome = run(distribution(), environment, "node", "--set", "a=b c");
         assertThat(outcome.output().strip())
-                .isEqualTo("@" + home + "/jvm/node.args -Xmx1g -Dx=y -Dweir.home=" + home + " -Dweir.archive= -cp "
-                        + home + "/lib/* io.weir.node.app.Main node --set a=b c");
+                .isEqualTo("@" + home + "/jvm/node.args -Xmx1g -Dx=y -Dweir.home=" + home + " -Dweir.archive= "
+                        + "io.weir.node.app.Main node --set a=b c");
     }
 
     @Test
-    void anArchiveOfClassesIsMadeOnceForEachJavaAndUsedByNodes() throws Exception {
-        String java =
-                """
-                for argument in "$@"; do
-                    case $argument in -XX:ArchiveClassesAtExit=*) [ -n "$NOTIFY_SOCKET" ] || echo x > "${argument#*=}"; exit 0;; esac
-                done
-                case $1 in -version) echo "openjdk version \\"17.0.9\\"" >&2;; *) echo "$@";; esac
-                """;
-        script("jdk/bin/java", java);
-        Map<String, String> environment =
-                Map.of("JAVA_HOME", folder.resolve("jdk").toString(), "NOTIFY_SOCKET", "only-for-the-real-node");
-        Path flags = folder.resolve("weir-test/jvm");
-        Files.createDirectories(flags);
-        String first = run(distribution(), environment, "node").output();
-        assertThat(first).contains("preparing for this Java", "-XX:SharedArchiveFile=" + flags + "/classes-");
-        assertThat(run(distribution(), environment, "node").output())
-                .as("the second time")
-                .doesNotContain("preparing")
-                .contains("-XX:SharedArchiveFile=");
+    void firstStartsDoNotWaitForTheArchiveAndMakeItOnce() throws Exception {
+        Path launcher = installation();
+        Map<String, String> environment = new HashMap<>(java("17.0.9"));
+        environment.putAll(Map.of("NOTIFY_SOCKET", "of-the-node", "JAVA_TOOL_OPTIONS", "-Xverify:none"));
+        Path hold = Files.createFile(folder.resolve("hold"));
 
-        script("jdk/bin/java", java.replace("17.0.9", "17.0.10"));
-        assertThat(run(distribution(), environment, "node").output())
-                .as("with another Java")
-                .contains("preparing");
-        assertThat(flags.toFile().list())
-                .as("the archive that is kept")
-                .hasSize(1);
+        for (String command : List.of("node", "node", "demo")) {
+            assertThat(run(launcher, environment, command).output())
+                    .contains("Main " + command)
+                    .doesNotContain("SharedArchiveFile");
+        }
+        awaitTrial();
+        Files.delete(hold);
+        awaitBackground();
+
+        assertThat(trials()).containsExactly("-XX:ArchiveClassesAtExit nice=19 notify= options=");
+        assertThat(made()).singleElement().asString().matches("node-17-\\d+-\\d+\\.jsa");
+        String flag = "-XX:SharedArchiveFile=" + jvmFolder().resolve(made().get(0));
+        assertThat(run(launcher, environment, "node").output()).contains(" " + flag);
+        assertThat(run(launcher, environment, "demo").output())
+                .contains("-Dweir.archive=" + flag)
+                .doesNotContain(" " + flag);
     }
 
     @Test
-    void theArchiveIsAnAotCacheFromJava25On() throws Exception {
-        script("weir-test/jvm/node.args", "");
-        script("jdk/release", "JAVA_VERSION=\"25.0.1\"");
-        script("jdk/bin/java", "case $1 in -XX:AOTCacheOutput=*) echo x >${1#*=};; *) echo \"$@\";; esac");
+    void eachJavaVersionKeepsItsArchivesUntilItOrTheJarsChange() throws Exception {
+        Path launcher = installation();
+        script("weir-test/jvm/classes-1.jar", "of release 0.3.0");
+        for (String version : List.of("17.0.9", "25.0.1", "17.0.9", "25.0.1")) {
+            assertThat(run(launcher, java(version), "prepare").status()).isZero();
+        }
+        assertThat(trials())
+                .hasSize(4)
+                .filteredOn(trial -> trial.startsWith("-XX:AOTCacheOutput "))
+                .hasSize(2);
+        List<String> both = made();
+        assertThat(both)
+                .map(name -> name.replaceAll("-\\d+-\\d+.jsa", ""))
+                .containsExactly("cli-17", "cli-25", "node-17", "node-25");
 
-        assertThat(run(distribution(), Map.of("JAVA_HOME", folder.resolve("jdk").toString()), "node")
-                        .output())
-                .contains("-XX:SharedArchiveFile=");
-        // The JVM refuses to make the cache with this flag.
-        for (String role : new String[] {"node", "cli"}) {
+        run(launcher, java("17.0.10"), "prepare");
+        assertThat(made()).hasSize(4).filteredOn(both::contains).containsExactly(both.get(1), both.get(3));
+
+        // As in two builds: only the content differs.
+        Path jar = folder.resolve("weir-test/lib/weir-node-1.jar");
+        FileTime time = Files.getLastModifiedTime(jar);
+        Files.setLastModifiedTime(Files.writeString(jar, Files.readString(jar).replace('#', '!')), time);
+        run(launcher, java("25.0.1"), "prepare");
+        assertThat(made())
+                .filteredOn(name -> name.startsWith("node"))
+                .singleElement()
+                .isNotIn(both)
+                .asString()
+                .startsWith("node-25");
+    }
+
+    @Test
+    void theFlagsAllowAnAotCacheAndKeepTheVerifier() {
+        for (String role : List.of("node", "cli")) {
+            // The JVM refuses to make the cache with this flag.
             assertThat(Path.of("src/main/dist/jvm/" + role + ".args")).content().doesNotContain("-Xshare");
         }
+        List<Path> files = new ArrayList<>(List.of(ROOT.resolve("pom.xml"), ROOT.resolve("weir")));
+        for (String role : List.of("node", "cli", "tool", "backend")) {
+            files.add(Path.of("src/main/dist/jvm/" + role + ".args"));
+        }
+        assertThat(files)
+                .allSatisfy(file ->
+                        assertThat(file).content().doesNotContain("-Xverify", "-noverify", "BytecodeVerification"));
+    }
+
+    @Test
+    void aFailedTrialIsRepeatedOnRequestOrAfterADay() throws Exception {
+        Path launcher = installation();
+        Map<String, String> java = java("17.0.9");
+        Path broken = Files.createFile(folder.resolve("broken"));
+        for (int start = 0; start < 2; start++) {
+            assertThat(run(launcher, java, "node").output()).doesNotContain("SharedArchiveFile");
+            awaitBackground();
+        }
+        assertThat(trials()).hasSize(1);
+
+        Outcome outcome = run(launcher, java, "prepare");
+        assertThat(outcome.status()).isEqualTo(1);
+        assertThat(outcome.output()).contains("disk full", "the class archive 'node' could not be made");
+
+        Files.delete(broken);
+        Files.setLastModifiedTime(
+                jvmFolder().resolve(made().get(0)), FileTime.from(Instant.now().minus(Duration.ofDays(2))));
+        run(launcher, java, "node");
+        awaitBackground();
+        assertThat(run(launcher, java, "node").output()).contains("SharedArchiveFile");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anInterruptedTrialIsCleanedUpAndRepeated(boolean forcibly) throws Exception {
+        Path launcher = installation();
+        Map<String, String> java = java("17.0.9");
+        Path hold = Files.createFile(folder.resolve("hold"));
+        run(launcher, java, "node");
+        awaitTrial();
+
+        // The shell first, so that it does not see its trial fail.
+        processesIn(launcher).forEach(forcibly ? ProcessHandle::destroyForcibly : ProcessHandle::destroy);
+        if (forcibly) {
+            processesIn(folder).forEach(ProcessHandle::destroyForcibly);
+        }
+        awaitBackground();
+        assertThat(made()).hasSize(forcibly ? 1 : 0).allMatch(name -> name.startsWith("node.tmp."));
+
+        Files.delete(hold);
+        // A child of the killed trial may still hold the lock, which this command waits for.
+        run(launcher, java, "prepare");
+        assertThat(made()).hasSize(2).allMatch(name -> name.endsWith(".jsa"));
+    }
+
+    /** The first case shows that the others could find a process. */
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "true  | $0 node; true",
+                "false | exec $0 node",
+                "false | mount --bind -o ro ${0%/*} ${0%/*} && $0 node; true",
+                "false | mount -t tmpfs none /sys/fs/cgroup && echo 536870912 >/sys/fs/cgroup/memory.max && $0 node; true"
+            })
+    void nothingRunsBesideAFirstProcessOrWithoutAWritableFolderOrMemory(boolean expected, String script)
+            throws Exception {
+        Path container = folder.resolve("container");
+        script("container", "exec unshare --map-root-user --pid --fork --mount-proc sh -c \"$@\"");
+        assumeTrue(run(container, Map.of(), "true").status() == 0, "there are no user namespaces");
+        Map<String, String> environment = new HashMap<>(java("17.0.9"));
+        environment.put("LIST_SHELLS", "yes");
+        Files.createFile(folder.resolve("hold"));
+
+        String output =
+                run(container, environment, script, installation().toString()).output();
+
+        assertThat(output).contains("Main node");
+        assertThat(output.contains("shell: weir")).as(output).isEqualTo(expected);
     }
 
     @Test
@@ -127,22 +239,20 @@ class LauncherTest {
         assertThat(run(distribution(), Map.of(), "status").status())
                 .as("without jars")
                 .isEqualTo(2);
-        for (String jar : "weir-cli jackson-core jackson-databind jackson-annotations snakeyaml Other".split(" ")) {
-            script("weir-test/lib/" + jar + "-1.jar", "");
-        }
-        script("weir-test/jvm/cli.args", "");
-        script("jdk/release", "JAVA_VERSION=\"17.0.9\"");
-        script("jdk/bin/java", "echo >>$0.calls; case $1 in -XX:Archive*) echo x >${1#*=};; *) echo \"$@\";; esac");
-        String jdk = folder.resolve("jdk").toString();
-        run(distribution(), Map.of("JAVA_HOME", jdk, "LC_ALL", "C", "TZ", "UTC"), "status", "--help");
-        Map<String, String> other = Map.of("JAVA_HOME", jdk, "LC_ALL", "C.UTF-8", "TZ", "JST-9");
-        assertThat(run(distribution(), other, "cert", "list").output())
-                .contains("-XX:SharedArchiveFile=", "io.weir.cli.Cli cert list")
-                .doesNotContain("preparing", "Other");
-        assertThat(Files.readAllLines(folder.resolve("jdk/bin/java.calls"))).hasSize(3);
-        assertThat(run(distribution(), other, "cert", "local").output()).contains("Main cert local");
+        Path launcher = installation();
+        Map<String, String> environment = new HashMap<>(java("17.0.9"));
+        environment.putAll(Map.of("LC_ALL", "C", "TZ", "UTC"));
+        assertThat(run(launcher, environment, "status", "--help").output()).doesNotContain("SharedArchiveFile");
+        awaitBackground();
+
+        environment.putAll(Map.of("LC_ALL", "C.UTF-8", "TZ", "JST-9"));
+        assertThat(run(launcher, environment, "cert", "list").output())
+                .contains("-XX:SharedArchiveFile=" + jvmFolder() + "/cli-17-", "io.weir.cli.Cli cert list")
+                .doesNotContain("weir-node");
+        assertThat(Files.readAllLines(folder.resolve("calls"))).hasSize(3);
+        assertThat(run(launcher, environment, "cert", "local").output()).contains("Main cert local");
         script("weir-test/lib/weir-cli-1.jar", "updated");
-        assertThat(run(distribution(), other, "status").output()).contains("preparing");
+        assertThat(run(launcher, environment, "status").output()).doesNotContain("SharedArchiveFile");
     }
 
     @Test
@@ -163,6 +273,86 @@ class LauncherTest {
             Files.copy(ROOT.resolve("weir"), launcher);
         }
         return launcher;
+    }
+
+    /** A distribution with files in place of the jars and the flags; its launcher. */
+    private Path installation() throws IOException {
+        for (String jar : "weir-node weir-cli jackson-core jackson-databind jackson-annotations snakeyaml".split(" ")) {
+            script("weir-test/lib/" + jar + "-1.jar", "");
+        }
+        script("weir-test/jvm/node.args", "");
+        script("weir-test/jvm/cli.args", "");
+        return distribution();
+    }
+
+    /**
+     * The environment for a Java that prints its arguments. A trial run waits while the file {@code hold} exists, and fails if
+     * {@code broken} exists.
+     */
+    private Map<String, String> java(String version) throws IOException {
+        Path home = folder.resolve("jdk-" + version);
+        if (!Files.exists(home)) {
+            script("jdk-" + version + "/release", "JAVA_VERSION=\"" + version + "\"");
+            script(
+                    "jdk-" + version + "/bin/java",
+                    """
+                    cd "${0%/jdk-*}"
+                    echo >>calls
+                    case $1 in
+                    -XX:ArchiveClassesAtExit=* | -XX:AOTCacheOutput=*)
+                        echo part >"${1#*=}"
+                        echo "${1%%=*} nice=$(nice) notify=$NOTIFY_SOCKET options=$JAVA_TOOL_OPTIONS" >>trials
+                        while [ -f hold ]; do sleep 0.02; done
+                        if [ -f broken ]; then echo disk full; exit 1; fi
+                        ;;
+                    *)
+                        echo "$@"
+                        [ -z "$LIST_SHELLS" ] || sed 's/^/shell: /' /proc/[0-9]*/comm
+                        ;;
+                    esac
+                    """);
+        }
+        return Map.of("JAVA_HOME", home.toString());
+    }
+
+    private Path jvmFolder() {
+        return folder.resolve("weir-test/jvm");
+    }
+
+    /** The files that the launcher has added to {@code jvm/}. */
+    private List<String> made() throws IOException {
+        try (Stream<Path> files = Files.list(jvmFolder())) {
+            return files.map(file -> file.getFileName().toString())
+                    .filter(name -> !name.endsWith(".args"))
+                    .sorted()
+                    .toList();
+        }
+    }
+
+    private List<String> trials() throws IOException {
+        return Files.readAllLines(folder.resolve("trials"));
+    }
+
+    private void awaitTrial() {
+        Await.until(() -> "a trial run", () -> folder.resolve("trials").toFile().length() > 0);
+    }
+
+    /** The launcher starts its background process before it ends, so afterwards nothing else can happen. */
+    private void awaitBackground() {
+        Await.until(() -> "the end of " + processesIn(folder), () -> processesIn(folder)
+                .isEmpty());
+    }
+
+    private static List<ProcessHandle> processesIn(Path path) {
+        return ProcessHandle.allProcesses()
+                .filter(process -> process.info().commandLine().orElse("").contains(path.toString()))
+                .toList();
+    }
+
+    @AfterEach
+    void endBackground() throws IOException {
+        Files.deleteIfExists(folder.resolve("hold"));
+        awaitBackground();
     }
 
     private void script(String name, String body) throws IOException {

@@ -49,6 +49,21 @@ public final class JvmChild implements AutoCloseable {
                 List.of("env", "JAVA_TOOL_OPTIONS=-Xlog:class+load:file=" + classes + ":none"), "node", log, arguments);
     }
 
+    /** Makes a distribution of the classes under test in a folder, and returns its launcher. */
+    public static Path install(Path home) throws IOException {
+        return TestHome.install(home);
+    }
+
+    /** Starts {@code weir ARGUMENTS...} as an operator does, with no flags but those of the distribution. */
+    public static JvmChild launch(Path launcher, Path log, List<String> arguments) throws IOException {
+        ProcessBuilder builder = new ProcessBuilder("sh", launcher.toString());
+        builder.command().addAll(arguments);
+        builder.environment().keySet().removeAll(List.of("WEIR_JAVA_OPTS", "JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS"));
+        builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
+        return new JvmChild(
+                builder.redirectErrorStream(true).redirectOutput(log.toFile()).start(), log);
+    }
+
     /** Starts a node of another release, from its class path. */
     public static JvmChild startRelease(String classPath, Path log, List<String> arguments) {
         ProcessBuilder builder = new ProcessBuilder(
@@ -106,10 +121,14 @@ public final class JvmChild implements AutoCloseable {
 
     /** Its exit status. */
     public int awaitEnd() {
+        return awaitEnd(GRACE_SECONDS);
+    }
+
+    public int awaitEnd(long seconds) {
         try {
-            if (!process.waitFor(GRACE_SECONDS, TimeUnit.SECONDS)) {
+            if (!process.waitFor(seconds, TimeUnit.SECONDS)) {
                 process.destroyForcibly();
-                throw new AssertionError("did not end within " + GRACE_SECONDS + " s:\n" + output());
+                throw new AssertionError("did not end within " + seconds + " s:\n" + output());
             }
             return process.exitValue();
         } catch (InterruptedException e) {

@@ -60,8 +60,29 @@ final class TestHome {
 
     /** The JVM archives classes only from jars. */
     private static Path jar(Path entry) {
+        if (!Files.isDirectory(entry)) {
+            return entry;
+        }
+        // The launcher finds the jar of the command line by its name.
+        String module = entry.toString().replaceAll(".*/([^/]+)/target/.*|.*", "$1");
         String prefix = entry.endsWith("test-classes") ? "lib/tests-" : "lib/weir-";
-        return Files.isDirectory(entry) ? FOLDER.resolve(prefix + SOURCES.indexOf(entry) + ".jar") : entry;
+        return FOLDER.resolve(prefix + module + "-" + SOURCES.indexOf(entry) + ".jar");
+    }
+
+    /** Makes a distribution with the real launcher and no class archive; returns the launcher. */
+    static Path install(Path home) throws IOException {
+        Path lib = Files.createDirectories(home.resolve("lib"));
+        for (Path entry : SOURCES) {
+            Path copy = lib.resolve(jar(entry).getFileName());
+            if (!entry.endsWith("test-classes") && !Files.exists(copy)) {
+                Files.copy(jar(entry), copy);
+            }
+        }
+        Path jvm = Files.createDirectories(home.resolve("jvm"));
+        for (Path file : files(FLAGS)) {
+            Files.copy(file, jvm.resolve(file.getFileName()));
+        }
+        return Files.copy(Path.of("../weir"), home.resolve("weir"));
     }
 
     private static void update() throws IOException {
