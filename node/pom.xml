@@ -124,7 +124,6 @@
               <finalName>weir-${project.version}</finalName>
               <appendAssemblyId>false</appendAssemblyId>
               <attach>false</attach>
-              <tarLongFileMode>posix</tarLongFileMode>
               <descriptors><descriptor>src/main/assembly/distribution.xml</descriptor></descriptors>
             </configuration>
           </execution>
@@ -142,6 +141,27 @@
         <dependency><groupId>io.weir</groupId><artifactId>weir-policy-grpc</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
         <dependency><groupId>io.weir</groupId><artifactId>weir-policy-validate</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
       </dependencies>
+    </profile>
+    <profile>
+      <!-- For ./weir package, which completes the result with packaging/Sbom.java. The plugin does not run offline. -->
+      <id>sbom</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.cyclonedx</groupId>
+            <artifactId>cyclonedx-maven-plugin</artifactId>
+            <executions><execution><goals><goal>makeBom</goal></goals><phase>package</phase></execution></executions>
+            <configuration>
+              <projectType>application</projectType>
+              <schemaVersion>1.6</schemaVersion>
+              <includeProvidedScope>false</includeProvidedScope>
+              <outputFormat>json</outputFormat>
+              <outputName>maven-bom</outputName>
+              <skipAttach>true</skipAttach>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
   </profiles>
 </project>

@@ -1,6 +1,10 @@
 %global __os_install_post %{nil}
 %global _binary_payload w1.gzdio
 %global _build_name_fmt %%{NAME}-%%{VERSION}-%%{RELEASE}.%%{ARCH}.rpm
+# The package does not depend on when and where it is built.
+%global _buildhost weir
+%global use_source_date_epoch_as_buildtime 1
+%global clamp_mtime_to_source_date_epoch 1
 
 Name: weir
 Version: %{weir_version}
@@ -23,6 +27,9 @@ cp -a "%{weir_tree}/." "%{buildroot}"
 %preun -f %{weir_scripts}/prerm
 
 %postun -f %{weir_scripts}/postrm
+
+%transfiletriggerin -- /usr/lib/jvm
+/usr/bin/weir prepare || true
 
 %files
 /usr/bin/weir

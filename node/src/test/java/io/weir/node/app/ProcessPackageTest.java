@@ -17,6 +17,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -43,7 +44,11 @@ class ProcessPackageTest {
                         "--list",
                         "--scripts",
                         folder + "/weir-1.2.3-1.noarch.rpm"))
-                .contains("/usr/lib/systemd/system/weir.service", "/etc/weir/node.conf", "useradd");
+                .contains(
+                        "/usr/lib/systemd/system/weir.service",
+                        "/usr/lib/weir/sbom.cdx.json",
+                        "/etc/weir/node.conf",
+                        "useradd");
         Path root = folder.resolve("root");
         Files.createDirectories(root.resolve("var/lib/dpkg"));
         Files.createDirectories(root.resolve("etc"));
@@ -52,12 +57,49 @@ class ProcessPackageTest {
 
         dpkg(root, "--install", folder + "/weir_1.2.3_all.deb");
         assertThat(root.resolve("etc/passwd")).content().startsWith("weir:");
+        assertThat(root.resolve("usr/lib/weir/sbom.cdx.json")).exists();
         startAndStop(root);
 
         dpkg(root, "--purge", "weir");
         assertThat(root.resolve("usr/lib/weir")).doesNotExist();
         assertThat(root.resolve("etc/weir")).doesNotExist();
         assertThat(root.resolve("var/lib/weir/admin-token")).exists();
+    }
+
+    @Test
+    void packagesDependOnlyOnTheContentOfTheDistribution() throws Exception {
+        Path first = distribution();
+        Path second = folder.resolve("elsewhere");
+        String build = "../packaging/build.sh $0 1.2.3 $0.out";
+        run("sh", "-c", "umask 022; TZ=UTC " + build, first.toString());
+        run(
+                "sh",
+                "-c",
+                "umask 077; cp -R $1 $0; mkdir $0/jvm/node.tmp.1; echo x >$0/jvm/node-17-1-1.jsa;"
+                        + " find $0 -exec touch -d 2001-02-03 {} +; TZ=JST-9 " + build,
+                second.toString(),
+                first.toString());
+
+        assertThat(Path.of(second + ".out/SHA256SUMS")).hasSameTextualContentAs(Path.of(first + ".out/SHA256SUMS"));
+        assertThat(run("sh", "-c", "cd $0.out && sha256sum -c SHA256SUMS", second.toString())
+                        .lines())
+                .containsExactly(
+                        "weir-1.2.3.tar.gz: OK",
+                        "weir_1.2.3_all.deb: OK",
+                        "weir-1.2.3-1.noarch.rpm: OK",
+                        "weir-1.2.3.cdx.json: OK");
+        assertThat(run("tar", "tzf", second + ".out/weir-1.2.3.tar.gz").lines())
+                .contains("weir-1.2.3/weir", "weir-1.2.3/sbom.cdx.json", "weir-1.2.3/jvm/node.args");
+        // Two builds within a second would hide the time of the build.
+        assertThat(run(
+                        "rpm",
+                        "--dbpath",
+                        folder + "/db",
+                        "-qp",
+                        "--qf",
+                        "%{BUILDHOST} %{BUILDTIME}",
+                        first + ".out/weir-1.2.3-1.noarch.rpm"))
+                .endsWith("weir " + Instant.parse("2026-11-01T00:00:00Z").getEpochSecond());
     }
 
     private void startAndStop(Path root) throws Exception {
@@ -83,7 +125,8 @@ class ProcessPackageTest {
                         "WEIR_ADMIN_PORT",
                         ports.get(1).toString(),
                         "WEIR_JAVA_OPTS",
-                        "-XX:TieredStopAtLevel=1 --limit-modules "
+                        // Classes in folders cannot be archived.
+                        "-Xshare:off -XX:TieredStopAtLevel=1 --limit-modules "
                                 + String.join(",", Files.readAllLines(Path.of("../docker/java-modules")))));
         Epoll.ensureAvailability();
         Socket systemd = Socket.newSocketDomainDgram();
@@ -131,8 +174,7 @@ class ProcessPackageTest {
         Path home = folder.resolve("distribution");
         Files.createDirectories(home.resolve("lib"));
         run("cp", "-R", "../weir", "src/main/dist/jvm", home.toString());
-        // Classes in folders cannot be archived. With this flag the launcher's attempt fails at once.
-        replace(home.resolve("jvm/node.args"), "-XX:+UseSerialGC", "-XX:+UseSerialGC -Xshare:off");
+        Files.writeString(home.resolve("sbom.cdx.json"), "{}");
         Manifest manifest = new Manifest();
         manifest.getMainAttributes().putValue("Manifest-Version", "1.0");
         manifest.getMainAttributes()
