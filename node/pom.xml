@@ -107,6 +107,27 @@
         </executions>
       </plugin>
       <plugin>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <executions>
+          <execution><id>default-test</id><configuration><excludedGroups>faults</excludedGroups></configuration></execution>
+          <!-- The promises of a cluster include times, so it gets the machine for itself. -->
+          <execution>
+            <id>faults</id>
+            <goals><goal>test</goal></goals>
+            <configuration>
+              <groups>faults</groups>
+              <systemPropertyVariables>
+                <junit.jupiter.execution.parallel.enabled>true</junit.jupiter.execution.parallel.enabled>
+                <junit.jupiter.execution.parallel.config.strategy>fixed</junit.jupiter.execution.parallel.config.strategy>
+                <junit.jupiter.execution.parallel.config.fixed.parallelism>2</junit.jupiter.execution.parallel.config.fixed.parallelism>
+                <junit.jupiter.execution.parallel.config.fixed.max-pool-size>2</junit.jupiter.execution.parallel.config.fixed.max-pool-size>
+              </systemPropertyVariables>
+              <includes combine.self="override"><include>**/ProcessFaultsTest.class</include></includes>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
         <artifactId>maven-jar-plugin</artifactId>
         <configuration><archive><manifest>
           <mainClass>io.weir.node.app.Main</mainClass>

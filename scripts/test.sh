@@ -43,7 +43,7 @@ run_fast_tests() {
 }
 
 remove_reports() {
-    rm -rf ./*/target/unlinted/surefire-reports policies/*/target/unlinted/surefire-reports
+    rm -rf ./*/target/unlinted/surefire-reports policies/*/target/unlinted/surefire-reports node/target/faults/*/report.txt
 }
 
 # summarize COUNT: that many of the slowest test classes, and the tests that were skipped or have failed.
@@ -97,11 +97,77 @@ make_scratch() {
     trap 'rm -rf "$scratch"' EXIT
 }
 
+# Adds to $missing what clusters under faults need: namespaces, disks that lose power, and clocks that can be stepped.
+need_fault_tools() {
+    PATH=$PATH:/usr/sbin:/sbin
+    command -v ip >/dev/null || missing="$missing iproute2"
+    # Only root can mount such a disk.
+    if [ "$(id -u)" = 0 ]; then
+        command -v mkfs.ext4 >/dev/null || missing="$missing e2fsprogs"
+        command -v xfs_io >/dev/null || missing="$missing xfsprogs"
+    fi
+    [ -n "$(find /usr/lib /usr/lib64 -maxdepth 3 -name libfaketime.so.1 2>/dev/null)" ] || missing="$missing libfaketime"
+}
+
+# run_faults [SEED] [MINUTES], or run_faults SCENARIO
+run_faults() {
+    failure=2
+    scenarios=$(sed -n 's/^    \([A-Z_]*\) {$/\1/p' "$root/node/src/test/java/io/weir/node/faults/Scenario.java" | tr 'A-Z_\n' 'a-z- ')
+    seed=${1:-$(($(od -An -N4 -tu4 /dev/urandom) % 1000000))}
+    minutes=${2:-5}
+    if [ $# = 1 ] && echo " $scenarios" | grep -qF -- " $1 "; then
+        request=$1
+        folder=node/target/faults/$1
+    else
+        [ $# -le 2 ] || fail "usage: weir test --faults [SEED] [MINUTES], or weir test --faults SCENARIO"
+        echo "$seed" | grep -qxE '[0-9]{1,18}' || fail "'$seed' is no seed (expected a whole number, or alone one of: ${scenarios% })"
+        echo "$minutes" | grep -qxE '[1-9][0-9]{0,1}' || fail "'$minutes' is no number of minutes (expected 1 to 99)"
+        request="schedule $seed $minutes"
+        folder=node/target/faults/schedule-$seed
+        echo "weir: faults of seed $seed for $minutes min, after the build" >&2
+    fi
+    missing=
+    need_fault_tools
+    # shellcheck disable=SC2086
+    [ -z "$missing" ] || install $missing
+    find_java
+    find_maven
+    cd "$root"
+    remove_reports
+    mkdir -p target
+    status=0
+    maven -Punlinted -Dweir.specs.phase=none -am -pl node '-Dtest=ProcessFaultsTest#requested' "-Dweir.faults=$request" test \
+        >target/faults.log 2>&1 || status=1
+    if [ -f "$folder/report.txt" ]; then
+        cat "$folder/report.txt"
+        echo
+        echo "The whole history and the logs of the nodes are in $folder."
+    elif [ $status = 0 ]; then
+        summarize 0 | sed -n '/^Skipped/,/^$/p'
+        status=2
+    else
+        tail -n 40 target/faults.log
+    fi
+    exit $status
+}
+
 run_tests() {
-    if [ "${1:-}" = --fast ]; then
+    case ${1:-} in
+    --fast)
         shift
         run_fast_tests "$@"
-    fi
+        ;;
+    --faults)
+        shift
+        run_faults "$@"
+        ;;
+    --fuzz)
+        shift
+        . "$root/scripts/fuzz.sh"
+        run_fuzz "$@"
+        exit
+        ;;
+    esac
     mode=
     if [ "${1:-}" = --long ]; then
         shift
@@ -116,8 +182,7 @@ run_tests() {
     command -v prometheus >/dev/null || missing="$missing prometheus"
     PATH=$PATH:/usr/sbin command -v nginx >/dev/null || missing="$missing nginx-light"
     PATH=$PATH:/usr/sbin command -v haproxy >/dev/null || missing="$missing haproxy"
-    # Partitions in network namespaces.
-    PATH=$PATH:/usr/sbin:/sbin command -v ip >/dev/null || missing="$missing iproute2"
+    need_fault_tools
     command -v socat >/dev/null || missing="$missing socat"
     # A client of HTTP/3 that is not built on Netty.
     command -v gtlsclient >/dev/null || missing="$missing ngtcp2-client"
@@ -144,6 +209,8 @@ run_tests() {
     linters=passed
     wait $linting || { linters=FAILED; cat target/lint.log; }
     summarize 30
+    printf '\nClusters under faults (node/target/faults):\n'
+    awk 'FNR == 1 || /^  Skipped/ { print "  " $0 }' node/target/faults/*/report.txt 2>/dev/null || echo "  none has run"
     took=$(($(date +%s) - began))
     printf '\nTests %s, linters %s, in %d min %d s.\n' $tests $linters $((took / 60)) $((took % 60))
     [ $tests = passed ] && [ $linters = passed ]

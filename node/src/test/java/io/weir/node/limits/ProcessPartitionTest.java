@@ -305,7 +305,7 @@ class ProcessPartitionTest {
         }
 
         private InetSocketAddress address(int node) {
-            return new InetSocketAddress(Namespaces.host(node), cluster.dataPort(node));
+            return new InetSocketAddress(network.host(node), cluster.dataPort(node));
         }
 
         private Answer get(int node, String path, String headers) {

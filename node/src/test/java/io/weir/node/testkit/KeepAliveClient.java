@@ -24,9 +24,13 @@ public final class KeepAliveClient implements AutoCloseable {
     }
 
     public KeepAliveClient(InetSocketAddress address) throws IOException {
+        this(address, TIMEOUT_MILLIS);
+    }
+
+    public KeepAliveClient(InetSocketAddress address, int timeoutMillis) throws IOException {
         socket.setTcpNoDelay(true);
-        socket.setSoTimeout(TIMEOUT_MILLIS);
-        socket.connect(address, TIMEOUT_MILLIS);
+        socket.setSoTimeout(timeoutMillis);
+        socket.connect(address, timeoutMillis);
         in = new BufferedInputStream(socket.getInputStream());
     }
 
@@ -37,7 +41,13 @@ public final class KeepAliveClient implements AutoCloseable {
      * @throws IOException also when the connection ended in the middle
      */
     public Answer get(String path, String fields) throws IOException {
-        byte[] request = ("GET " + path + " HTTP/1.1\r\nHost: localhost\r\n" + fields + "\r\n")
+        return send("GET", path, fields, "");
+    }
+
+    /** @param content ASCII; may be empty */
+    public Answer send(String method, String path, String fields, String content) throws IOException {
+        String length = content.isEmpty() ? "" : "Content-Length: " + content.length() + "\r\n";
+        byte[] request = (method + " " + path + " HTTP/1.1\r\nHost: localhost\r\n" + fields + length + "\r\n" + content)
                 .getBytes(StandardCharsets.ISO_8859_1);
         long sent = System.nanoTime();
         socket.getOutputStream().write(request);

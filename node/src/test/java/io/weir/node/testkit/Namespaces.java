@@ -14,7 +14,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -34,6 +36,9 @@ public final class Namespaces implements AutoCloseable {
 
     /** One process holds the namespace of each host. */
     private final List<Process> hosts = new ArrayList<>();
+
+    /** The last number of each host's address. */
+    private final Map<Integer, Integer> moved = new ConcurrentHashMap<>();
 
     private final List<String> rules = new ArrayList<>();
     private final List<Runnable> closers = new ArrayList<>();
@@ -57,7 +62,13 @@ public final class Namespaces implements AutoCloseable {
 
     /** Runs a main class of the tests as the router, and fails with its output if it fails. */
     public static void run(Class<?> main, Path log, String... arguments) throws IOException, InterruptedException {
-        List<String> command = new ArrayList<>(UNSHARE);
+        run(UNSHARE, main, log, arguments);
+    }
+
+    /** @param unshare a command that runs its arguments in a new network namespace, and in any others */
+    public static void run(List<String> unshare, Class<?> main, Path log, String... arguments)
+            throws IOException, InterruptedException {
+        List<String> command = new ArrayList<>(unshare);
         command.addAll(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:+UseSerialGC",
@@ -106,8 +117,17 @@ public final class Namespaces implements AutoCloseable {
         }
     }
 
-    public static String host(int node) {
-        return "10.0." + node + ".2";
+    public String host(int node) {
+        return "10.0." + node + "." + moved.getOrDefault(node, 2);
+    }
+
+    /** Replaces the address of a host. Nobody replies at the old one. */
+    public void move(int node) {
+        moved.put(node, 2 + (moved.getOrDefault(node, 2) - 1) % 250);
+        shell(
+                enter(node),
+                "ip address flush dev eth0; ip address add " + host(node) + "/24 dev eth0;"
+                        + " ip route add default via 10.0." + node + ".1");
     }
 
     int size() {
@@ -165,10 +185,11 @@ public final class Namespaces implements AutoCloseable {
         for (int from = 0; from < size(); from++) {
             for (int to = 0; to < size(); to++) {
                 if (from != to && fromTo.test(from, to)) {
-                    added.add("iif host" + from + " to " + host(to) + " " + action);
+                    added.add("iif host" + from + " to 10.0." + to + ".0/24 " + action);
                 }
             }
         }
+        added.removeAll(rules);
         rules.addAll(added);
         change("add", added);
     }
@@ -183,13 +204,15 @@ public final class Namespaces implements AutoCloseable {
         shell(List.of(), "printf 'rule " + verb + " %s\\n' '" + String.join("' '", rules) + "' | ip -batch -");
     }
 
-    private static void shell(List<String> wrapper, String script) {
+    /** Runs a script, which must succeed. */
+    public static void shell(List<String> wrapper, String script) {
         List<String> command = new ArrayList<>(wrapper);
         command.addAll(List.of("sh", "-ec", script));
         assertThat(failure(command)).as(script).isEmpty();
     }
 
-    private static Optional<String> failure(List<String> command) {
+    /** The output of a command that fails. */
+    public static Optional<String> failure(List<String> command) {
         try {
             Process process = builder(command).start();
             String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);

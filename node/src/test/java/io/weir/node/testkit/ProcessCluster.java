@@ -72,7 +72,8 @@ public final class ProcessCluster implements AutoCloseable {
      * @param document {@code @PORT@} stands for the listener's port, {@code @TLS@} for that of another one; nodes add their
      *     number. Empty for none
      * @param settings more of them, for all nodes: {@code key=value}; for one node: {@code 2:key=value}, where
-     *     {@code @CLUSTER@} stands for the cluster port of node 0; for the environment: {@code NAME=value}
+     *     {@code @CLUSTER@} stands for the cluster port of node 0; for the environment: {@code NAME=value} or {@code
+     *     2:NAME=value}
      */
     public static ProcessCluster start(Path folder, int size, String document, String... settings) {
         return start(new ProcessCluster(folder, size, false, settings), document);
@@ -105,7 +106,7 @@ public final class ProcessCluster implements AutoCloseable {
     }
 
     private String host(int node) {
-        return network == null ? "127.0.0.1" : Namespaces.host(node);
+        return network == null ? "127.0.0.1" : network.host(node);
     }
 
     private static ProcessCluster start(ProcessCluster cluster, String document) {
@@ -206,14 +207,12 @@ public final class ProcessCluster implements AutoCloseable {
         if (Files.exists(folder.resolve("weir.yaml"))) {
             settings.add("weir.node.document=" + folder.resolve("weir.yaml"));
         }
-        for (String setting : more) {
+        for (String given : more) {
+            String setting = given.startsWith(node + ":") ? given.substring(2) : given;
             if (Character.isUpperCase(setting.charAt(0))) {
                 wrapper.addAll(List.of("env", setting));
-            } else if (setting.startsWith(node + ":")) {
-                settings.add(setting.substring(2)
-                        .replace("@CLUSTER@", clusterPorts.get(0).toString()));
             } else if (!Character.isDigit(setting.charAt(0))) {
-                settings.add(setting);
+                settings.add(setting.replace("@CLUSTER@", clusterPorts.get(0).toString()));
             }
         }
         if (tls) {

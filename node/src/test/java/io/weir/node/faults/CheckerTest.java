@@ -1,0 +1,203 @@
+package io.weir.node.faults;
+
+import static io.weir.node.faults.Host.C1;
+import static io.weir.node.faults.Host.C2;
+import static io.weir.node.faults.Host.C3;
+import static io.weir.node.faults.Host.E1;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.weir.node.faults.Event.Change;
+import io.weir.node.faults.Event.ChangesEnded;
+import io.weir.node.faults.Event.Injected;
+import io.weir.node.faults.Event.Listening;
+import io.weir.node.faults.Event.Operation;
+import io.weir.node.faults.Event.Ready;
+import io.weir.node.faults.Event.Request;
+import io.weir.node.faults.Event.Route;
+import io.weir.node.faults.Fault.Kind;
+import io.weir.node.faults.ModelCluster.Mistake;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+class CheckerTest {
+    private static final int SEEDS = 6;
+
+    @ParameterizedTest
+    @EnumSource
+    void findsASeededMistakeAndNothingElse(Mistake mistake) {
+        Set<Promise> broken = LongStream.range(0, mistake == Mistake.NONE ? 3 * SEEDS : SEEDS)
+                .mapToObj(seed -> Checker.check(ModelCluster.history(seed, mistake)))
+                .flatMap(List::stream)
+                .map(Violation::promise)
+                .collect(Collectors.toSet());
+
+        assertThat(broken).isEqualTo(mistake.breaks);
+    }
+
+    @Test
+    void eachPromiseHasAMistake() {
+        assertThat(Stream.of(Mistake.values()).flatMap(mistake -> mistake.breaks.stream()))
+                .contains(Promise.values());
+    }
+
+    @Test
+    void aChangeWithoutAResponseMayTakeEffectOrNot() {
+        Event added = change(0, C1, Operation.ADD, 201);
+        Event unknown = change(1, C1, Operation.DELETE, 0);
+        Event killed = fault(1, Kind.KILL.of(C1));
+        Event started = fault(2, Kind.START.of(C1));
+
+        assertThat(broken(added, unknown, killed, read(2, C2, 200), read(3, C2, 401)))
+                .isEmpty();
+        assertThat(broken(added, change(1, C1, Operation.DELETE, 409), killed, read(3, C2, 401)))
+                .containsExactly(Promise.CHANGES);
+        assertThat(broken(
+                        added, unknown, killed, started, new ChangesEnded(2_000), read(40, C1, 200), read(40, C2, 401)))
+                .containsExactly(Promise.AGREEMENT);
+    }
+
+    @Test
+    void aNodeThatIsCutOffMayLackARevocationUntilItHasRecovered() {
+        Event cut = fault(1, Fault.isolate(List.of(C1)));
+        Event revoked = change(20, C2, Operation.REVOKE, 202);
+        Event healed = fault(60, Kind.HEAL.of());
+
+        assertThat(broken(cut, revoked, read(59, C1, 200), healed, read(74, C1, 200)))
+                .isEmpty();
+        assertThat(broken(cut, revoked, healed, read(76, C1, 200))).containsExactly(Promise.CHANGES);
+        assertThat(broken(cut, revoked, read(21, C3, 200))).containsExactly(Promise.CHANGES);
+        assertThat(broken(cut, change(20, C2, Operation.REVOKE, 200), read(21, C1, 200)))
+                .as("confirmed by all nodes")
+                .containsExactly(Promise.CHANGES);
+    }
+
+    @Test
+    void aNodeThatHasStartedSinceARevocationMayNotLackIt() {
+        assertThat(broken(
+                        fault(1, Kind.KILL.of(C1)),
+                        change(20, C2, Operation.REVOKE, 202),
+                        fault(21, Kind.KILL.of(C2, C3)),
+                        fault(22, Kind.START.of(C1)),
+                        read(30, C1, 200)))
+                .containsExactly(Promise.CHANGES);
+    }
+
+    @Test
+    void onlyReadyNodesOnTheMajoritysSideMustServe() {
+        Event killed = fault(1, Kind.KILL.of(C1));
+        Event started = fault(2, Kind.START.of(C1));
+
+        assertThat(broken(killed, calm(2, E1))).containsExactly(Promise.SERVED);
+        assertThat(broken(killed, started, calm(3, C1))).isEmpty();
+        assertThat(broken(killed, started, new Listening(2_400, C1), new Ready(2_500, C1), calm(3, C1)))
+                .containsExactly(Promise.SERVED);
+        assertThat(broken(fault(1, Kind.KILL.of(C1, C2)), calm(2, C3), calm(2, E1)))
+                .isEmpty();
+        assertThat(broken(fault(1, Kind.CUT.between(List.of(C1), List.of(C2))), calm(2, C1), calm(2, C3)))
+                .as("either side may be chosen")
+                .isEmpty();
+    }
+
+    @Test
+    void aCrashOfAllCoreNodesMayLoseOnlyTheSessionsOfItsLastMinute() {
+        Event started = fault(101, Kind.START.of(Host.CORES));
+        Event moved = session(140, "b");
+
+        assertThat(broken(session(50, "a"), fault(100, Kind.KILL.of(Host.CORES)), started, moved))
+                .isEmpty();
+        assertThat(broken(session(30, "a"), fault(100, Kind.KILL.of(Host.CORES)), started, moved))
+                .containsExactly(Promise.SESSIONS);
+        assertThat(broken(session(50, "a"), fault(100, Kind.STOP.of(Host.CORES)), started, moved))
+                .containsExactly(Promise.SESSIONS);
+    }
+
+    @Test
+    void aReportHasTheFirstViolationWithTheFaultsBeforeIt() {
+        History history = history(
+                change(0, C1, Operation.ADD, 201),
+                fault(1, Kind.KILL.of(C1)),
+                read(2, C2, 200),
+                read(3, C2, 401),
+                read(4, C3, 401),
+                fault(5, Kind.START.of(C1)));
+
+        assertThat(Report.of("seed 7", history, KnownFailures.parse(List.of(), ""))
+                        .text())
+                .startsWith("seed 7 FAILED: it broke changes\n")
+                .endsWith(
+                        """
+                          The first of 2 violations: c2 rejects k
+                             0.000 s  add on c1: k (10 ms): 201
+                             1.000 s  kill [c1]
+                             3.000 s  request 3, /key on c2: k (10 ms): 401
+                        """);
+    }
+
+    @Test
+    void aKnownFailureFailsTheRunWhenItPasses() {
+        KnownFailures known =
+                KnownFailures.parse(List.of("# story quotas", "story  changes one-side?", "other rates"), "story");
+
+        assertThat(known.objections(Set.of(Promise.CHANGES))).isEmpty();
+        assertThat(known.objections(Set.of(Promise.CHANGES, Promise.ONE_SIDE))).isEmpty();
+        assertThat(known.objections(Set.of())).containsExactly("it kept changes, which is listed as a known failure");
+        assertThat(known.objections(Set.of(Promise.CHANGES, Promise.RATES))).containsExactly("it broke rates");
+        assertThatThrownBy(() -> KnownFailures.parse(List.of("story chnages"), "story"))
+                .hasMessageContaining("unknown promise chnages");
+    }
+
+    @Test
+    void knownFailuresNameRunsThatExist() throws IOException {
+        List<String> runs = new ArrayList<>(List.of("short-schedule", "schedule"));
+        Stream.of(Scenario.values()).forEach(scenario -> runs.add(scenario.toString()));
+
+        assertThat(Files.readAllLines(KnownFailures.FILE).stream()
+                        .filter(line -> !line.isBlank() && !line.startsWith("#"))
+                        .map(line -> line.split(" ")[0]))
+                .isSubsetOf(runs);
+    }
+
+    private static Set<Promise> broken(Event... events) {
+        return Checker.check(history(events)).stream().map(Violation::promise).collect(Collectors.toSet());
+    }
+
+    private static History history(Event... events) {
+        History history = new History();
+        Stream.of(events).forEach(history::add);
+        return history;
+    }
+
+    private static Event fault(long second, Fault fault) {
+        return new Injected(1000 * second, fault);
+    }
+
+    private static Event change(long second, Host host, Operation operation, int status) {
+        return new Change(1000 * second, 1000 * second + 10, host, operation, "k", status, 0, "", List.of());
+    }
+
+    private static Event read(long second, Host host, int status) {
+        return request(second, host, Route.KEY, status, "");
+    }
+
+    private static Event calm(long second, Host host) {
+        return request(second, host, Route.CALM, 503, "");
+    }
+
+    private static Event session(long second, String backend) {
+        return request(second, E1, Route.SESSION, 200, backend);
+    }
+
+    private static Event request(long second, Host host, Route route, int status, String detail) {
+        return new Request(1000 * second, 1000 * second + 10, second, host, route, "k", status, detail);
+    }
+}

@@ -1,0 +1,180 @@
+package io.weir.node.faults;
+
+import static io.weir.node.testkit.JsonText.json;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import io.weir.node.faults.Event.Change;
+import io.weir.node.faults.Event.Operation;
+import io.weir.node.faults.Event.Request;
+import io.weir.node.faults.Event.Route;
+import io.weir.node.faults.Event.Status;
+import io.weir.node.faults.Event.Usage;
+import io.weir.node.testkit.Answer;
+import io.weir.node.testkit.Hashes;
+import io.weir.node.testkit.KeepAliveClient;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** Sends one request on a connection of its own, never repeats it, and records the result. Any thread may use it. */
+final class Clients {
+    /** The detail of a request that has not reached its node. */
+    static final String REFUSED = "(no connection)";
+
+    /** Longer than any wait that the docs name. */
+    private static final int TIMEOUT_MILLIS = 25_000;
+
+    /** After any fault, these list its failed requests for 15 minutes, so that a status could never be "No problems." */
+    private static final Set<String> ABOUT_EARLIER_REQUESTS = Set.of("error", "revision");
+
+    private final Machines machines;
+    private final History history;
+    private final AtomicLong ids = new AtomicLong();
+    private final Map<String, String> cookies = new ConcurrentHashMap<>();
+
+    Clients(Machines machines, History history) {
+        this.machines = machines;
+        this.history = history;
+    }
+
+    Request request(Host host, Route route, String key) {
+        long id = ids.incrementAndGet();
+        String cookie = route == Route.COOKIE ? cookies.get(key) : null;
+        String headers = "X-Key: " + secret(key) + "\r\n" + Backends.ID + ": " + id + "\r\n"
+                + (cookie == null ? "" : "Cookie: " + cookie + "\r\n");
+        long at = history.now();
+        Answer response = send(machines.listener(host), "GET", "/" + route + "/" + host, headers, "");
+        if (route == Route.COOKIE) {
+            response.header("set-cookie").ifPresent(value -> cookies.put(key, value.split(";")[0]));
+        }
+        String detail = response.header(Backends.NAME).orElseGet(() -> problem(response));
+        return history.add(new Request(at, history.end(), id, host, route, key, response.status(), detail));
+    }
+
+    Change change(Host host, Operation operation, String key) {
+        String hash = Hashes.sha256(secret(key));
+        long at = history.now();
+        Answer response =
+                switch (operation) {
+                    case ADD ->
+                        admin(
+                                host,
+                                "PUT",
+                                "/v1/config/consumers/" + key,
+                                "{\"api-keys\": [{\"sha256\": \"" + hash + "\"}]}");
+                    case DELETE -> admin(host, "DELETE", "/v1/config/consumers/" + key, "");
+                    case REVOKE ->
+                        admin(host, "POST", "/v1/revocations", "{\"kind\": \"api-key\", \"value\": \"" + hash + "\"}");
+                };
+        JsonNode body = body(response);
+        String revisionHash = body.path("hash").asText();
+        return history.add(new Change(
+                at,
+                history.end(),
+                host,
+                operation,
+                key,
+                response.status(),
+                body.path("revision").asLong(),
+                response.status() / 100 == 2
+                        ? revisionHash.substring(0, Math.min(12, revisionHash.length()))
+                        : problem(response),
+                texts(body.path("missing"))));
+    }
+
+    Status status(Host host) {
+        long at = history.now();
+        boolean ready = admin(host, "GET", "/health/ready", "").status() == 200;
+        Answer response = admin(host, "GET", "/v1/status", "");
+        JsonNode body = body(response);
+        List<String> members = body.path("members")
+                .valueStream()
+                .filter(member -> member.path("status").asText().equals("up")
+                        && member.path("reachable").asBoolean())
+                .map(member -> member.path("name").asText())
+                .sorted()
+                .toList();
+        List<String> problems = body.path("problems")
+                .valueStream()
+                .filter(problem ->
+                        !ABOUT_EARLIER_REQUESTS.contains(problem.path("kind").asText()))
+                .map(problem -> problem.path("name").asText() + " "
+                        + problem.path("text").asText().split(":")[0])
+                .toList();
+        return history.add(new Status(
+                at,
+                history.end(),
+                host,
+                response.status(),
+                ready,
+                body.path("revision").asLong(),
+                members,
+                problems));
+    }
+
+    Usage usage(Host host) {
+        long at = history.now();
+        // Wrong clocks have counted in the past and in the future.
+        Duration around = Duration.ofHours(6);
+        Instant now = Instant.now();
+        Answer response = admin(
+                host,
+                "GET",
+                "/v1/usage?by=route&outcome=forwarded&from=" + now.minus(around) + "&to=" + now.plus(around),
+                "");
+        JsonNode body = body(response);
+        Map<Host, Long> counts = new TreeMap<>();
+        for (JsonNode row : body.path("rows")) {
+            Host.ALL.stream()
+                    .filter(counted -> row.at("/key/route").asText().equals("calm-" + counted))
+                    .forEach(counted ->
+                            counts.put(counted, row.at("/figures/requests").asLong()));
+        }
+        return history.add(new Usage(at, host, response.status(), counts, texts(body.path("missing"))));
+    }
+
+    /** This is not recorded. */
+    Answer admin(Host host, String method, String path, String json) {
+        String headers = "Authorization: Bearer " + machines.token() + "\r\n"
+                + (json.isEmpty()
+                        ? ""
+                        : "Content-Type: application/" + (method.equals("PATCH") ? "merge-patch+json" : "json")
+                                + "\r\n");
+        return send(machines.admin(host), method, path, headers, json);
+    }
+
+    private static Answer send(InetSocketAddress address, String method, String path, String headers, String body) {
+        try (KeepAliveClient client = new KeepAliveClient(address, TIMEOUT_MILLIS)) {
+            return client.send(method, path, headers, body);
+        } catch (IOException e) {
+            return new Answer(0, 0, 0, Map.of(), e instanceof ConnectException ? REFUSED : "(" + e.getMessage() + ")");
+        }
+    }
+
+    private static String secret(String key) {
+        return key + "-long-enough-for-a-key";
+    }
+
+    private static JsonNode body(Answer response) {
+        return response.body().startsWith("{") ? json(response.body()) : MissingNode.getInstance();
+    }
+
+    private static String problem(Answer response) {
+        return response.status() == 0
+                ? response.body()
+                : body(response).path("type").asText().replace("urn:weir:problem:", "");
+    }
+
+    private static List<String> texts(JsonNode list) {
+        return list.valueStream().map(JsonNode::asText).toList();
+    }
+}

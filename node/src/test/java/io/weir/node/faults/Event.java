@@ -1,0 +1,172 @@
+package io.weir.node.faults;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+
+/** What was seen from outside the nodes. Times are milliseconds on one monotonic clock. A status of 0 means no response. */
+sealed interface Event {
+    /** When it began. */
+    long at();
+
+    /** A fault is recorded before it takes effect. So is a start; other repairs are recorded afterwards. */
+    record Injected(long at, Fault fault) implements Event {
+        @Override
+        public String toString() {
+            return fault.toString();
+        }
+    }
+
+    /** The first response of the admin API after a start. */
+    record Listening(long at, Host host) implements Event {
+        @Override
+        public String toString() {
+            return host + " listens";
+        }
+    }
+
+    /** The first 200 of {@code /health/ready} after a start. */
+    record Ready(long at, Host host) implements Event {
+        @Override
+        public String toString() {
+            return host + " is ready";
+        }
+    }
+
+    /** No change is under way from now on, so all nodes must have the same keys. */
+    record ChangesEnded(long at) implements Event {}
+
+    enum Operation {
+        ADD,
+        DELETE,
+        REVOKE
+    }
+
+    /**
+     * A change of the consumer that has one API key. Each is added once, and then at most deleted or revoked once.
+     *
+     * @param revision 0 for a revocation, and if the change was not acknowledged
+     * @param detail the hash of the revision, or the problem
+     * @param missing the nodes that the response names as not having the change
+     */
+    record Change(
+            long at,
+            long end,
+            Host host,
+            Operation operation,
+            String key,
+            int status,
+            long revision,
+            String detail,
+            List<String> missing)
+            implements Event {
+
+        boolean acknowledged() {
+            return status / 100 == 2;
+        }
+
+        @Override
+        public String toString() {
+            return "%s on %s: %s %s: %s%s%s"
+                    .formatted(
+                            operation.name().toLowerCase(Locale.ROOT),
+                            host,
+                            key,
+                            took(at, end),
+                            result(status, detail),
+                            revision == 0 ? "" : ", revision " + revision,
+                            missing.isEmpty() ? "" : ", missing " + missing);
+        }
+    }
+
+    enum Route {
+        /** Needs an API key. */
+        KEY,
+        /** An exceeded rate limit with {@code on-owner-unavailable: deny}. */
+        DENY,
+        /** An exceeded rate limit with fallback shares. */
+        SHARE,
+        QUOTA,
+        /** A concurrency limit. */
+        SLOTS,
+        /** Far below its rate limit. Each host has its own route, so that usage can be told apart. */
+        CALM,
+        /** Sticky by {@code sticky.key}. */
+        SESSION,
+        COOKIE;
+
+        @Override
+        public String toString() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    /**
+     * @param key the API key, the key of the limit, or the session
+     * @param detail the backend's name, or the problem
+     */
+    record Request(long at, long end, long id, Host host, Route route, String key, int status, String detail)
+            implements Event {
+        @Override
+        public String toString() {
+            return "request %d, /%s on %s: %s %s: %s"
+                    .formatted(id, route, host, key, took(at, end), result(status, detail));
+        }
+    }
+
+    /** A backend had the request of this id, and began its response at the end. */
+    record Forwarded(long at, long end, long id) implements Event {
+        @Override
+        public String toString() {
+            return "a backend has request " + id + " " + took(at, end);
+        }
+    }
+
+    /**
+     * What {@code weir status} gets from a node.
+     *
+     * @param members those that are up and reachable
+     * @param problems without those that only describe earlier requests
+     */
+    record Status(
+            long at,
+            long end,
+            Host host,
+            int status,
+            boolean ready,
+            long revision,
+            List<String> members,
+            List<String> problems)
+            implements Event {
+
+        boolean saysNoProblems() {
+            return status == 200 && problems.isEmpty();
+        }
+
+        @Override
+        public String toString() {
+            String readiness = ready ? "ready" : "not ready";
+            return status != 200
+                    ? "status on %s: %s, %s".formatted(host, readiness, result(status, ""))
+                    : "status on %s: %s, revision %d, members %s, %s"
+                            .formatted(
+                                    host, readiness, revision, members, problems.isEmpty() ? "No problems." : problems);
+        }
+    }
+
+    /** A usage report of all forwarded requests on {@link Route#CALM}, by the host that got them. */
+    record Usage(long at, Host host, int status, Map<Host, Long> counts, List<String> missing) implements Event {
+        @Override
+        public String toString() {
+            return "usage on %s: %s %s, missing %s".formatted(host, result(status, ""), counts, missing);
+        }
+    }
+
+    private static String result(int status, String detail) {
+        return ((status == 0 ? "no response" : status) + " " + detail).strip();
+    }
+
+    private static String took(long at, long end) {
+        return "(" + (end - at) + " ms)";
+    }
+}

@@ -1,0 +1,47 @@
+package io.weir.node.faults;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+
+/** The events of one run. Any thread may add to it. */
+final class History {
+    private final long begun = System.nanoTime();
+    private final Queue<Event> events = new ConcurrentLinkedQueue<>();
+
+    /** Rounded down: for the beginning of an event. */
+    long now() {
+        return (System.nanoTime() - begun) / 1_000_000;
+    }
+
+    /** Rounded up: for the end of an event. */
+    long end() {
+        return now() + 1;
+    }
+
+    <E extends Event> E add(E event) {
+        events.add(event);
+        return event;
+    }
+
+    /** Ordered by their beginning. */
+    <E extends Event> List<E> all(Class<E> kind) {
+        return events.stream()
+                .filter(kind::isInstance)
+                .map(kind::cast)
+                .sorted(Comparator.comparingLong(Event::at))
+                .toList();
+    }
+
+    List<Event.Request> requests(Event.Route route) {
+        return all(Event.Request.class).stream()
+                .filter(request -> request.route() == route)
+                .toList();
+    }
+
+    static String line(Event event) {
+        return String.format(Locale.ROOT, "%8.3f s  %s", event.at() / 1000.0, event);
+    }
+}

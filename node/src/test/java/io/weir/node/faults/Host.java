@@ -1,0 +1,32 @@
+package io.weir.node.faults;
+
+import java.util.List;
+import java.util.Locale;
+
+/** The machines of the cluster, each with one node. */
+enum Host {
+    C1,
+    C2,
+    C3,
+    E1,
+    E2;
+
+    static final List<Host> CORES = List.of(C1, C2, C3);
+    static final List<Host> ALL = List.of(values());
+
+    boolean isCore() {
+        return CORES.contains(this);
+    }
+
+    /** Its number in the test kit. */
+    @SuppressWarnings("EnumOrdinal")
+    int index() {
+        return ordinal();
+    }
+
+    /** The name of its node. */
+    @Override
+    public String toString() {
+        return name().toLowerCase(Locale.ROOT);
+    }
+}

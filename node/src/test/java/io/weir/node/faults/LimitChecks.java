@@ -1,0 +1,126 @@
+package io.weir.node.faults;
+
+import io.weir.node.faults.Event.Forwarded;
+import io.weir.node.faults.Event.Request;
+import io.weir.node.faults.Event.Route;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/** The promises about rates, quotas and slots. A request counts as admitted if a backend got it, whatever its client saw. */
+final class LimitChecks {
+    static final int RATE = 2;
+    static final int BURST = 4;
+    static final int QUOTA = 20;
+    static final int SLOTS = 4;
+
+    /** The node admitted the request at some moment between its sending and its arrival at the backend. */
+    private record Admitted(Request request, Forwarded backend) {}
+
+    private final History history;
+    private final Timeline timeline;
+    private final Map<Long, Forwarded> forwarded;
+
+    LimitChecks(History history, Timeline timeline) {
+        this.history = history;
+        this.timeline = timeline;
+        this.forwarded = history.all(Forwarded.class).stream()
+                .collect(Collectors.toMap(Forwarded::id, Function.identity(), (first, retry) -> first));
+    }
+
+    List<Violation> all() {
+        List<Violation> found = new ArrayList<>();
+        groups(Route.DENY, admitted -> "").forEach(group -> rate(group).ifPresent(found::add));
+        groups(Route.SHARE, this::side).forEach(group -> rate(group).ifPresent(found::add));
+        groups(Route.QUOTA, admitted -> "").forEach(group -> quota(group).ifPresent(found::add));
+        groups(Route.SLOTS, this::side).forEach(group -> slots(group).ifPresent(found::add));
+        return found;
+    }
+
+    /** The majority's side shares one limit. Each other node may admit a share beside it, which is never above the limit. */
+    private String side(Admitted admitted) {
+        Request request = admitted.request();
+        return timeline.onMajoritySide(
+                        request.host(), request.at(), admitted.backend().end())
+                ? "majority"
+                : request.host().toString();
+    }
+
+    /** By key and side, each in the order of arrival. */
+    private Collection<List<Admitted>> groups(Route route, Function<Admitted, String> side) {
+        return history.requests(route).stream()
+                .flatMap(request -> Optional.ofNullable(forwarded.get(request.id())).stream()
+                        .map(backend -> new Admitted(request, backend)))
+                .sorted(Comparator.comparingLong(admitted -> admitted.backend().at()))
+                .collect(Collectors.groupingBy(
+                        admitted -> admitted.request().key() + " " + side.apply(admitted),
+                        TreeMap::new,
+                        Collectors.toList()))
+                .values();
+    }
+
+    /** The window with the largest excess. Each one that matters begins with a sending and ends with an arrival. */
+    private static Optional<Violation> rate(List<Admitted> group) {
+        Optional<Violation> worst = Optional.empty();
+        double worstExcess = 0;
+        for (Admitted first : group) {
+            long from = first.request().at();
+            int count = 0;
+            for (Admitted last : group) {
+                if (last.request().at() < from) {
+                    continue;
+                }
+                long millis = last.backend().at() + 1 - from;
+                double excess = ++count - (BURST + RATE * millis / 1000.0);
+                if (excess > worstExcess) {
+                    worstExcess = excess;
+                    worst = Optional.of(Violation.at(
+                            last.backend().at(),
+                            Promise.RATES,
+                            "%d requests were admitted in %d ms, at %d/s with a burst of %d"
+                                    .formatted(count, millis, RATE, BURST),
+                            first.request(),
+                            last.request()));
+                }
+            }
+        }
+        return worst;
+    }
+
+    private static Optional<Violation> quota(List<Admitted> group) {
+        if (group.size() <= QUOTA) {
+            return Optional.empty();
+        }
+        Admitted excess = group.get(QUOTA);
+        return Optional.of(Violation.at(
+                excess.backend().at(),
+                Promise.QUOTAS,
+                "%d requests of %s were admitted, with a quota of %d"
+                        .formatted(group.size(), excess.request().key(), QUOTA),
+                group.get(QUOTA - 1).request(),
+                excess.request()));
+    }
+
+    private static Optional<Violation> slots(List<Admitted> group) {
+        List<Admitted> inFlight = new ArrayList<>();
+        for (Admitted next : group) {
+            inFlight.removeIf(
+                    earlier -> earlier.backend().end() <= next.backend().at());
+            inFlight.add(next);
+            if (inFlight.size() > SLOTS) {
+                return Optional.of(Violation.at(
+                        next.backend().at(),
+                        Promise.SLOTS,
+                        "the backend had %d requests at once, with a limit of %d".formatted(inFlight.size(), SLOTS),
+                        inFlight.stream().map(Admitted::request).toArray(Event[]::new)));
+            }
+        }
+        return Optional.empty();
+    }
+}

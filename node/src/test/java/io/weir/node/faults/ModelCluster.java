@@ -1,0 +1,195 @@
+package io.weir.node.faults;
+
+import io.weir.node.faults.Event.Change;
+import io.weir.node.faults.Event.ChangesEnded;
+import io.weir.node.faults.Event.Forwarded;
+import io.weir.node.faults.Event.Injected;
+import io.weir.node.faults.Event.Listening;
+import io.weir.node.faults.Event.Operation;
+import io.weir.node.faults.Event.Ready;
+import io.weir.node.faults.Event.Request;
+import io.weir.node.faults.Event.Route;
+import io.weir.node.faults.Event.Status;
+import io.weir.node.faults.Event.Usage;
+import io.weir.node.faults.Fault.Kind;
+import io.weir.node.faults.Timeline.State;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+
+/** The history of an ideal cluster under a schedule: one state, which only the majority's side uses. It can make one mistake. */
+final class ModelCluster {
+    private static final long TICK_MILLIS = 100;
+    private static final long SLOT_MILLIS = 950;
+
+    enum Mistake {
+        NONE,
+        FORGETS_THE_LAST_KEY_IN_A_CRASH(Promise.CHANGES, Promise.STATUS),
+        FORGETS_REVOCATIONS_IN_A_CRASH(Promise.CHANGES, Promise.STATUS),
+        MINORITY_MAKES_REVISIONS(Promise.ONE_SIDE),
+        NO_CHANGES_AFTER_A_CRASH(Promise.PROGRESS, Promise.STATUS),
+        FILLS_BUCKETS_IN_A_CRASH(Promise.RATES),
+        FORGETS_QUOTAS_IN_A_CRASH(Promise.QUOTAS),
+        FREES_SLOTS_IN_A_CRASH(Promise.SLOTS),
+        FAILS_WHILE_ANY_NODE_IS_DOWN(Promise.SERVED),
+        FORGETS_SESSIONS_IN_A_CRASH(Promise.SESSIONS),
+        FORGETS_USAGE_IN_A_CRASH(Promise.USAGE),
+        COUNTS_REJECTED_REQUESTS(Promise.USAGE),
+        CRASHED_NODE_NEVER_JOINS(Promise.AGREEMENT, Promise.STATUS);
+
+        final Set<Promise> breaks;
+
+        Mistake(Promise... breaks) {
+            this.breaks = Set.of(breaks);
+        }
+    }
+
+    private final History history = new History();
+    private final Mistake mistake;
+    private final Random random;
+    private State faults = State.WHOLE;
+    private long now;
+    private long ids;
+
+    private final Set<Host> crashed = new HashSet<>();
+    private final Deque<String> keys = new ArrayDeque<>();
+    private final Set<String> present = new HashSet<>();
+    private final Set<String> revoked = new HashSet<>();
+    private final Map<String, Integer> quotas = new HashMap<>();
+    private final Map<String, String> sessions = new HashMap<>();
+    private final Map<Host, Long> usage = new EnumMap<>(Host.class);
+    private final Deque<Long> slotEnds = new ArrayDeque<>();
+    private double tokens = LimitChecks.BURST;
+    private long revision;
+
+    private ModelCluster(long seed, Mistake mistake) {
+        this.mistake = mistake;
+        this.random = new Random(seed);
+    }
+
+    static History history(long seed, Mistake mistake) {
+        ModelCluster model = new ModelCluster(seed, mistake);
+        model.serve(10_000);
+        for (Schedule.Step step : Schedule.of(seed, Duration.ofMinutes(2)).steps()) {
+            model.apply(step.fault());
+            model.serve(step.pauseMillis());
+        }
+        model.serve(2 * Timeline.RECOVERY_MILLIS);
+        model.history.add(new ChangesEnded(model.now));
+        for (Host host : Host.ALL) {
+            model.keys.forEach(key -> model.read(host, key));
+            model.history.add(new Usage(model.now, host, 200, model.usage, List.of()));
+        }
+        return model.history;
+    }
+
+    private void apply(Fault fault) {
+        history.add(new Injected(++now, fault));
+        faults = faults.after(fault);
+        if (fault.kind() == Kind.START) {
+            for (Host host : fault.hosts()) {
+                history.add(new Listening(now, host));
+                history.add(new Ready(now, host));
+            }
+        }
+        if (fault.kind().isCrash()) {
+            crashed.addAll(fault.hosts());
+            switch (mistake) {
+                case FORGETS_THE_LAST_KEY_IN_A_CRASH -> present.remove(keys.getLast());
+                case FORGETS_REVOCATIONS_IN_A_CRASH -> revoked.clear();
+                case FILLS_BUCKETS_IN_A_CRASH -> tokens = LimitChecks.BURST;
+                case FORGETS_QUOTAS_IN_A_CRASH -> quotas.clear();
+                case FREES_SLOTS_IN_A_CRASH -> slotEnds.clear();
+                case FORGETS_SESSIONS_IN_A_CRASH -> sessions.clear();
+                case FORGETS_USAGE_IN_A_CRASH -> usage.clear();
+                default -> {}
+            }
+        }
+    }
+
+    private void serve(long millis) {
+        for (long end = now + millis; now < end; now += TICK_MILLIS) {
+            tokens = Math.min(LimitChecks.BURST, tokens + LimitChecks.RATE * TICK_MILLIS / 1000.0);
+            slotEnds.removeIf(slotEnd -> slotEnd <= now);
+            Host host = Host.ALL.get(random.nextInt(Host.ALL.size()));
+            if (faults.side(host).size() >= 2) {
+                tick(host);
+            } else if (faults.runs(host)) {
+                request(host, Route.CALM, "calm", 503, "");
+                if (mistake == Mistake.COUNTS_REJECTED_REQUESTS) {
+                    usage.merge(host, 1L, Long::sum);
+                } else if (mistake == Mistake.MINORITY_MAKES_REVISIONS) {
+                    history.add(new Change(
+                            now, now, host, Operation.ADD, "apart-" + now, 201, revision, "other", List.of()));
+                }
+            }
+        }
+    }
+
+    private void tick(Host host) {
+        if (tokens >= 1) {
+            tokens--;
+            request(host, Route.DENY, "busy", 200, "");
+        }
+        String quota = "quota-" + random.nextInt(2);
+        if (quotas.merge(quota, 1, Integer::sum) <= LimitChecks.QUOTA) {
+            request(host, Route.QUOTA, quota, 200, "");
+        }
+        if (slotEnds.size() < LimitChecks.SLOTS) {
+            slotEnds.add(now + SLOT_MILLIS);
+            request(host, Route.SLOTS, "all", 200, "");
+        }
+        if (mistake == Mistake.FAILS_WHILE_ANY_NODE_IS_DOWN && !faults.down().isEmpty()) {
+            request(host, Route.CALM, "calm", 503, "");
+        } else {
+            request(host, Route.CALM, "calm", 200, "");
+            usage.merge(host, 1L, Long::sum);
+        }
+        String session = "session-" + random.nextInt(10);
+        request(host, Route.SESSION, session, 200, sessions.computeIfAbsent(session, key -> "" + random.nextInt(3)));
+        keys.stream().skip(random.nextInt(keys.size() + 1)).findFirst().ifPresent(key -> read(host, key));
+        if (random.nextInt(10) == 0) {
+            change(host);
+            List<String> members = Host.ALL.stream()
+                    .filter(member -> mistake != Mistake.CRASHED_NODE_NEVER_JOINS || !crashed.contains(member))
+                    .map(Host::toString)
+                    .toList();
+            List<String> problems = faults.equals(State.WHOLE) ? List.of() : List.of("a fault");
+            history.add(new Status(now, now, host, 200, true, revision, members, problems));
+        }
+    }
+
+    private void change(Host host) {
+        String key = "key-" + now;
+        if (mistake == Mistake.NO_CHANGES_AFTER_A_CRASH && !crashed.isEmpty()) {
+            history.add(new Change(now, now + 1, host, Operation.ADD, key, 503, 0, "", List.of()));
+            return;
+        }
+        present.add(key);
+        keys.add(key);
+        history.add(new Change(now, now + 1, host, Operation.ADD, key, 201, ++revision, "hash", List.of()));
+        if (random.nextBoolean()) {
+            revoked.add(key);
+            history.add(new Change(now + 2, now + 3, host, Operation.REVOKE, key, 200, 0, "", List.of()));
+        }
+    }
+
+    private void read(Host host, String key) {
+        request(host, Route.KEY, key, present.contains(key) && !revoked.contains(key) ? 200 : 401, "");
+    }
+
+    private void request(Host host, Route route, String key, int status, String backend) {
+        long end = now + (route == Route.SLOTS ? SLOT_MILLIS : 1);
+        history.add(new Request(now, end, ++ids, host, route, key, status, backend));
+        if (status == 200) {
+            history.add(new Forwarded(now, end, ids));
+        }
+    }
+}

@@ -1,0 +1,32 @@
+package io.weir.node.faults;
+
+import java.util.Locale;
+
+/** What the docs promise, each with the page that says so. */
+enum Promise {
+    CHANGES("no acknowledged change or revocation is lost or undone", "changes.md, revocation.md"),
+    ONE_SIDE("at most one side accepts changes", "cluster-failures.md"),
+    PROGRESS("the majority's side accepts changes", "cluster-failures.md"),
+    RATES("rate limits hold", "limits.md"),
+    QUOTAS("quotas hold", "limits.md"),
+    SLOTS("concurrency limits hold", "concurrency.md"),
+    SERVED("clients far below a limit are served on the majority's side", "limits.md"),
+    SESSIONS("sessions stay with their endpoint", "balancing.md"),
+    USAGE("usage adds up", "usage.md"),
+    AGREEMENT("all nodes agree within 15 s of the last repair", "cluster-failures.md"),
+    STATUS("weir status never says \"No problems.\" while a promise is broken", "admin-api.md");
+
+    final String text;
+    final String pages;
+
+    Promise(String text, String pages) {
+        this.text = text;
+        this.pages = pages;
+    }
+
+    /** Its name in reports and in the known failures. */
+    @Override
+    public String toString() {
+        return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+}

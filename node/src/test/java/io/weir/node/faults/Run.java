@@ -1,0 +1,179 @@
+package io.weir.node.faults;
+
+import io.weir.node.faults.Event.Change;
+import io.weir.node.faults.Event.ChangesEnded;
+import io.weir.node.faults.Event.Request;
+import io.weir.node.faults.Event.Route;
+import io.weir.node.faults.Event.Status;
+import io.weir.node.faults.Fault.Kind;
+import io.weir.node.faults.Machines.Discovery;
+import io.weir.node.testkit.Namespaces;
+import io.weir.policy.api.testkit.Await;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
+/** A running cluster with its clients, backends and observers. Only in a JVM that has its own namespaces. */
+final class Run implements AutoCloseable {
+    private static final long STATUS_MILLIS = 3_000;
+    /** Traffic on a cluster that has had time to recover, so that all promises apply. */
+    private static final long CALM_MILLIS = 10_000;
+
+    private static final long WATCH_MILLIS = 300;
+    /** A longer wait for a step of a scenario is not an error: the checker judges what happens then. */
+    private static final long PATIENCE_MILLIS = 45_000;
+
+    final History history = new History();
+    final Machines machines;
+    final Clients clients;
+
+    private final ExecutorService threads = Executors.newCachedThreadPool();
+    private final Namespaces network = new Namespaces(Host.ALL.size());
+    private final Backends backends = new Backends(history, threads);
+    private final AtomicBoolean closed = new AtomicBoolean();
+    private final List<CompletableFuture<?>> observers = new ArrayList<>();
+
+    Run(Path folder, Discovery discovery, boolean ext4) throws IOException {
+        machines = new Machines(folder, history, network, backends.configuration(), discovery, ext4);
+        // The history begins with a whole cluster.
+        Clients unrecorded = new Clients(machines, new History());
+        for (Host host : Host.ALL) {
+            Await.until(
+                    () -> host + " has all members",
+                    () -> unrecorded.status(host).members().size() == Host.ALL.size());
+        }
+        clients = new Clients(machines, history);
+        observe(5 * WATCH_MILLIS, machines::restartEnded);
+        for (Host host : Host.ALL) {
+            observe(WATCH_MILLIS, () -> machines.watchStart(host));
+            observe(STATUS_MILLIS, () -> clients.status(host));
+        }
+    }
+
+    private void observe(long millis, Runnable look) {
+        observers.add(CompletableFuture.runAsync(
+                () -> {
+                    while (!closed.get()) {
+                        look.run();
+                        Await.sleep(millis);
+                    }
+                },
+                threads));
+    }
+
+    /** Applies the schedule under traffic, which goes on until the cluster has had time to recover. */
+    void follow(Schedule schedule, long seed) {
+        Workload workload = startWorkload(seed);
+        Await.sleep(CALM_MILLIS);
+        for (Schedule.Step step : schedule.steps()) {
+            machines.apply(step.fault());
+            if (step.awaitsRecovery()) {
+                awaitRecovery();
+                patiently(() -> Host.ALL.stream().allMatch(machines::hasStarted));
+                Await.sleep(CALM_MILLIS);
+            } else {
+                Await.sleep(step.pauseMillis());
+            }
+        }
+        awaitRecovery();
+        workload.stop();
+    }
+
+    Workload startWorkload(long seed) {
+        return new Workload(clients, threads, seed);
+    }
+
+    /** Starts nodes, and waits until they are ready. */
+    void start(Host... hosts) {
+        machines.apply(Kind.START.of(hosts));
+        patiently(() -> List.of(hosts).stream().allMatch(machines::hasStarted));
+    }
+
+    void awaitStatus(Host host, Predicate<Status> condition) {
+        patiently(() -> condition.test(clients.status(host)));
+    }
+
+    /** Repeats a change until it is acknowledged. */
+    void change(Host host, Event.Operation operation, String key) {
+        patiently(() -> clients.change(host, operation, key).acknowledged());
+    }
+
+    /** Sends requests until the quota is used up, or the node does not count it. */
+    void useQuota(Host host, String key) {
+        int failures = 0;
+        for (int i = 0; i < 2 * LimitChecks.QUOTA && failures < 2; i++) {
+            failures += clients.request(host, Route.QUOTA, key).status() == 200 ? 0 : 1;
+        }
+    }
+
+    private void patiently(BooleanSupplier condition) {
+        long end = history.now() + PATIENCE_MILLIS;
+        while (!condition.getAsBoolean() && history.now() < end) {
+            Await.sleep(WATCH_MILLIS);
+        }
+    }
+
+    private void awaitRecovery() {
+        Await.until(
+                () -> "all faults are repaired", () -> new Timeline(history).recovered(history.now(), history.now()));
+    }
+
+    /** After the last repair, each node is asked about all that the run has made. The status comes between two rounds. */
+    void finish() {
+        awaitRecovery();
+        history.add(new ChangesEnded(history.now()));
+        List<String> keys =
+                history.all(Change.class).stream().map(Change::key).distinct().toList();
+        Consumer<Host> readKeys = host -> requestAll(host, Route.KEY, keys);
+        onAll(readKeys);
+        onAll(clients::status);
+        onAll(readKeys);
+        for (Route route : List.of(Route.SESSION, Route.COOKIE, Route.QUOTA)) {
+            List<String> used = history.requests(route).stream()
+                    .filter(request -> request.status() == 200)
+                    .map(Request::key)
+                    .distinct()
+                    .toList();
+            onAll(host -> requestAll(host, route, used));
+        }
+        onAll(host -> clients.request(host, Route.CALM, "calm-0"));
+        onAll(clients::usage);
+        closed.set(true);
+        observers.forEach(CompletableFuture::join);
+    }
+
+    /** It gives up on a node that fails, because each request could take many seconds. */
+    private void requestAll(Host host, Route route, List<String> keys) {
+        for (String key : keys) {
+            int status = clients.request(host, route, key).status();
+            if (status == 0 || status >= 500) {
+                return;
+            }
+        }
+    }
+
+    /** For all hosts at once. */
+    void onAll(Consumer<Host> action) {
+        Host.ALL.stream()
+                .map(host -> CompletableFuture.runAsync(() -> action.accept(host), threads))
+                .toList()
+                .forEach(CompletableFuture::join);
+    }
+
+    @Override
+    public void close() {
+        closed.set(true);
+        machines.close();
+        backends.close();
+        network.close();
+        threads.shutdownNow();
+    }
+}

@@ -1,0 +1,124 @@
+package io.weir.node.faults;
+
+import static io.weir.node.faults.Event.Operation.ADD;
+import static io.weir.node.faults.Event.Operation.DELETE;
+import static io.weir.node.faults.Event.Operation.REVOKE;
+import static io.weir.node.faults.Fault.Kind.ERASE_DISK;
+import static io.weir.node.faults.Fault.Kind.FILL_DISK;
+import static io.weir.node.faults.Fault.Kind.FREE_DISK;
+import static io.weir.node.faults.Fault.Kind.HEAL;
+import static io.weir.node.faults.Fault.Kind.KILL;
+import static io.weir.node.faults.Fault.Kind.STOP;
+import static io.weir.node.faults.Host.C1;
+import static io.weir.node.faults.Host.C2;
+import static io.weir.node.faults.Host.C3;
+import static io.weir.node.faults.Host.E1;
+import static io.weir.node.faults.Host.E2;
+
+import io.weir.node.faults.Event.Route;
+import java.util.List;
+import java.util.Locale;
+
+/** Short stories that have broken a promise. They assert nothing: the same checker judges them as it judges a random schedule. */
+enum Scenario {
+    /** The two nodes that have the latest changes crash, and return to the one that lacks them. */
+    LOST_CHANGES {
+        @Override
+        void play(Run run) {
+            run.change(C1, ADD, "old");
+            run.machines.apply(Fault.isolate(List.of(C1)));
+            awaitRemoval(run, C2, C1);
+            run.change(C2, ADD, "new");
+            run.change(C2, DELETE, "old");
+            run.machines.apply(KILL.of(C2, C3), HEAL.of());
+            run.start(C2, C3);
+        }
+    },
+
+    /** After a crash of all core nodes, the one that has missed the most starts first. */
+    FIRST_SEED_ALONE {
+        @Override
+        void play(Run run) {
+            run.change(C1, ADD, "leaked");
+            run.machines.apply(KILL.of(C1));
+            awaitRemoval(run, C2, C1);
+            run.change(C2, REVOKE, "leaked");
+            List.of("one", "two", "three").forEach(key -> run.change(C2, ADD, key));
+            run.useQuota(C2, "monthly");
+            run.machines.apply(KILL.of(C2, C3));
+            run.start(C1);
+            run.clients.request(C1, Route.KEY, "leaked");
+            run.useQuota(C1, "monthly");
+            run.clients.change(C1, ADD, "alone");
+            run.start(C2, C3);
+        }
+    },
+
+    /** The cluster shrinks to one node, and the other two start while they cannot reach it. */
+    TWO_CLUSTERS {
+        @Override
+        void play(Run run) {
+            run.change(C1, ADD, "leaked");
+            run.machines.apply(KILL.of(C3));
+            awaitRemoval(run, C1, C3);
+            run.machines.apply(Fault.isolate(List.of(C1, E1)));
+            awaitRemoval(run, C1, C2);
+            run.machines.apply(KILL.of(C2));
+            run.start(C2, C3);
+            run.change(C2, ADD, "right");
+            run.change(C1, ADD, "left");
+            run.useQuota(C1, "monthly");
+            run.useQuota(C2, "monthly");
+            run.machines.apply(HEAL.of());
+            run.change(C2, REVOKE, "leaked");
+        }
+    },
+
+    /** A majority can store a change, and one core node cannot. */
+    FULL_DISK {
+        @Override
+        void play(Run run) {
+            run.machines.apply(FILL_DISK.of(C3));
+            run.clients.change(C1, ADD, "one");
+            run.clients.change(C2, ADD, "two");
+            run.machines.apply(FREE_DISK.of(C3));
+        }
+    },
+
+    /** All nodes stop in order and start again, one edge node with an empty disk. */
+    SESSIONS_AFTER_RESTART {
+        private static final int SESSIONS_OF_A_NODE = 12;
+
+        @Override
+        void play(Run run) {
+            run.onAll(host -> useSessions(run, host, host));
+            List.of(E1, E2, C3, C2, C1).forEach(host -> run.machines.apply(STOP.of(host)));
+            run.machines.apply(ERASE_DISK.of(E1));
+            run.start(C1, C2, C3, E1, E2);
+            run.onAll(host -> useSessions(run, host, host == C1 ? C2 : E1));
+        }
+
+        private void useSessions(Run run, Host first, Host host) {
+            for (int i = 0; i < SESSIONS_OF_A_NODE; i++) {
+                run.clients.request(host, Route.SESSION, "session-" + first + "-" + i);
+            }
+        }
+    };
+
+    /** It ends with all faults repaired. */
+    abstract void play(Run run);
+
+    /** Until the observer neither has the other node as a member nor waits for it. */
+    private static void awaitRemoval(Run run, Host observer, Host gone) {
+        run.awaitStatus(
+                observer,
+                status -> status.status() == 200
+                        && !status.members().contains(gone.toString())
+                        && !status.problems().contains(gone + " unreachable"));
+    }
+
+    @Override
+    public String toString() {
+        return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+}

@@ -1,0 +1,231 @@
+package io.weir.node.faults;
+
+import io.weir.node.faults.Fault.Kind;
+import io.weir.node.faults.Machines.Discovery;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.List;
+import java.util.Random;
+import java.util.SplittableRandom;
+
+/**
+ * The faults of a seed. They come in episodes: up to three overlapping troubles, their repairs in another order, and a pause that is
+ * sometimes too short for a recovery. It ends with all faults repaired. A longer schedule of a seed begins with the shorter one.
+ */
+record Schedule(Discovery discovery, List<Step> steps) {
+    /** A start, the time that the cluster has to recover, and some more in which it must agree. */
+    private static final int RECOVERY_SECONDS = 30;
+
+    /** @param pauseMillis after it */
+    record Step(Fault fault, long pauseMillis) {
+        /** Such a pause is only an estimate: it lasts until all nodes have started and have had time to recover. */
+        boolean awaitsRecovery() {
+            return pauseMillis >= 1000L * RECOVERY_SECONDS;
+        }
+    }
+
+    /** Each is drawn once before any is drawn again, so that a few minutes have all of them. */
+    private enum Trouble {
+        KILL_SOME,
+        KILL_ALL,
+        POWER_CUT_SOME,
+        POWER_CUT_ALL,
+        STOP_SOME,
+        STOP_ALL,
+        FREEZE_SOME,
+        FREEZE_ALL,
+        ISOLATE,
+        CUT_LINK,
+        CUT_ONE_WAY,
+        FILL_DISKS,
+        ERASE_DISKS,
+        MOVE_SOME,
+        MOVE_ALL,
+        STEP_CLOCKS
+    }
+
+    static Schedule of(long seed, Duration length) {
+        // Neighbouring seeds would give Random nearly the same first numbers.
+        Generator generator = new Generator(
+                new Random(new SplittableRandom(seed).nextLong()), seed % 2 == 0 ? Discovery.SEEDS : Discovery.DNS);
+        while (generator.steps.stream().mapToLong(Step::pauseMillis).sum() < length.toMillis()) {
+            generator.episode();
+        }
+        return new Schedule(generator.discovery, List.copyOf(generator.steps));
+    }
+
+    private static final class Generator {
+        private final Random random;
+        private final Discovery discovery;
+        private final List<Step> steps = new ArrayList<>();
+        private final Deque<Trouble> deck = new ArrayDeque<>();
+        private final List<Fault> repairs = new ArrayList<>();
+        /** Neither down nor frozen. */
+        private final List<Host> running = new ArrayList<>();
+
+        private boolean erased;
+
+        Generator(Random random, Discovery discovery) {
+            this.random = random;
+            this.discovery = discovery;
+        }
+
+        void episode() {
+            running.clear();
+            running.addAll(Host.ALL);
+            erased = false;
+            for (int troubles = 1 + random.nextInt(3); troubles > 0; troubles--) {
+                if (deck.isEmpty()) {
+                    deck.addAll(shuffled(List.of(Trouble.values())));
+                }
+                if (!begin(deck.getFirst())) {
+                    break;
+                }
+                deck.removeFirst();
+                pause(0, 8);
+            }
+            pause(1, 8);
+            for (Fault repair : shuffled(repairs.stream().distinct().toList())) {
+                add(repair);
+                // Some machines boot much later than others.
+                pause(0, random.nextInt(6) == 0 ? 15 : 1);
+            }
+            repairs.clear();
+            // A second disk is only erased when the first one has been filled again.
+            if (erased || random.nextInt(3) > 0) {
+                pause(RECOVERY_SECONDS, RECOVERY_SECONDS + 3);
+            } else {
+                pause(2, 8);
+            }
+        }
+
+        /** False if it needs more running nodes than the episode has left. */
+        private boolean begin(Trouble trouble) {
+            boolean whole = running.size() == Host.ALL.size();
+            if (running.isEmpty() || (!whole && trouble == Trouble.MOVE_ALL)) {
+                return false;
+            }
+            switch (trouble) {
+                case KILL_SOME -> end(Kind.KILL, some(running));
+                case KILL_ALL -> end(Kind.KILL, all());
+                case POWER_CUT_SOME -> end(Kind.POWER_CUT, some(running));
+                case POWER_CUT_ALL -> end(Kind.POWER_CUT, all());
+                case STOP_SOME -> end(Kind.STOP, some(running));
+                case STOP_ALL -> end(Kind.STOP, all());
+                case FREEZE_SOME -> freeze(some(running));
+                case FREEZE_ALL -> freeze(all());
+                case ISOLATE -> cut(Fault.isolate(some(Host.ALL)));
+                case CUT_LINK -> {
+                    List<Host> cores = shuffled(Host.CORES);
+                    Host other = random.nextInt(3) == 0 ? Host.E1 : cores.get(1);
+                    cut(Kind.CUT.between(List.of(cores.get(0)), List.of(other)));
+                }
+                case CUT_ONE_WAY -> {
+                    List<Host> few = some(Host.ALL);
+                    cut(
+                            random.nextBoolean()
+                                    ? Kind.CUT_ONE_WAY.between(few, Fault.rest(few))
+                                    : Kind.CUT_ONE_WAY.between(Fault.rest(few), few));
+                }
+                case FILL_DISKS -> {
+                    List<Host> hosts = some(Host.ALL);
+                    add(Kind.FILL_DISK.of(hosts));
+                    repairs.add(Kind.FREE_DISK.of(hosts));
+                }
+                case ERASE_DISKS -> {
+                    List<Host> hosts = some(running);
+                    end(Kind.KILL, hosts);
+                    // One core node at most.
+                    add(Kind.ERASE_DISK.of(hosts.stream()
+                            .filter(host -> !host.isCore() || (!erased && host == hosts.get(0)))
+                            .toList()));
+                    erased = true;
+                }
+                case MOVE_SOME ->
+                    move(some(running.stream()
+                            .filter(host -> discovery == Discovery.DNS || !host.isCore())
+                            .toList()));
+                case MOVE_ALL -> move(shuffled(Host.ALL));
+                case STEP_CLOCKS -> {
+                    List<Host> hosts = random.nextInt(4) == 0 ? Host.ALL : some(Host.ALL);
+                    int seconds = List.of(3, 90, 3_600).get(random.nextInt(3));
+                    add(Fault.stepClock(hosts, random.nextBoolean() ? seconds : -seconds));
+                    repairs.add(Fault.stepClock(hosts, 0));
+                }
+            }
+            return true;
+        }
+
+        private void move(List<Host> hosts) {
+            end(random.nextBoolean() ? Kind.KILL : Kind.STOP, hosts);
+            add(Kind.MOVE.of(hosts));
+        }
+
+        /** At once, or one after the other. */
+        private void end(Kind kind, List<Host> hosts) {
+            if (random.nextBoolean()) {
+                add(kind.of(hosts));
+            } else {
+                for (Host host : hosts) {
+                    add(kind.of(host));
+                    pause(0, 3);
+                }
+            }
+            running.removeAll(hosts);
+            hosts.forEach(host -> repairs.add(Kind.START.of(host)));
+        }
+
+        private void freeze(List<Host> hosts) {
+            add(Kind.FREEZE.of(hosts));
+            running.removeAll(hosts);
+            hosts.forEach(host -> repairs.add(Kind.THAW.of(host)));
+        }
+
+        private void cut(Fault cut) {
+            add(cut);
+            repairs.add(Kind.HEAL.of());
+        }
+
+        /** One or two, the first of them usually a core node. */
+        private List<Host> some(List<Host> hosts) {
+            List<Host> order = shuffled(hosts);
+            if (random.nextInt(3) > 0) {
+                order.stream()
+                        .filter(Host::isCore)
+                        .findFirst()
+                        .ifPresent(core -> Collections.swap(order, 0, order.indexOf(core)));
+            }
+            return List.copyOf(order.subList(0, Math.min(order.size(), 1 + random.nextInt(2))));
+        }
+
+        /** All that run, or all core nodes among them. */
+        private List<Host> all() {
+            boolean edges = random.nextBoolean();
+            return shuffled(
+                    running.stream().filter(host -> edges || host.isCore()).toList());
+        }
+
+        private <T> List<T> shuffled(List<T> items) {
+            List<T> copy = new ArrayList<>(items);
+            Collections.shuffle(copy, random);
+            return copy;
+        }
+
+        private void add(Fault fault) {
+            if (!fault.hosts().isEmpty() || fault.kind() == Kind.HEAL) {
+                steps.add(new Step(fault, 0));
+            }
+        }
+
+        private void pause(int minSeconds, int maxSeconds) {
+            long millis = 1000L * minSeconds + random.nextInt(1000 * (maxSeconds - minSeconds));
+            if (!steps.isEmpty()) {
+                Step last = steps.remove(steps.size() - 1);
+                steps.add(new Step(last.fault(), last.pauseMillis() + millis));
+            }
+        }
+    }
+}

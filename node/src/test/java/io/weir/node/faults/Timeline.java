@@ -1,0 +1,204 @@
+package io.weir.node.faults;
+
+import io.weir.node.faults.Event.Injected;
+import io.weir.node.faults.Event.Listening;
+import io.weir.node.faults.Event.Ready;
+import io.weir.node.faults.Fault.Kind;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.EnumSet;
+import java.util.HashSet;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/** Which faults were in effect when. It is derived from what was injected, never from what the nodes report about each other. */
+final class Timeline {
+    /** The time that the cluster has after a repair. */
+    static final long RECOVERY_MILLIS = 15_000;
+
+    /** Before the history, the cluster has always been whole. */
+    private static final long ALWAYS = Long.MIN_VALUE / 2;
+
+    /** @param cuts pairs of hosts. TCP needs both directions, so a cut in one direction counts as a whole one */
+    record State(Set<Host> down, Set<Host> frozen, Set<Set<Host>> cuts, Set<Host> full, Set<Host> wrongClock) {
+        static final State WHOLE = new State(Set.of(), Set.of(), Set.of(), Set.of(), Set.of());
+
+        State after(Fault fault) {
+            List<Host> hosts = fault.hosts();
+            return switch (fault.kind()) {
+                case KILL, POWER_CUT, STOP ->
+                    new State(plus(down, hosts), minus(frozen, hosts), cuts, full, wrongClock);
+                case START -> new State(minus(down, hosts), frozen, cuts, full, wrongClock);
+                case FREEZE -> new State(down, plus(frozen, hosts), cuts, full, wrongClock);
+                case THAW -> new State(down, minus(frozen, hosts), cuts, full, wrongClock);
+                case CUT, CUT_ONE_WAY -> new State(down, frozen, plus(cuts, links(fault)), full, wrongClock);
+                case HEAL -> new State(down, frozen, Set.of(), full, wrongClock);
+                case FILL_DISK -> new State(down, frozen, cuts, plus(full, hosts), wrongClock);
+                case FREE_DISK, ERASE_DISK -> new State(down, frozen, cuts, minus(full, hosts), wrongClock);
+                case STEP_CLOCK ->
+                    new State(
+                            down,
+                            frozen,
+                            cuts,
+                            full,
+                            fault.seconds() == 0 ? minus(wrongClock, hosts) : plus(wrongClock, hosts));
+                case MOVE, RESTART -> this;
+            };
+        }
+
+        boolean runs(Host host) {
+            return !down.contains(host) && !frozen.contains(host);
+        }
+
+        /**
+         * The running core nodes that a host reaches, itself included. Empty if it does not run, and if the sides are unclear,
+         * as with one broken link: then the cluster may choose either side.
+         */
+        Set<Host> side(Host host) {
+            List<Host> cores = Host.CORES.stream().filter(this::runs).toList();
+            Set<Host> side = reached(host, cores);
+            boolean clear = side.stream().allMatch(core -> reached(core, cores).equals(side));
+            return runs(host) && clear ? side : Set.of();
+        }
+
+        private Set<Host> reached(Host host, List<Host> cores) {
+            Set<Host> reached = EnumSet.noneOf(Host.class);
+            cores.stream()
+                    .filter(core -> core == host || !cuts.contains(Set.of(host, core)))
+                    .forEach(reached::add);
+            return reached;
+        }
+
+        private static List<Set<Host>> links(Fault cut) {
+            return cut.hosts().stream()
+                    .flatMap(one -> cut.others().stream().map(other -> Set.of(one, other)))
+                    .toList();
+        }
+
+        private static <T> Set<T> plus(Set<T> set, Collection<T> more) {
+            Set<T> sum = new HashSet<>(set);
+            sum.addAll(more);
+            return sum;
+        }
+
+        private static <T> Set<T> minus(Set<T> set, Collection<T> less) {
+            Set<T> rest = new HashSet<>(set);
+            rest.removeAll(less);
+            return rest;
+        }
+    }
+
+    private final List<Injected> injected;
+    /** Each start is at the time when it counts as a repair. */
+    private final List<Injected> faults;
+
+    private final List<Ready> readies;
+    private final NavigableMap<Long, State> states = new TreeMap<>();
+
+    Timeline(History history) {
+        injected = history.all(Injected.class);
+        List<Listening> listening = history.all(Listening.class);
+        faults = injected.stream()
+                .flatMap(event -> event.fault().kind() != Kind.START
+                        ? Stream.of(event)
+                        : event.fault().hosts().stream()
+                                .map(host -> new Injected(booted(event, host, listening), Kind.START.of(host))))
+                .sorted(Comparator.comparingLong(Injected::at))
+                .toList();
+        readies = history.all(Ready.class);
+        State state = State.WHOLE;
+        states.put(Long.MIN_VALUE, state);
+        for (Injected event : faults) {
+            state = state.after(event.fault());
+            states.put(event.at(), state);
+        }
+    }
+
+    /** JVMs that share few cores are slow to start. So a start counts when the process listens, unless that takes too long. */
+    private long booted(Injected start, Host host, List<Listening> listening) {
+        return Stream.concat(
+                        listening.stream().filter(event -> event.host() == host && event.at() >= start.at()),
+                        injected.stream()
+                                .filter(event -> event.at() > start.at()
+                                        && event.fault().hosts().contains(host)))
+                .mapToLong(Event::at)
+                .reduce(start.at() + RECOVERY_MILLIS, Math::min);
+    }
+
+    List<Injected> faults() {
+        return faults;
+    }
+
+    /** Whether this held at some moment of the period. */
+    boolean sometime(long from, long to, Predicate<State> condition) {
+        return during(from, to).stream().anyMatch(condition);
+    }
+
+    private Collection<State> during(long from, long to) {
+        return states.subMap(states.floorKey(from), true, to, true).values();
+    }
+
+    /** When the process was started that the host has at this time. */
+    long started(Host host, long at) {
+        return last(
+                injected,
+                at,
+                fault -> fault.hosts().contains(host) && (fault.kind() == Kind.START || fault.kind() == Kind.RESTART));
+    }
+
+    /** The time of the last such fault or repair until then. */
+    long last(long at, Predicate<Fault> kind) {
+        return last(faults, at, kind);
+    }
+
+    private static long last(List<Injected> faults, long at, Predicate<Fault> kind) {
+        return faults.stream()
+                .filter(injected -> injected.at() <= at && kind.test(injected.fault()))
+                .mapToLong(Injected::at)
+                .max()
+                .orElse(ALWAYS);
+    }
+
+    /** Whether such a fault hit the host in the period. */
+    boolean hit(Host host, long from, long to, Predicate<Kind> kind) {
+        return last(to, fault -> fault.hosts().contains(host) && kind.test(fault.kind())) >= from;
+    }
+
+    /** Whether the host had the same majority of the core nodes on its side during the whole period. */
+    boolean connected(Host host, long from, long to) {
+        List<Host> common = new ArrayList<>(Host.CORES);
+        during(from, to).forEach(state -> common.retainAll(state.side(host)));
+        return common.size() >= 2;
+    }
+
+    /**
+     * Whether the promises for the majority's side apply to a host in this period. It has reported that it is ready, and has been
+     * {@link #connected} since then or for the time of a recovery.
+     */
+    boolean onMajoritySide(Host host, long from, long to) {
+        return readySince(host, from)
+                .map(ready -> connected(host, Math.max(ready, from - RECOVERY_MILLIS), to))
+                .orElse(false);
+    }
+
+    private Optional<Long> readySince(Host host, long at) {
+        long started = started(host, at);
+        return started == ALWAYS
+                ? Optional.of(ALWAYS)
+                : readies.stream()
+                        .filter(ready -> ready.host() == host && ready.at() >= started && ready.at() <= at)
+                        .map(Ready::at)
+                        .findFirst();
+    }
+
+    /** Whether no fault was in effect during the period, nor for the time of a recovery before it. */
+    boolean recovered(long from, long to) {
+        return !sometime(from - RECOVERY_MILLIS, to, state -> !state.equals(State.WHOLE));
+    }
+}

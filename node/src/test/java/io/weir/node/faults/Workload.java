@@ -1,0 +1,132 @@
+package io.weir.node.faults;
+
+import io.weir.node.faults.Event.Change;
+import io.weir.node.faults.Event.Operation;
+import io.weir.node.faults.Event.Route;
+import io.weir.policy.api.testkit.Await;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/**
+ * Steady traffic and changes on all nodes, whatever their state. No request waits for an earlier one. It is light enough for five
+ * cold nodes on two cores.
+ */
+final class Workload {
+    private static final long TICK_MILLIS = 200;
+    private static final int TICKS_OF_A_CHANGE = 6;
+    /** Each quota is exceeded in its time, and is then tried again for the rest of the run. */
+    private static final int TICKS_OF_A_QUOTA = 50;
+
+    private static final int TICKS_OF_A_NEW_SESSION = 10;
+    private static final int CALM_KEYS = 20;
+
+    private final Clients clients;
+    private final Executor threads;
+    private final Random random;
+    private final AtomicBoolean stopped = new AtomicBoolean();
+    private final List<CompletableFuture<?>> sent = new ArrayList<>();
+    private final CompletableFuture<Void> ticks;
+
+    /** In the order of their latest change. */
+    private final List<String> keys = new CopyOnWriteArrayList<>();
+
+    private final Queue<String> added = new ConcurrentLinkedQueue<>();
+    /** Only sessions whose first request has its cookie. */
+    private final List<String> cookies = new CopyOnWriteArrayList<>();
+
+    /** Begins at once. */
+    Workload(Clients clients, Executor threads, long seed) {
+        this.clients = clients;
+        this.threads = threads;
+        this.random = new Random(seed);
+        this.ticks = CompletableFuture.runAsync(
+                () -> {
+                    for (int tick = 0; !stopped.get(); tick++) {
+                        tick(tick);
+                        Await.sleep(TICK_MILLIS);
+                    }
+                },
+                threads);
+    }
+
+    /** Waits for the requests that are under way. */
+    void stop() {
+        stopped.set(true);
+        ticks.join();
+        sent.forEach(CompletableFuture::join);
+    }
+
+    private void tick(int tick) {
+        request(Route.DENY, "busy");
+        request(Route.SHARE, "busy");
+        request(Route.SLOTS, "all");
+        if (tick % 2 == 0) {
+            request(Route.SLOTS, "all");
+        }
+        request(Route.CALM, "calm-" + (random.nextBoolean() ? 0 : random.nextInt(CALM_KEYS)));
+        request(Route.QUOTA, "quota-" + recent(tick / TICKS_OF_A_QUOTA + 1, 1));
+        if (tick % 2 == 0) {
+            request(Route.SESSION, "session-" + recent(tick / TICKS_OF_A_NEW_SESSION + 1, 5));
+        } else if (tick % TICKS_OF_A_NEW_SESSION == 1) {
+            newCookie("cookie-" + tick);
+        } else if (!cookies.isEmpty()) {
+            request(Route.COOKIE, cookies.get(recent(cookies.size(), 5)));
+        }
+        if (!keys.isEmpty()) {
+            request(Route.KEY, keys.get(recent(keys.size(), 3)));
+            request(Route.KEY, keys.get(recent(keys.size(), 30)));
+        }
+        if (tick % TICKS_OF_A_CHANGE == 0) {
+            change("key-" + tick);
+        }
+    }
+
+    /** Two times in three one of the last few, otherwise any. */
+    private int recent(int count, int few) {
+        return count - 1 - random.nextInt(random.nextInt(3) == 0 ? count : Math.min(few, count));
+    }
+
+    private void request(Route route, String key) {
+        Host host = anyHost();
+        send(() -> clients.request(host, route, key));
+    }
+
+    private void newCookie(String session) {
+        Host host = anyHost();
+        send(() -> {
+            if (clients.request(host, Route.COOKIE, session).status() == 200) {
+                cookies.add(session);
+            }
+        });
+    }
+
+    private void change(String unused) {
+        Host host = anyHost();
+        Operation wanted = List.of(Operation.ADD, Operation.ADD, Operation.ADD, Operation.DELETE, Operation.REVOKE)
+                .get(random.nextInt(5));
+        String old = wanted == Operation.ADD ? null : added.poll();
+        send(() -> {
+            Change change =
+                    old == null ? clients.change(host, Operation.ADD, unused) : clients.change(host, wanted, old);
+            keys.add(change.key());
+            if (old == null && change.acknowledged()) {
+                added.add(unused);
+            }
+        });
+    }
+
+    private Host anyHost() {
+        return Host.ALL.get(random.nextInt(Host.ALL.size()));
+    }
+
+    private void send(Runnable request) {
+        sent.add(CompletableFuture.runAsync(request, threads));
+    }
+}
