@@ -17,9 +17,10 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Three nodes of the previous release are replaced one after the other, under load and on their data directories. */
 @ExtendWith(ClusterSlot.class)
@@ -38,9 +39,11 @@ class ProcessUpdateTest {
               - { name: app, match: { path: /app }, to: app }
             """;
 
-    @Test
-    void aRollingUpdateLosesNoRequestSessionBucketOrChange(@TempDir Path folder) throws Exception {
-        String previous = PreviousRelease.classPath();
+    @ParameterizedTest
+    @MethodSource("io.weir.node.testkit.PreviousRelease#tested")
+    void aRollingUpdateLosesNoRequestSessionBucketOrChange(PreviousRelease release, @TempDir Path folder)
+            throws Exception {
+        String previous = release.classPath();
         try (TestBackend a = TestBackend.saying("a");
                 TestBackend b = TestBackend.saying("b")) {
             String configuration = CONFIGURATION.formatted(a.address(), b.address());
@@ -73,7 +76,7 @@ class ProcessUpdateTest {
                 for (int node = 0; node < NODES; node++) {
                     cluster.update(node);
                     change(cluster, (node + 1) % NODES, configuration, "after " + node);
-                    if (node == 0) {
+                    if (node == 0 && release == PreviousRelease.V0_2_0) {
                         assertHttp3IsRejected(cluster, configuration, folder);
                     }
                     for (int asked = 0; asked < NODES; asked++) {

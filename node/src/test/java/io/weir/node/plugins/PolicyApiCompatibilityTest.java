@@ -22,10 +22,11 @@ import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
-/** A plugin that was compiled against the last release links with these classes. */
+/** A plugin that was compiled against an earlier release links with these classes. */
 class PolicyApiCompatibilityTest {
     private static final Pattern API = Pattern.compile(
             "io\\.weir\\.(policy\\.api\\..*|protocol\\.http\\.(RequestHead|ParsedResponse|HeaderName|Method|Problem).*"
@@ -43,9 +44,10 @@ class PolicyApiCompatibilityTest {
             "StoredBody",
             "StreamingResponse$Body");
 
-    @Test
-    void nothingOfTheApiIsRemovedOrChanged(@TempDir Path folder) throws Exception {
-        Path released = Path.of(PreviousRelease.classPath().split(File.pathSeparator)[0]);
+    @ParameterizedTest
+    @MethodSource("io.weir.node.testkit.PreviousRelease#tested")
+    void nothingOfTheApiIsRemovedOrChanged(PreviousRelease release, @TempDir Path folder) throws Exception {
+        Path released = Path.of(release.classPath().split(File.pathSeparator)[0]);
         List<JApiCmpArchive> current = new ArrayList<>();
         for (Path classes : Stream.of(Filter.class, Policy.class, Problem.class)
                 .map(Jars::sourceOf)

@@ -3,6 +3,7 @@ package io.weir.node.testkit;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.weir.policy.api.testkit.Scale;
 import java.io.File;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -13,22 +14,36 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Release 0.2.0, compiled from the history of this repository against today's libraries. */
-public final class PreviousRelease {
-    private static final String COMMIT = "2b71537a";
-    private static final List<String> MODULES = List.of("protocols", "cluster-config", "policy-api", "node");
-    private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
-    private static final Path FOLDER = Path.of("target", "release-" + COMMIT).toAbsolutePath();
+/** An earlier release, compiled from the history of this repository against today's libraries. */
+public enum PreviousRelease {
+    V0_3_0("8905c4eb"),
+    V0_2_0("2b71537a");
 
-    private PreviousRelease() {}
+    private static final List<String> MODULES = List.of("protocols", "cluster-config", "policy-api", "cli", "node");
+    private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
+
+    private final String commit;
+
+    PreviousRelease(String commit) {
+        this.commit = commit;
+    }
+
+    /** The last release, and with {@code --long} all. */
+    public static Stream<PreviousRelease> tested() {
+        return Stream.of(values()).limit(Scale.of(1, values().length));
+    }
+
+    private Path folder() {
+        return Path.of("target", "release-" + commit).toAbsolutePath();
+    }
 
     /** Its class path. Builds it at the first call in a checkout, and skips the test if the history is missing. */
-    public static String classPath() throws IOException, InterruptedException {
+    public String classPath() throws IOException, InterruptedException {
         List<String> libraries = Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
                 .filter(entry ->
                         entry.endsWith(".jar") && !Path.of(entry).startsWith(ROOT) && !entry.contains("/io/weir/"))
                 .toList();
-        Path done = FOLDER.resolve("done");
+        Path done = folder().resolve("done");
         try (FileChannel lock = ForkLock.open("previous-release")) {
             lock.lock();
             if (!Files.exists(done)) {
@@ -36,24 +51,24 @@ public final class PreviousRelease {
                 Files.createFile(done);
             }
         }
-        List<String> all = new ArrayList<>(List.of(FOLDER.resolve("classes").toString()));
-        MODULES.forEach(
-                module -> all.add(FOLDER.resolve(module + "/src/main/resources").toString()));
+        List<String> all = new ArrayList<>(List.of(folder().resolve("classes").toString()));
+        MODULES.forEach(module ->
+                all.add(folder().resolve(module + "/src/main/resources").toString()));
         all.addAll(libraries);
         return String.join(File.pathSeparator, all);
     }
 
-    private static void build(String libraries) throws IOException, InterruptedException {
-        Files.createDirectories(FOLDER);
+    private void build(String libraries) throws IOException, InterruptedException {
+        Files.createDirectories(folder());
         List<String> archive = new ArrayList<>(
-                List.of("git", "-C", ROOT.toString(), "archive", "-o", FOLDER + "/sources.tar", COMMIT));
+                List.of("git", "-C", ROOT.toString(), "archive", "-o", folder() + "/sources.tar", commit));
         MODULES.forEach(module -> archive.add(module + "/src/main"));
-        assumeTrue(run(archive).isEmpty(), "the history of the repository lacks release 0.2.0 (" + COMMIT + ")");
+        assumeTrue(run(archive).isEmpty(), "the history of the repository lacks the release " + commit);
         assertThat(run(List.of("tar", "xf", "sources.tar"))).isEmpty();
-        try (Stream<Path> files = Files.walk(FOLDER)) {
+        try (Stream<Path> files = Files.walk(folder())) {
             Files.write(
-                    FOLDER.resolve("files"),
-                    files.map(FOLDER::relativize)
+                    folder().resolve("files"),
+                    files.map(folder()::relativize)
                             .map(Path::toString)
                             .filter(file -> file.endsWith(".java"))
                             .toList());
@@ -77,9 +92,9 @@ public final class PreviousRelease {
     }
 
     /** Empty if the command succeeds, otherwise its output. */
-    private static String run(List<String> command) throws IOException, InterruptedException {
+    private String run(List<String> command) throws IOException, InterruptedException {
         Process process = new ProcessBuilder(command)
-                .directory(FOLDER.toFile())
+                .directory(folder().toFile())
                 .redirectErrorStream(true)
                 .start();
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
