@@ -32,10 +32,15 @@ final class ArchitectureTest {
     /** Only a message between nodes is left there, because its name is on the wire. */
     private static final String WIRE = NODE + "control.session";
 
-    private static final String[] FOUNDATION = {STATE, NODE + "support..", NODE + "cluster..", ADMIN};
+    private static final String[] FOUNDATION = {
+        STATE, NODE + "support..", NODE + "cluster..", NODE + "internals..", ADMIN
+    };
 
     @ArchTest
     static final ArchTests actors = ArchTests.in(ActorRules.class);
+
+    @ArchTest
+    static final ArchTests internals = ArchTests.in(InternalsRules.class);
 
     @ArchTest
     static final ArchRule protocolsSeeNothingOfTheRest = noClasses()
@@ -84,7 +89,7 @@ final class ArchitectureTest {
             .that()
             .resideInAPackage("io.weir..")
             .and()
-            .resideOutsideOfPackage(DATAPLANE)
+            .resideOutsideOfPackages(DATAPLANE, NODE + "internals.netty")
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage("io.netty.channel..", "io.netty.handler..", "io.netty.bootstrap..");

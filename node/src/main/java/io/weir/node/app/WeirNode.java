@@ -36,6 +36,8 @@ import io.weir.node.dataplane.loop.NodeCapacity;
 import io.weir.node.dataplane.tls.BackendTlsCompiler;
 import io.weir.node.dataplane.tls.TlsEngine;
 import io.weir.node.dataplane.tls.TlsResources;
+import io.weir.node.internals.netty.NettyInternals;
+import io.weir.node.internals.pekko.PrivateActors;
 import io.weir.node.membership.Membership;
 import io.weir.node.outbound.OutboundCalls;
 import io.weir.node.routing.CompilerPorts;
@@ -133,6 +135,7 @@ final class WeirNode implements RejoinLoop.Node {
             NativeLibraries.chooseFolder(settings.dataDir());
 
             Preload.start(this::preloadDataPlane);
+            NettyInternals.check();
             return runAlone();
         } catch (IOException | RuntimeException e) {
             Optional<IOException> full = DataDirectory.blameFullDisk(
@@ -234,6 +237,7 @@ final class WeirNode implements RejoinLoop.Node {
             DataPlane dataPlane = open(own, control, telemetry, admin);
             control.tokens.announce(settings.name(), listening.token().digest());
             lifecycle.started();
+            PrivateActors.checkPaths(own.system(), settings.role() == NodeSettings.Role.CORE);
             EdgeLink.setStarved(own.system(), false);
             if (settings.isolated() == IsolationMode.SERVE) { // the other modes must notice isolation at once
                 EdgeLink.allowRest(own.system(), dataPlane::pollIdle, () -> snapshots

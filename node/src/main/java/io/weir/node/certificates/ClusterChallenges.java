@@ -26,7 +26,6 @@ import org.slf4j.LoggerFactory;
 /** Keeps pending challenges in one non-durable distributed data entry. */
 public final class ClusterChallenges implements AcmeChallenges {
     private static final Duration MAX_DURATION = Duration.ofHours(1);
-    private static final Duration TELLING = Duration.ofMillis(300);
     private static final int MAX = 60;
     private static final String PURPOSE = "acme-challenge";
     private static final String HTTP = "http:";
@@ -111,10 +110,12 @@ public final class ClusterChallenges implements AcmeChallenges {
         return update(map -> map.put(self, key, until + ":" + sealed)).thenCompose(this::afterNotification);
     }
 
-    /** Delays completion, because a node takes up to 100 ms to notify its subscribers. */
+    /** Delays completion, because nodes notify their subscribers periodically. */
     private CompletionStage<WriteQuorum> afterNotification(WriteQuorum reach) {
         CompletableFuture<WriteQuorum> published = new CompletableFuture<>();
-        system.scheduler().scheduleOnce(TELLING, () -> published.complete(reach), system.executionContext());
+        system.scheduler()
+                .scheduleOnce(
+                        ReplicatedValue.NOTIFIED_WITHIN, () -> published.complete(reach), system.executionContext());
         return published;
     }
 

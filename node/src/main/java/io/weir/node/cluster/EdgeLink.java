@@ -1,6 +1,7 @@
 package io.weir.node.cluster;
 
 import io.weir.node.cluster.decide.LinkState;
+import io.weir.node.internals.pekko.PrivateValues;
 import io.weir.protocol.cluster.EdgeMessage;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -113,7 +114,8 @@ public final class EdgeLink {
     }
 
     private static Member withStatus(Member member, MemberStatus status) {
-        return new Member(member.uniqueAddress(), member.upNumber(), status, member.roles(), member.appVersion());
+        return PrivateValues.member(
+                member.uniqueAddress(), PrivateValues.upNumber(member), status, member.roles(), member.appVersion());
     }
 
     private void tick() {

@@ -2,6 +2,7 @@ package io.weir.node.cluster;
 
 import io.weir.node.cluster.decide.RosterState;
 import io.weir.node.cluster.decide.RosterState.Entry;
+import io.weir.node.internals.pekko.PrivateValues;
 import io.weir.node.support.PeriodicWork;
 import io.weir.protocol.cluster.EdgeMessage;
 import io.weir.protocol.cluster.ReplicaMessage.Quorum;
@@ -109,7 +110,7 @@ public final class EdgeRoster implements Extension {
                 .filter(known -> known.toString().equals(node.status()))
                 .findFirst()
                 .orElse(MemberStatus.down());
-        return new Member(
+        return PrivateValues.member(
                 new UniqueAddress(AddressFromURIString.parse(node.address()), node.uid()),
                 Integer.MAX_VALUE,
                 status,

@@ -1,5 +1,6 @@
 package io.weir.node.cluster;
 
+import io.weir.node.internals.pekko.PrivateValues;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
@@ -112,6 +113,6 @@ record Edit(ReplicatedData added, Map<String, Long> removed) {
     }
 
     private static Map<String, LWWRegister<Object>> registers(ReplicatedData map) {
-        return ((LWWMap<String, Object>) map).underlying().getEntries();
+        return PrivateValues.registers((LWWMap<String, Object>) map);
     }
 }

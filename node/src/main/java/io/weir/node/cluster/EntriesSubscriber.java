@@ -2,6 +2,8 @@ package io.weir.node.cluster;
 
 import io.weir.node.cluster.SharedEntries.EntryShards;
 import io.weir.node.cluster.SharedEntries.SyncState;
+import io.weir.node.internals.pekko.PrivateActors;
+import io.weir.node.support.OnDemandTask;
 import io.weir.protocol.cluster.EntryMessage;
 import io.weir.protocol.cluster.ReplicaMessage.Outcome;
 import io.weir.protocol.cluster.ReplicaMessage.Quorum;
@@ -14,6 +16,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.apache.pekko.actor.AddressFromURIString;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -24,8 +27,6 @@ import org.apache.pekko.cluster.Member;
 import org.apache.pekko.cluster.ddata.DistributedData;
 import org.apache.pekko.cluster.ddata.LWWMap;
 import org.apache.pekko.cluster.ddata.Replicator;
-import org.apache.pekko.pattern.Patterns;
-import scala.jdk.javaapi.CollectionConverters;
 
 /**
  * One set of {@link SharedEntries} on a core node. It subscribes to all shards, and passes changes on to its edge nodes. After
@@ -42,6 +43,11 @@ final class EntriesSubscriber {
 
     private static final int FEW_SHARDS = 16;
 
+    /** A change that is awaited arrives at about the same time as the request. It need not wait for the replicator's timer. */
+    private static final Duration FLUSH_INTERVAL = Duration.ofMillis(10);
+
+    private static final int FLUSHES = 5;
+
     private final ActorSystem<?> system;
     private final EntryShards shards;
     private final SyncState catchUp;
@@ -49,6 +55,8 @@ final class EntriesSubscriber {
     private final Replica replica;
     private final ActorRef<Runnable> actor;
     private final ActorRef<EntryMessage.Compared> comparisons;
+    private final OnDemandTask flushes;
+    private final AtomicInteger flushesLeft = new AtomicInteger();
 
     /** Values are merged, so a late, older one changes nothing. */
     private final Map<Integer, LWWMap<String, String>> known = new HashMap<>();
@@ -82,6 +90,7 @@ final class EntriesSubscriber {
         replica = new CoreReplica(system);
         actor = SystemActors.tasks(system, shards.actor(), Props.empty());
         comparisons = SystemActors.receive(system, shards.actor() + "-compared", actor, this::compared);
+        flushes = Periodic.onDemand(system, "replicated-changes", FLUSH_INTERVAL, this::flush);
     }
 
     /** @return starts a new comparison; any thread */
@@ -117,13 +126,12 @@ final class EntriesSubscriber {
 
     /** Reads the shards that this node has. Subscriptions deliver them too, but do not show when they are complete. */
     private void load() {
-        Patterns.ask(replicator(), Replicator.GetKeyIds$.MODULE$, READ_TIMEOUT)
-                .whenComplete((reply, failure) -> actor.tell(() -> {
-                    if (!(reply instanceof Replicator.GetKeyIdsResult result)) {
+        PrivateActors.keyIds(replicator(), READ_TIMEOUT)
+                .whenComplete((ids, failure) -> actor.tell(() -> {
+                    if (ids == null) {
                         load();
                         return;
                     }
-                    Set<String> ids = CollectionConverters.asJava(result.keyIds());
                     List<Integer> present = allShards().stream()
                             .filter(shard -> ids.contains(shards.key(shard).id()))
                             .toList();
@@ -148,9 +156,15 @@ final class EntriesSubscriber {
         } else if (message instanceof EntryMessage.Sync sync) {
             pendingSyncs.put(sync.edge(), sync);
             replyToPending();
-        } else if (message instanceof EntryMessage.Await await) {
-            copies.await(await);
+        } else if (message instanceof EntryMessage.Await await && !copies.await(await)) {
+            flushesLeft.set(FLUSHES);
+            flushes.wake();
         }
+    }
+
+    private boolean flush() {
+        replicator().tell(Replicator.flushChanges(), org.apache.pekko.actor.ActorRef.noSender());
+        return flushesLeft.decrementAndGet() > 0;
     }
 
     private void replyToPending() {

@@ -1,5 +1,6 @@
 package io.weir.node.cluster;
 
+import io.weir.node.internals.pekko.PrivateValues;
 import io.weir.node.support.RepeatedTask;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -216,7 +217,7 @@ public final class Members {
         return active().stream()
                 .filter(Members::isCore)
                 .filter(able)
-                .min(Comparator.comparingInt(Member::upNumber).thenComparing(Members::id));
+                .min(Comparator.comparingInt(PrivateValues::upNumber).thenComparing(Members::id));
     }
 
     /** Core nodes that are reachable and not down. A vote waits for them. */

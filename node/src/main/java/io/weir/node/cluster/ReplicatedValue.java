@@ -21,6 +21,12 @@ import org.apache.pekko.cluster.ddata.SelfUniqueAddress;
  * {@code ORSet} of strings and an {@code LWWRegister}. Thread-safe, never blocks.
  */
 public final class ReplicatedValue<D extends ReplicatedData> {
+    /** The longest time between two notifications of subscribers. */
+    public static final Duration NOTIFY_INTERVAL = Duration.ofMillis(250);
+
+    /** How long after a confirmed write the subscribers of all nodes have it, unless a node is overloaded. */
+    public static final Duration NOTIFIED_WITHIN = NOTIFY_INTERVAL.plusMillis(250);
+
     /** Timeout for replies from all nodes, and then from a majority. */
     private static final Duration QUORUM_TIMEOUT = Duration.ofMillis(1500);
 

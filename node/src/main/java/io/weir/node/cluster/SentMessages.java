@@ -1,5 +1,6 @@
 package io.weir.node.cluster;
 
+import io.weir.node.internals.pekko.PrivateValues;
 import io.weir.node.support.Metrics;
 import java.nio.ByteBuffer;
 import java.util.Map;
@@ -7,7 +8,6 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import org.apache.pekko.actor.ActorRef;
-import org.apache.pekko.actor.ActorSelectionMessage;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Extension;
@@ -64,7 +64,7 @@ public final class SentMessages implements Extension {
 
         @Override
         public void remoteMessageSent(ActorRef recipient, Object message, ActorRef sender, int size, long time) {
-            Object content = message instanceof ActorSelectionMessage selection ? selection.msg() : message;
+            Object content = PrivateValues.unwrap(message);
             sent.counts
                     .computeIfAbsent(content.getClass(), type -> new LongAdder())
                     .increment();

@@ -107,7 +107,7 @@ public final class SharedEntries {
         Map<Integer, Map<String, String>> byShard = new HashMap<>();
         texts.forEach((id, text) ->
                 byShard.computeIfAbsent(shards.of(id), shard -> new HashMap<>()).put(id, text));
-        return CompletableFuture.allOf(byShard.entrySet().stream()
+        CompletionStage<Void> written = CompletableFuture.allOf(byShard.entrySet().stream()
                 .map(shard -> replica.write(
                                 shards.key(shard.getKey()),
                                 LWWMap.create(),
@@ -116,6 +116,11 @@ public final class SharedEntries {
                                 entries -> with(entries, shard.getValue()))
                         .toCompletableFuture())
                 .toArray(CompletableFuture<?>[]::new));
+        // A core node that is asked for one of the changes applies all that have arrived.
+        texts.entrySet().stream()
+                .findAny()
+                .ifPresent(one -> Members.of(system).cores().forEach(core -> ask(core, one.getKey(), one.getValue())));
+        return written;
     }
 
     private LWWMap<String, String> with(LWWMap<String, String> entries, Map<String, String> texts) {

@@ -7,6 +7,7 @@ import io.weir.node.cluster.SystemActors;
 import io.weir.node.configuration.ConfigRound.Action;
 import io.weir.node.configuration.ConfigRound.Step;
 import io.weir.node.configuration.ProposalQueue.Waiting;
+import io.weir.node.internals.pekko.PrivateValues;
 import io.weir.node.support.OnDemandTask;
 import io.weir.protocol.cluster.ConfigAgentMessage;
 import io.weir.protocol.cluster.ConfigMark;
@@ -403,12 +404,12 @@ final class ConfigWriter extends AbstractBehavior<WriterCommand> {
 
         /** Whether the epoch is known: this node is up. */
         boolean leads() {
-            return Members.of(system).self().upNumber() != Integer.MAX_VALUE;
+            return PrivateValues.upNumber(Members.of(system).self()) != Integer.MAX_VALUE;
         }
 
         /** Higher for each later writer, because the writer runs on the oldest member and up-numbers never repeat. */
         long epoch() {
-            return ((long) Members.of(system).self().upNumber() << 20) + restarts;
+            return ((long) PrivateValues.upNumber(Members.of(system).self()) << 20) + restarts;
         }
 
         String self() {

@@ -2,9 +2,8 @@ package io.weir.node.files;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
-import io.netty.util.internal.CleanableDirectBuffer;
-import io.netty.util.internal.PlatformDependent;
 import io.weir.config.model.ContentCoding;
+import io.weir.node.internals.netty.NettyInternals.DirectMemory;
 import io.weir.policy.api.StoredBody;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -69,14 +68,14 @@ final class FileCache {
 
     /** Bytes that count as used until the last reference is released. Its creator has the first. */
     static final class Content implements StoredBody {
-        private final CleanableDirectBuffer memory;
+        private final DirectMemory memory;
         private final int length;
         private final AtomicInteger references = new AtomicInteger(1);
 
         Content(byte[] bytes) {
             length = bytes.length;
             // Outside of the heap, the transport sends it without a copy.
-            memory = PlatformDependent.allocateDirect(Math.max(1, length));
+            memory = new DirectMemory(Math.max(1, length));
             memory.buffer().put(0, bytes);
             BYTES.addAndGet(length);
         }
@@ -99,7 +98,7 @@ final class FileCache {
         @Override
         public void release() {
             if (references.decrementAndGet() == 0) {
-                memory.clean();
+                memory.free();
                 BYTES.addAndGet(-length);
             }
         }

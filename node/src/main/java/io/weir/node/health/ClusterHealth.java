@@ -44,8 +44,9 @@ public final class ClusterHealth implements HealthService {
     /** Nodes of release 0.2.0 send a large report in parts only to these monitors, and truncate it for others. */
     static final ServiceKey<HealthMessage> PART_MONITORS = ServiceKey.create(HealthMessage.class, "weir-health-parts");
 
-    /** Nodes apply a stored drain within the delay of {@code ReplicatorMailbox}. Scripts stop the backend right after the response. */
-    private static final Executor AFTER_NOTIFICATION = CompletableFuture.delayedExecutor(250, TimeUnit.MILLISECONDS);
+    /** Nodes apply a stored drain when they are notified. Scripts stop the backend right after the response. */
+    private static final Executor AFTER_NOTIFICATION =
+            CompletableFuture.delayedExecutor(ReplicatedValue.NOTIFIED_WITHIN.toMillis(), TimeUnit.MILLISECONDS);
 
     private final HealthResults healthResults;
     private final Drains drains;

@@ -1,11 +1,13 @@
 package io.weir.node.limits;
 
 import io.weir.node.cluster.Members;
+import io.weir.node.internals.pekko.PrivateValues;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.cluster.sharding.ShardCoordinator.LeastShardAllocationStrategy;
+import org.apache.pekko.cluster.sharding.ShardCoordinator.ShardAllocationStrategy;
 import org.apache.pekko.cluster.sharding.ShardCoordinator.StartableAllocationStrategy;
 import scala.collection.immutable.IndexedSeq;
 import scala.collection.immutable.Map;
@@ -21,7 +23,7 @@ import scala.jdk.javaapi.CollectionConverters;
 final class LimitAllocation implements StartableAllocationStrategy {
     private final ActorSystem<?> system;
     private final BooleanSupplier requireSplit;
-    private final LeastShardAllocationStrategy least = new LeastShardAllocationStrategy(1, 3);
+    private final ShardAllocationStrategy least = new LeastShardAllocationStrategy(1, 3);
 
     /** The number of regions in the last round. */
     private int regionsBefore;
@@ -34,7 +36,7 @@ final class LimitAllocation implements StartableAllocationStrategy {
 
     @Override
     public void start() {
-        least.start(system.classicSystem());
+        PrivateValues.start(least, system.classicSystem());
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.weir.node.limits;
 import io.weir.node.cluster.Members;
 import io.weir.node.cluster.PartitionExtractor;
 import io.weir.node.cluster.Placement;
+import io.weir.node.internals.pekko.PrivateValues;
 import io.weir.node.limits.decide.BucketKey;
 import io.weir.node.limits.decide.GroupLog;
 import io.weir.protocol.cluster.LimitEnvelope;
@@ -18,7 +19,6 @@ import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
-import org.apache.pekko.cluster.Member;
 import org.apache.pekko.cluster.sharding.typed.ShardingMessageExtractor;
 import org.apache.pekko.cluster.sharding.typed.javadsl.Entity;
 import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
@@ -127,7 +127,7 @@ final class LimitShards {
     /** The oldest core node coordinates sharding. A group only gets an owner on a node that is older than all of release 0.2.0. */
     private boolean isCoordinatedByOlderRelease() {
         return Members.of(system).cores().stream()
-                .min(Comparator.comparingInt(Member::upNumber))
+                .min(Comparator.comparingInt(PrivateValues::upNumber))
                 .filter(oldest -> !oldest.hasRole(Members.QUIET_ROLE))
                 .isPresent();
     }

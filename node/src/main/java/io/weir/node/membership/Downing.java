@@ -3,23 +3,10 @@ package io.weir.node.membership;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.weir.config.formation.NodeSettings.IsolationMode;
+import io.weir.node.internals.pekko.IsolatedSideStays;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
-import java.util.function.LongSupplier;
 import org.apache.pekko.actor.ExtendedActorSystem;
-import org.apache.pekko.cluster.Cluster;
-import org.apache.pekko.cluster.Member;
-import org.apache.pekko.cluster.MemberStatus;
-import org.apache.pekko.cluster.Reachability;
-import org.apache.pekko.cluster.UniqueAddress;
-import org.apache.pekko.cluster.sbr.DowningStrategy;
-import org.apache.pekko.cluster.sbr.SplitBrainResolver;
-import scala.Option;
-import scala.collection.immutable.Set;
-import scala.concurrent.duration.FiniteDuration;
-import scala.jdk.javaapi.CollectionConverters;
 
 /**
  * Removes unreachable members using {@link IsolatedSideStays}. Pekko rejects joining nodes whose provider or strategy
@@ -56,114 +43,7 @@ final class Downing {
         if (ends || plain.getString(PROVIDER).isEmpty()) {
             return;
         }
-        Cluster cluster = Cluster.get(system);
-        FiniteDuration stable =
-                FiniteDuration.apply(plain.getDuration(STABLE_AFTER, TimeUnit.MILLISECONDS), TimeUnit.MILLISECONDS);
-        system.systemActorOf(
-                SplitBrainResolver.props(
-                        stable,
-                        new IsolatedSideStays(
-                                cluster.selfDataCenter(), cluster.selfUniqueAddress(), System::nanoTime, overload)),
-                "weir-downing");
-    }
-
-    /**
-     * The split-brain strategy. The majority removes the others; in a tie, the side with the lowest address does. The
-     * other side removes no members and keeps serving, without changes, until it reconnects. Pekko's own strategies
-     * shut that side down, although after crashes it may be all that is left.
-     */
-    static final class IsolatedSideStays extends DowningStrategy {
-        /** A starting node can be silent for seconds when many start at once. */
-        private static final long JOINING_PATIENCE_NANOS =
-                Duration.ofSeconds(20).toNanos();
-
-        /** How long a removal is put off when the member may only be slow. */
-        private static final long OVERLOAD_PATIENCE_NANOS =
-                Duration.ofSeconds(30).toNanos();
-
-        private final LongSupplier nanos;
-        private final Overload overload;
-        private final Map<UniqueAddress, Long> silentSince = new HashMap<>();
-
-        IsolatedSideStays(String dataCenter, UniqueAddress self, LongSupplier nanos, Overload overload) {
-            super(dataCenter, self);
-            this.nanos = nanos;
-            this.overload = overload;
-        }
-
-        @Override
-        public void addReachable(Member member) {
-            super.addReachable(member);
-            silentSince.remove(member.uniqueAddress());
-            overload.notice(nanos.getAsLong());
-        }
-
-        @Override
-        public Option<String> role() {
-            return Option.empty();
-        }
-
-        @Override
-        public Decision decide() {
-            if (hasIndirectlyConnected()) {
-                return DowningStrategy.DownIndirectlyConnected$.MODULE$;
-            }
-            // Count joining and leaving members pessimistically: fewest on this side, most on the other.
-            int returned = returned();
-            boolean surely = isLarger(
-                    returned + reachableMembers(false, true).size(),
-                    unreachableMembers(true, false).size());
-            boolean now = isLarger(
-                    returned + reachableMembers().size(), unreachableMembers().size());
-            return now && surely ? DowningStrategy.DownUnreachable$.MODULE$ : DowningStrategy.DownReachable$.MODULE$;
-        }
-
-        /**
-         * Counts restarted members trying to join this side. Their old incarnations are dead, so they cannot be on
-         * another side. Otherwise a lone survivor could never admit a node.
-         */
-        private int returned() {
-            int count = 0;
-            scala.collection.Iterator<Member> all = allMembersInDC().iterator();
-            while (all.hasNext()) {
-                Member member = all.next();
-                boolean over = reachability().status(member.uniqueAddress()) == Reachability.Terminated$.MODULE$;
-                count += over && member.status().equals(MemberStatus.down()) ? 1 : 0;
-            }
-            return count;
-        }
-
-        private boolean isLarger(int own, int other) {
-            return own > other
-                    || own == other
-                            && !members().isEmpty()
-                            && !unreachable(members().head());
-        }
-
-        @Override
-        public Set<UniqueAddress> nodesToDown(Decision decision) {
-            boolean own =
-                    decision == DowningStrategy.DownReachable$.MODULE$ || decision == DowningStrategy.DownAll$.MODULE$;
-            if (own) {
-                return scala.collection.immutable.Set$.MODULE$.empty();
-            }
-            long now = nanos.getAsLong();
-            Set<UniqueAddress> down = super.nodesToDown(decision);
-            // Members that report each other as unreachable are alive. Pekko would remove all of them.
-            boolean doubtful = overload.isRecent(now) || decision.isIndirectlyConnected();
-            silentSince.keySet().removeIf(node -> !unreachable().contains(node));
-            for (Member member : CollectionConverters.asJava(allMembersInDC())) {
-                if (down.contains(member.uniqueAddress())) {
-                    long silent = now - silentSince.computeIfAbsent(member.uniqueAddress(), node -> now);
-                    // Members that were never up serve no traffic and own nothing that others wait for.
-                    long patience = doubtful
-                            ? OVERLOAD_PATIENCE_NANOS
-                            : joining().contains(member) ? JOINING_PATIENCE_NANOS : 0;
-                    down = silent < patience ? down.excl(member.uniqueAddress()) : down;
-                }
-            }
-            return down;
-        }
+        IsolatedSideStays.start(system, plain.getDuration(STABLE_AFTER), overload);
     }
 
     /**
@@ -171,7 +51,7 @@ final class Downing {
      * Missing heartbeats then say little about the others (local health
      * awareness, as in "Lifeguard" by Dadgar et al., 2018).
      */
-    static final class Overload {
+    static final class Overload implements IsolatedSideStays.LocalHealth {
         private static final long LATE_NANOS =
                 PauseTimer.INTERVAL.plusMillis(400).toNanos();
         private static final long RECENT_NANOS = Duration.ofSeconds(10).toNanos();
@@ -191,11 +71,13 @@ final class Downing {
             tickNanos = nowNanos;
         }
 
-        void notice(long nowNanos) {
+        @Override
+        public void notice(long nowNanos) {
             untilNanos = nowNanos + RECENT_NANOS;
         }
 
-        boolean isRecent(long nowNanos) {
+        @Override
+        public boolean isRecent(long nowNanos) {
             return untilNanos - nowNanos > 0;
         }
     }

@@ -3,6 +3,9 @@ package io.weir.node.membership;
 import com.typesafe.config.Config;
 import io.weir.node.cluster.Members;
 import io.weir.node.cluster.SystemActors;
+import io.weir.node.internals.pekko.PrivateActors;
+import io.weir.node.internals.pekko.PrivateValues;
+import io.weir.node.internals.pekko.ReachabilityReports;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.HashMap;
@@ -16,19 +19,14 @@ import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.cluster.Cluster;
-import org.apache.pekko.cluster.ClusterEvent.ReachabilityChanged;
-import org.apache.pekko.cluster.InternalClusterAction;
 import org.apache.pekko.cluster.Member;
 import org.apache.pekko.cluster.MemberStatus;
-import org.apache.pekko.cluster.Reachability;
 import org.apache.pekko.event.EventStream;
-import org.apache.pekko.remote.DefaultFailureDetectorRegistry;
 import org.apache.pekko.remote.FailureDetector;
 import org.apache.pekko.remote.FailureDetectorWithAddress;
 import org.apache.pekko.remote.PhiAccrualFailureDetector;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import scala.jdk.javaapi.OptionConverters;
 
 /**
  * Notices at once that the process of a member is gone ({@link PortWatch}). Such a core node is reported as unreachable, and is
@@ -50,7 +48,7 @@ final class EndedProcesses {
     private final Map<Member, PortWatch> watched = new HashMap<>();
     private final Set<Member> ended = new HashSet<>();
     private final Set<Member> settled = new HashSet<>();
-    private Reachability reports = Reachability.empty();
+    private ReachabilityReports reports = ReachabilityReports.NONE;
     private boolean stopped;
 
     private EndedProcesses(ActorSystem<?> system) {
@@ -65,9 +63,9 @@ final class EndedProcesses {
         Members.onEvent(
                 system,
                 "weir-ended-reports",
-                ReachabilityChanged.class,
+                ReachabilityReports.EVENT,
                 event -> own.actor.tell(() -> {
-                    own.reports = event.reachability();
+                    own.reports = ReachabilityReports.of(event);
                     own.down();
                 }));
         system.getWhenTerminated().thenRun(own::stop);
@@ -132,15 +130,10 @@ final class EndedProcesses {
     }
 
     private void reportUnreachable(Address address) {
-        if (cluster.failureDetector() instanceof DefaultFailureDetectorRegistry<Address> detectors) {
-            detectors.heartbeat(address); // there is no detector before the first one
-            if (OptionConverters.toJava(detectors.failureDetector(address)).orElse(null) instanceof Detector detector) {
-                detector.end();
-                cluster.clusterCore()
-                        .tell(
-                                InternalClusterAction.ReapUnreachableTick$.MODULE$,
-                                org.apache.pekko.actor.ActorRef.noSender());
-            }
+        cluster.failureDetector().heartbeat(address); // there is no detector before the first one
+        if (PrivateValues.failureDetector(cluster, address).orElse(null) instanceof Detector detector) {
+            detector.end();
+            PrivateActors.reapUnreachable(cluster);
         }
     }
 
@@ -153,9 +146,7 @@ final class EndedProcesses {
                 .filter(core -> !ended.contains(core) && members.serving().contains(core))
                 .toList();
         for (Member member : settled) {
-            BiPredicate<Member, Member> misses =
-                    (observer, subject) -> !reports.isReachable(observer.uniqueAddress(), subject.uniqueAddress());
-            if (isActiveCore(member) && isConfirmed(member, cores.size(), witnesses, misses)) {
+            if (isActiveCore(member) && isConfirmed(member, cores.size(), witnesses, reports::misses)) {
                 cluster.down(member.address());
             }
         }

@@ -2,6 +2,7 @@ package io.weir.node.membership;
 
 import io.weir.node.cluster.Members;
 import io.weir.node.cluster.Periodic;
+import io.weir.node.internals.pekko.PrivateActors;
 import io.weir.node.support.OnDemandTask;
 import java.time.Duration;
 import java.util.List;
@@ -13,12 +14,11 @@ import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
 import org.apache.pekko.cluster.Cluster;
 import org.apache.pekko.cluster.ClusterEvent.ClusterDomainEvent;
-import org.apache.pekko.cluster.InternalClusterAction;
-import org.apache.pekko.cluster.ddata.Replicator$Internal$GossipTick$;
+import org.apache.pekko.cluster.ddata.Replicator;
 
 /**
- * Adds rounds of gossip for some seconds after each change of the membership. Pekko gossips at one fixed rate, which
- * {@code pekko.conf} sets for an idle cluster. Thread-safe.
+ * Adds rounds of gossip and of notifications for some seconds after each change of the membership. Pekko has fixed rates for both,
+ * which {@code pekko.conf} sets for an idle cluster. Thread-safe.
  */
 public final class GossipBursts implements Extension {
     private static final Duration INTERVAL = Duration.ofMillis(100);
@@ -51,9 +51,7 @@ public final class GossipBursts implements Extension {
 
     private GossipBursts(ActorSystem<?> system) {
         cluster = Cluster.get(system);
-        replicators = system.settings().config().getStringList("pekko.cluster.weir.replicators").stream()
-                .map(system.classicSystem()::actorSelection)
-                .toList();
+        replicators = PrivateActors.replicators(system);
         OnDemandTask burst = Periodic.onDemand(system, "gossip-burst", INTERVAL, this::step);
         Members.onEvent(system, "weir-gossip-bursts", ClusterDomainEvent.class, event -> {
             sinceChange.set(0);
@@ -68,12 +66,12 @@ public final class GossipBursts implements Extension {
             return false;
         }
         if (slow || since <= FAST_STEPS) {
-            cluster.clusterCore().tell(InternalClusterAction.LeaderActionsTick$.MODULE$, ActorRef.noSender());
-            cluster.clusterCore().tell(InternalClusterAction.GossipTick$.MODULE$, ActorRef.noSender());
+            PrivateActors.gossipMembers(cluster);
         }
         if (slow) {
-            replicators.forEach(one -> one.tell(Replicator$Internal$GossipTick$.MODULE$, ActorRef.noSender()));
+            replicators.forEach(PrivateActors::gossipData);
         }
+        replicators.forEach(one -> one.tell(Replicator.flushChanges(), ActorRef.noSender()));
         return since < STEPS;
     }
 }

@@ -14,6 +14,8 @@ import io.weir.node.cluster.EdgeLink;
 import io.weir.node.cluster.EdgeRoster;
 import io.weir.node.cluster.Members;
 import io.weir.node.cluster.ReplicatedValue;
+import io.weir.node.internals.pekko.PekkoInternals;
+import io.weir.node.internals.pekko.PrivateActors;
 import io.weir.node.membership.DnsDiscovery.DnsNames;
 import io.weir.node.plugins.Plugins;
 import java.net.InetAddress;
@@ -33,7 +35,6 @@ import org.apache.pekko.Done;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.ExtendedActorSystem;
-import org.apache.pekko.actor.PoisonPill;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
@@ -103,7 +104,8 @@ public final class Membership {
 
     /** @param durable the age of the data on this node's disk */
     public static Membership start(NodeSettings settings, DurableDataAge durable) {
-        Config plain = ControlPlaneConfig.pekkoConfig(settings);
+        PekkoInternals.check();
+        Config plain = Notifications.bounded(ControlPlaneConfig.pekkoConfig(settings), settings.role());
         Config pekko = settings.cluster()
                 .tls()
                 .map(tls -> ClusterTls.config(tls, plain.getDuration("pekko.remote.artery.ssl.weir.look-again")))
@@ -142,9 +144,7 @@ public final class Membership {
      */
     private static void boundTransportShutdown(ActorSystem<Void> system) {
         Duration timeout = system.settings().config().getDuration("pekko.remote.weir.shutdown-timeout");
-        Runnable giveUp = () -> system.classicSystem()
-                .actorSelection("/system/remoting-terminator")
-                .tell(PoisonPill.getInstance(), org.apache.pekko.actor.ActorRef.noSender());
+        Runnable giveUp = () -> PrivateActors.stopWaitingForTransport(system);
         CoordinatedShutdown.get(system.classicSystem())
                 .addTask(CoordinatedShutdown.PhaseBeforeActorSystemTerminate(), "bound-transport-shutdown", () -> {
                     system.scheduler().scheduleOnce(timeout, giveUp, system.executionContext());
@@ -278,7 +278,7 @@ public final class Membership {
 
     /** The tree of remaining actors, for the log of a node that hangs during shutdown. */
     public String actors() {
-        return ((ExtendedActorSystem) system.classicSystem()).printTree();
+        return PrivateActors.tree(system);
     }
 
     /**

@@ -9,7 +9,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The one timer by which a node notices that it was held up. It runs on the scheduler's own thread. Thread-safe. */
 final class PauseTimer {
-    /** On the grid of the {@link TicklessScheduler}, so it wakes no thread of its own. */
     static final Duration INTERVAL = Duration.ofMillis(500);
 
     /** While requests wait for the node to catch up. */

@@ -1,8 +1,8 @@
 package io.weir.node.membership;
 
 import com.typesafe.config.Config;
+import io.weir.node.internals.pekko.PrivateValues;
 import java.io.Closeable;
-import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
@@ -15,8 +15,6 @@ import java.util.function.Supplier;
 import org.apache.pekko.actor.AbstractScheduler;
 import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.actor.Scheduler;
-import org.apache.pekko.actor.SchedulerException;
-import org.apache.pekko.dispatch.ExecutionContexts;
 import org.apache.pekko.event.LoggingAdapter;
 import org.jspecify.annotations.Nullable;
 import scala.concurrent.ExecutionContext;
@@ -27,16 +25,6 @@ import scala.concurrent.duration.FiniteDuration;
  * times a second. Thread-safe.
  */
 public final class TicklessScheduler extends AbstractScheduler implements Closeable {
-    /** Waking a thread costs more than most timers do, so repeating ones run together at multiples of this. */
-    private static final long GRID_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
-
-    /** Pekko repeats a task by scheduling an object of this class once after each run. Its other classes are for single timers, which must not be early. */
-    private @Nullable Class<?> repeating;
-
-    /** The grid follows the wall clock, so that the heartbeats of several nodes arrive together and wake their receiver once. */
-    private final long startNanos =
-            System.nanoTime() - TimeUnit.MILLISECONDS.toNanos(System.currentTimeMillis() % 1000);
-
     private final ScheduledThreadPoolExecutor thread;
     private final LoggingAdapter log;
     private final Set<Timer> runOnClose = ConcurrentHashMap.newKeySet();
@@ -46,11 +34,6 @@ public final class TicklessScheduler extends AbstractScheduler implements Closea
         this.log = log;
         thread = new ScheduledThreadPoolExecutor(1, threads);
         thread.setRemoveOnCancelPolicy(true);
-        scheduleWithFixedDelay(
-                Duration.ZERO,
-                Duration.ofDays(1),
-                () -> {},
-                ExecutionContexts.fromExecutor(task -> repeating = task.getClass()));
     }
 
     @Override
@@ -64,17 +47,7 @@ public final class TicklessScheduler extends AbstractScheduler implements Closea
         if (task instanceof Scheduler.TaskRunOnClose) {
             runOnClose.add(timer);
         }
-        long wait = isRepeating(task) ? aligned(System.nanoTime() - startNanos, nanos) : nanos;
-        return timer.start(() -> thread.schedule(timer::fire, wait, TimeUnit.NANOSECONDS));
-    }
-
-    boolean isRepeating(Runnable task) {
-        return task.getClass() == repeating;
-    }
-
-    /** Never longer than the delay: failure detection relies on the longest time between two heartbeats. */
-    static long aligned(long nowNanos, long delayNanos) {
-        return delayNanos % GRID_NANOS == 0 ? delayNanos - nowNanos % GRID_NANOS : delayNanos;
+        return timer.start(() -> thread.schedule(timer::fire, nanos, TimeUnit.NANOSECONDS));
     }
 
     /** At a fixed rate, but runs that were missed in a pause are not made up for. */
@@ -124,9 +97,7 @@ public final class TicklessScheduler extends AbstractScheduler implements Closea
                 future = submit.get();
                 return this;
             } catch (RejectedExecutionException closed) {
-                // Pekko's repeating timers recognize this cause, and end quietly.
-                String message = "cannot enqueue after timer shutdown";
-                throw new IllegalStateException(message, new SchedulerException(message));
+                throw PrivateValues.schedulerClosed();
             }
         }
 

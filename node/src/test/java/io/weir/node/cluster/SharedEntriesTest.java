@@ -17,6 +17,36 @@ class SharedEntriesTest {
             "pekko.cluster { weir.replicators = [], distributed-data { gossip-interval = 1h, delta-crdt.enabled = off } }";
 
     @Test
+    void anAwaitedOrPublishedChangeDoesNotWaitForTheReplicatorsTimer(@TempDir Path folder) {
+        List<SharedEntries> nodes = new ArrayList<>();
+        List<Map<String, String>> seen = List.of(new ConcurrentHashMap<>(), new ConcurrentHashMap<>());
+        String noTimer = "pekko.cluster { weir.replicators = [], distributed-data.notify-subscribers-interval = 1h }";
+        try (InProcessCluster cluster = InProcessCluster.of(
+                0,
+                folder,
+                system -> nodes.add(SharedEntries.start(system, "test", 4, seen.get(nodes.size())::putAll)))) {
+            cluster.grow(noTimer);
+            cluster.grow(noTimer);
+            Await.until(() -> "both have caught up", () -> nodes.stream().allMatch(SharedEntries::caughtUp));
+
+            // On a slow machine a write can arrive after the last flush. The next attempt then brings it in.
+            Await.until(() -> "both confirm", () -> nodes.get(0)
+                    .put("awaited", "text")
+                    .toCompletableFuture()
+                    .join()
+                    .missing()
+                    .isEmpty());
+            Await.until(() -> "both have what was published: " + seen, () -> {
+                nodes.get(0)
+                        .publishAll(Map.of("published", "text"))
+                        .toCompletableFuture()
+                        .join();
+                return seen.stream().allMatch(entries -> entries.containsKey("published"));
+            });
+        }
+    }
+
+    @Test
     void aNodeThatHasCaughtUpHasTheShardsThatDiffered(@TempDir Path folder) {
         List<SharedEntries> nodes = new ArrayList<>();
         List<Map<String, String>> seen = List.of(new ConcurrentHashMap<>(), new ConcurrentHashMap<>());

@@ -2,7 +2,7 @@ package io.weir.node.membership;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.node.membership.Downing.IsolatedSideStays;
+import io.weir.node.internals.pekko.IsolatedSideStays;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -13,9 +13,14 @@ import io.weir.config.model.RequestKey;
 import io.weir.node.cluster.ClusterView;
 import io.weir.node.cluster.DurableDataAge;
 import io.weir.node.cluster.Members;
+import io.weir.node.cluster.ReplicatedValue;
+import io.weir.node.cluster.Services;
+import io.weir.node.internals.Library;
+import io.weir.node.internals.pekko.PrivateActors;
 import io.weir.node.limits.ClusterLimits;
 import io.weir.node.state.Limiter;
 import io.weir.node.state.Limiter.LimitStatus;
+import io.weir.node.testkit.Logged;
 import io.weir.policy.api.testkit.Await;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -39,6 +44,9 @@ import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.actor.typed.receptionist.ServiceKey;
+import org.apache.pekko.cluster.ddata.Flag;
+import org.apache.pekko.cluster.ddata.FlagKey;
 import org.apache.pekko.cluster.typed.Cluster;
 import org.apache.pekko.remote.artery.RemoteInstrument;
 import org.junit.jupiter.api.AfterEach;
@@ -214,6 +222,7 @@ class MembershipTest {
                 pekko.coordinated-shutdown.run-by-actor-system-terminate = off
                 pekko.cluster.failure-detector.acceptable-heartbeat-pause = 1 h
                 pekko.cluster.split-brain-resolver.stable-after = 1 h
+                pekko.cluster.unreachable-nodes-reaper-interval = 1 h
                 """;
         Membership first = join(settings("node-0", Profile.LOCAL, 0, List.of()));
         List<HostPort> seeds = List.of(new HostPort("127.0.0.1", port(first)));
@@ -231,6 +240,86 @@ class MembershipTest {
                 () -> "the second end",
                 () -> Members.of(third.system()).reachable().size() == 1);
         assertThat(names(third)).containsExactly("node-1", "node-2");
+    }
+
+    @Test
+    void membersAndDataSpreadAfterAJoinWithoutPekkosOwnTimers() throws Exception {
+        pekko =
+                """
+                pekko.cluster {
+                  gossip-interval = 1 h
+                  leader-actions-interval = 1 h
+                  distributed-data { gossip-interval = 1 h, delta-crdt.enabled = off }
+                  typed.receptionist.distributed-data { gossip-interval = 1 h, delta-crdt.enabled = off }
+                }
+                """;
+        ServiceKey<String> service = ServiceKey.create(String.class, "service");
+        Membership first = join(settings("first", Profile.LOCAL, 0, List.of()));
+        flag(first).updateCores(Flag::switchOn).toCompletableFuture().get(30, TimeUnit.SECONDS);
+        Services.register(
+                first.system(), service, first.system().systemActorOf(Behaviors.ignore(), "service", Props.empty()));
+
+        NodeSettings settings = settings("second", Profile.LOCAL, 0, List.of(new HostPort("127.0.0.1", port(first))));
+        Membership second = Membership.start(settings);
+        started.add(second);
+        List<Object> arrived = new CopyOnWriteArrayList<>();
+        flag(second).subscribe(flag -> arrived.add("flag"));
+        Services.subscribe(second.system(), service, actors -> actors.forEach(actor -> arrived.add("service")));
+        second.join(settings);
+
+        awaitEverywhere(List.of(first, second), "first", "second");
+        Await.until(() -> "both, and not only " + arrived, () -> arrived.containsAll(List.of("flag", "service")));
+    }
+
+    private static ReplicatedValue<Flag> flag(Membership node) {
+        return new ReplicatedValue<>(node.system(), FlagKey.create("flag"), Flag.create());
+    }
+
+    @Test
+    void warnsOnlyOfActorsOfPekkoThatAreMissing() throws Exception {
+        pekko =
+                "pekko.cluster.weir.replicators = [/system/ddataReplicator, /system/clusterReceptionist/replicator, /system/moved]";
+        Membership only = join(settings("only", Profile.LOCAL, 0, List.of()));
+        flag(only).local().toCompletableFuture().get(30, TimeUnit.SECONDS);
+
+        try (Logged logged = Logged.of(PrivateActors.class.getName())) {
+            PrivateActors.checkPaths(only.system(), true).toCompletableFuture().get(60, TimeUnit.SECONDS);
+
+            assertThat(logged.lines())
+                    .singleElement()
+                    .asString()
+                    .endsWith("lacks the actor /system/moved; Weir was tested with Pekko "
+                            + Library.PEKKO.testedVersion());
+        }
+    }
+
+    @Test
+    void subscribersAreNotifiedWithTheSettingsOfRelease030() throws Exception {
+        pekko =
+                """
+                pekko.actor.replicator-mailbox.mailbox-type = io.weir.node.cluster.ReplicatorMailbox
+                pekko.actor.deployment {
+                  /ddataReplicator.mailbox = pekko.actor.replicator-mailbox
+                  /clusterReceptionist/replicator.mailbox = pekko.actor.replicator-mailbox
+                }
+                pekko.cluster.distributed-data.notify-subscribers-interval = 1 h
+                pekko.cluster.typed.receptionist.distributed-data.notify-subscribers-interval = 1 h
+                # No bursts, which notify as well
+                pekko.cluster.weir.replicators = []
+                """;
+        try (Logged logged = Logged.of(Notifications.class.getName())) {
+            Membership only = join(settings("only", Profile.LOCAL, 0, List.of()));
+            ServiceKey<String> service = ServiceKey.create(String.class, "service");
+            List<Object> arrived = new CopyOnWriteArrayList<>();
+            flag(only).subscribe(flag -> arrived.add("flag"));
+            Services.subscribe(only.system(), service, actors -> actors.forEach(actor -> arrived.add("service")));
+            flag(only).updateCores(Flag::switchOn);
+            Services.register(
+                    only.system(), service, only.system().systemActorOf(Behaviors.ignore(), "service", Props.empty()));
+
+            Await.until(() -> "both, and not only " + arrived, () -> arrived.containsAll(List.of("flag", "service")));
+            assertThat(logged.lines()).hasSize(4);
+        }
     }
 
     @Test

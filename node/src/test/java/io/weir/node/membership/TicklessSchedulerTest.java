@@ -2,25 +2,21 @@ package io.weir.node.membership;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 
 import com.typesafe.config.ConfigFactory;
 import io.weir.policy.api.testkit.Await;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.actor.Scheduler;
 import org.apache.pekko.dispatch.ExecutionContexts;
 import org.apache.pekko.event.NoLogging;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
-import scala.Function0;
 import scala.concurrent.ExecutionContext;
-import scala.concurrent.duration.FiniteDuration;
-import scala.runtime.BoxedUnit;
 
 class TicklessSchedulerTest {
     private static final Duration SOON = Duration.ofMillis(1);
@@ -57,25 +53,16 @@ class TicklessSchedulerTest {
                         && runs.indexOf("delay") != runs.lastIndexOf("delay"));
     }
 
-    @ParameterizedTest
-    @CsvSource({"0, 1000, 1000", "7003, 1000, 997", "7499, 500, 1", "7003, 300, 300", "7003, 1200, 1200"})
-    void repeatingTimersEndAtMultiplesOfHalfASecond(long nowMillis, long delayMillis, long waitMillis) {
-        assertThat(TicklessScheduler.aligned(nowMillis * 1_000_000, delayMillis * 1_000_000))
-                .isEqualTo(waitMillis * 1_000_000);
-    }
-
-    /** A timeout that came early would end a wait that others rely on. */
+    /** Pekko's task schedules its next run, and would report any other exception as a failure. */
     @Test
-    void onlyRepeatingTasksAreRecognized() {
-        List<Boolean> repeating = new CopyOnWriteArrayList<>();
-        ExecutionContext noting = ExecutionContexts.fromExecutor(task -> repeating.add(scheduler.isRepeating(task)));
+    void aRepeatingTimerEndsQuietlyWhenTheSchedulerCloses() {
+        List<Runnable> due = new ArrayList<>();
+        scheduler.scheduleWithFixedDelay(
+                Duration.ZERO, NEVER, () -> runs.add("last"), ExecutionContexts.fromExecutor(due::add));
+        scheduler.close();
 
-        scheduler.scheduleOnce(Duration.ZERO, () -> {}, noting);
-        scheduler.scheduleOnce(Duration.ZERO, ActorRef.noSender(), "message", noting, ActorRef.noSender());
-        scheduler.scheduleOnce(FiniteDuration.fromNanos(0L), (Function0<BoxedUnit>) () -> BoxedUnit.UNIT, noting);
-        scheduler.scheduleWithFixedDelay(Duration.ZERO, NEVER, () -> {}, noting);
-
-        assertThat(repeating).containsExactly(false, false, false, true);
+        assertThatNoException().isThrownBy(due.get(0)::run);
+        assertThat(runs).containsExactly("last");
     }
 
     @Test

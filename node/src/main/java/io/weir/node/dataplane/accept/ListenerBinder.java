@@ -24,6 +24,7 @@ import io.weir.node.dataplane.tcp.TcpConnection;
 import io.weir.node.dataplane.tls.ClientHelloHandler;
 import io.weir.node.dataplane.tls.ListenerTlsContext;
 import io.weir.node.dataplane.tls.TlsConnection;
+import io.weir.node.internals.netty.NettyInternals;
 import io.weir.node.state.TrafficRecorder.ConnectionRefusal;
 import io.weir.policy.api.StagingException;
 import java.io.IOException;
@@ -272,7 +273,7 @@ final class ListenerBinder {
         /** Closes with RST, sending no data and leaving no kernel state. */
         private static void reset(Channel connection) {
             connection.config().setOption(ChannelOption.SO_LINGER, 0);
-            connection.unsafe().closeForcibly();
+            NettyInternals.closeUnregistered(connection);
         }
     }
 

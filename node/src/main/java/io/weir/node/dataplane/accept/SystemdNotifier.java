@@ -2,9 +2,8 @@ package io.weir.node.dataplane.accept;
 
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.unix.DomainSocketAddress;
-import io.netty.channel.unix.Socket;
+import io.weir.node.internals.netty.NettyInternals;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
@@ -52,12 +51,6 @@ public final class SystemdNotifier {
 
     private boolean send(byte[] message) throws IOException {
         Epoll.ensureAvailability();
-        Socket socket = Socket.newSocketDomainDgram();
-        try {
-            socket.connect(address);
-            return socket.write(ByteBuffer.allocateDirect(message.length).put(message), 0, message.length) > 0;
-        } finally {
-            socket.close();
-        }
+        return NettyInternals.sendDatagram(address, message);
     }
 }

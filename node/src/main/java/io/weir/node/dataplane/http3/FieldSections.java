@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.util.AsciiString;
 import io.weir.node.dataplane.fields.HeaderListReader;
+import io.weir.node.internals.netty.QuicInternals;
 import java.util.function.BiConsumer;
 
 /** Decodes QPACK into the loop's {@link HeaderListReader}. Without a dynamic table, all connections of a loop share it. */

@@ -26,6 +26,7 @@ import io.weir.node.dataplane.http2.Http2FloodLimits;
 import io.weir.node.dataplane.loop.LoopContext;
 import io.weir.node.dataplane.tls.ListenerTlsContext;
 import io.weir.node.dataplane.tls.TlsConnection;
+import io.weir.node.internals.netty.QuicInternals;
 import io.weir.node.state.TrafficRecorder.ConnectionRefusal;
 import io.weir.node.state.TrafficRecorder.TlsHandshakeOutcome;
 import java.io.IOException;

@@ -7,6 +7,7 @@ import io.weir.node.dataplane.decide.ConnectionAge;
 import io.weir.node.dataplane.exchange.ListenerState;
 import io.weir.node.dataplane.loop.LoopTimer;
 import io.weir.node.dataplane.loop.TimerEntry;
+import io.weir.node.internals.netty.QuicInternals;
 import java.util.Arrays;
 
 /**

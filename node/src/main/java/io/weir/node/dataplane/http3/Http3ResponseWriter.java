@@ -16,6 +16,7 @@ import io.weir.node.dataplane.exchange.ResponseHeadWriter;
 import io.weir.node.dataplane.loop.Chunks;
 import io.weir.node.dataplane.loop.HeadBuffer;
 import io.weir.node.dataplane.loop.Pace;
+import io.weir.node.internals.netty.NettyInternals;
 import io.weir.protocol.http.ParsedResponse;
 import org.jspecify.annotations.Nullable;
 
@@ -143,7 +144,7 @@ final class Http3ResponseWriter implements ChannelFutureListener {
         collected = null;
         endWritten = ended;
         ChannelPromise written = channel.newPromise();
-        channel.unsafe().write(new DefaultQuicStreamFrame(out, ended), written);
+        NettyInternals.writeDirectly(channel, new DefaultQuicStreamFrame(out, ended), written);
         if (written.isDone()) {
             failed = !written.isSuccess();
         } else {

@@ -18,7 +18,6 @@ import io.netty.channel.epoll.EpollDatagramChannel;
 import io.netty.channel.socket.DatagramPacket;
 import io.netty.channel.socket.nio.NioChannelOption;
 import io.netty.channel.socket.nio.NioDatagramChannel;
-import io.netty.channel.unix.Errors;
 import io.netty.channel.unix.SegmentedDatagramPacket;
 import io.netty.channel.unix.UnixChannelOption;
 import io.netty.channel.uring.IoUringChannelOption;
@@ -31,12 +30,13 @@ import io.netty.handler.codec.quic.SegmentedDatagramPacketAllocator;
 import io.netty.util.ReferenceCountUtil;
 import io.netty.util.concurrent.Future;
 import io.netty.util.concurrent.Promise;
-import io.netty.util.internal.PlatformDependent;
 import io.weir.node.dataplane.exchange.ListenerState;
 import io.weir.node.dataplane.exchange.LoopExchanges;
 import io.weir.node.dataplane.loop.LoopContext;
 import io.weir.node.dataplane.loop.StreamWindow;
 import io.weir.node.dataplane.tls.ListenerTlsContext;
+import io.weir.node.internals.netty.NettyInternals;
+import io.weir.node.internals.netty.QuicInternals;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.StandardSocketOptions;
@@ -92,7 +92,7 @@ final class QuicSocket extends ChannelDuplexHandler {
     private final RetryTokens tokens;
     private final FieldSections sections;
     private final Set<Http3ClientConnection> connections = new HashSet<>();
-    private final Queue<DatagramPacket> handedOver = PlatformDependent.newFixedMpscQueue(MAX_HANDED_OVER);
+    private final Queue<DatagramPacket> handedOver = NettyInternals.newFixedMpscQueue(MAX_HANDED_OVER);
     private final AtomicBoolean handOverDue = new AtomicBoolean();
     private final Segments segments = new Segments();
     private final Promise<Boolean> closed;
@@ -356,9 +356,8 @@ final class QuicSocket extends ChannelDuplexHandler {
 
         @Override
         public void operationComplete(ChannelFuture sent) {
-            if (sent.cause() instanceof Errors.NativeIoException failure) {
-                usable &= failure.expectedErr() != -EIO && failure.expectedErr() != -EINVAL;
-            }
+            int errno = NettyInternals.errno(sent.cause());
+            usable &= errno != EIO && errno != EINVAL;
         }
     }
 }

@@ -36,11 +36,12 @@ import io.netty.channel.uring.IoUringServerSocketChannel;
 import io.netty.channel.uring.IoUringSocketChannel;
 import io.netty.util.concurrent.ThreadAwareExecutor;
 import io.weir.config.formation.NodeSettings.Transport;
+import io.weir.node.internals.netty.IoUringInternals;
+import io.weir.node.internals.netty.NettyInternals;
 import java.io.IOException;
 import java.net.SocketAddress;
 import java.net.UnixDomainSocketAddress;
 import java.nio.ByteBuffer;
-import java.nio.channels.ReadableByteChannel;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -142,8 +143,7 @@ public record IoTransport(
             if (channel instanceof UnixChannel unix) {
                 return unix.fd().read(scratch, 0, 1) != 0;
             }
-            return channel instanceof AbstractNioChannel nio
-                    && ((ReadableByteChannel) nio.unsafe().ch()).read(scratch.clear()) != 0;
+            return channel instanceof AbstractNioChannel nio && NettyInternals.readDirectly(nio, scratch.clear()) != 0;
         } catch (IOException reset) {
             return true;
         }
@@ -218,7 +218,7 @@ public record IoTransport(
         }
         return new IoTransport(
                 "io_uring",
-                IoUringIoHandler.newFactory(config),
+                IoUringInternals.keepingWakeupBuffers(IoUringIoHandler.newFactory(config)),
                 IoUringServerSocketChannel.class,
                 IoUringSocketChannel::new,
                 IoUringDomainSocketChannel::new,

@@ -4,7 +4,8 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.util.concurrent.FastThreadLocal;
 import io.netty.util.concurrent.FastThreadLocalThread;
-import io.netty.util.internal.PlatformDependent;
+import io.weir.node.internals.netty.NettyInternals;
+import io.weir.node.internals.netty.SmallBuffers;
 import io.weir.node.support.LogThrottle;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -82,7 +83,7 @@ public class NetworkMemory extends PooledByteBufAllocator {
                 cachedBuffers(limit, loops) / 4,
                 false);
         this.limit = limit;
-        this.maxSmallBuffers = PlatformDependent.hasUnsafe() ? 4 * cachedBuffers(limit, loops) : 0;
+        this.maxSmallBuffers = SmallBuffers.isAvailable() ? 4 * cachedBuffers(limit, loops) : 0;
     }
 
     @Override
@@ -121,7 +122,7 @@ public class NetworkMemory extends PooledByteBufAllocator {
 
     /** Costs one counter read while the pool is small. Otherwise the level is at most 4 ms old. */
     public final Level level() {
-        if (PlatformDependent.usedDirectMemory() + external.get() < limit / 4) {
+        if (NettyInternals.usedDirectMemory() + external.get() < limit / 4) {
             return Level.PLENTY;
         }
         long now = System.nanoTime();

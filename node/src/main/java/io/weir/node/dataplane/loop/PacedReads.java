@@ -10,9 +10,10 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.RecvByteBufAllocator;
 import io.netty.channel.socket.SocketChannel;
-import io.netty.channel.unix.Socket;
 import io.netty.channel.unix.UnixChannel;
 import io.netty.util.UncheckedBooleanSupplier;
+import io.weir.node.internals.netty.NettyInternals;
+import io.weir.node.internals.netty.SmallBuffers;
 import java.io.IOException;
 
 /**
@@ -88,7 +89,7 @@ final class PacedReads extends RecvByteBufAllocator.DelegatingHandle
         return channel instanceof SocketChannel tcp
                 && !tcp.isOutputShutdown()
                 && channel instanceof UnixChannel unix
-                && ((Socket) unix.fd()).remoteAddress() == null;
+                && !NettyInternals.hasPeer(unix);
     }
 
     private void fail(Throwable cause) {

@@ -7,13 +7,13 @@ import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
-import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.channel.socket.DuplexChannel;
 import io.netty.handler.ssl.SslCloseCompletionEvent;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.weir.node.dataplane.exchange.ProxiedAddresses;
+import io.weir.node.internals.netty.NettyInternals;
 import io.weir.node.state.TcpRecord.TcpCloseReason;
 import org.jspecify.annotations.Nullable;
 
@@ -94,12 +94,7 @@ final class TcpSide extends ChannelInboundHandlerAdapter {
 
     /** A measure of unsent data that changes whenever the peer reads some. */
     long unsent() {
-        ChannelOutboundBuffer buffer = channel().unsafe().outboundBuffer();
-        if (buffer == null || buffer.isEmpty()) {
-            return 0;
-        }
-        int first = buffer.current() instanceof ByteBuf bytes ? bytes.readableBytes() : 0;
-        return buffer.totalPendingWriteBytes() + first;
+        return NettyInternals.unsent(channel());
     }
 
     /** Shuts down output after all pending writes. */

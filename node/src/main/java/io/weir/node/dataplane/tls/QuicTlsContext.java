@@ -10,6 +10,7 @@ import io.netty.handler.codec.quic.SslSessionTicketKey;
 import io.netty.handler.ssl.OpenSslSessionTicketKey;
 import io.weir.config.model.Listener;
 import io.weir.node.dataplane.decide.ClientHello;
+import io.weir.node.internals.netty.QuicInternals;
 import io.weir.protocol.hash.Sha256;
 import java.net.Socket;
 import java.security.MessageDigest;
@@ -58,7 +59,7 @@ public final class QuicTlsContext {
         return context;
     }
 
-    /** Loads the native library, and logs a warning if that fails. */
+    /** Loads the native library and resolves Netty's internals. Logs a warning if either fails. */
     static boolean isAvailable(String listener) {
         if (!Quic.isAvailable()) {
             LOG.warn(
@@ -67,8 +68,14 @@ public final class QuicTlsContext {
                     System.getProperty("os.name"),
                     System.getProperty("os.arch"),
                     String.valueOf(Quic.unavailabilityCause()));
+            return false;
         }
-        return Quic.isAvailable();
+        QuicInternals.problem()
+                .ifPresent(problem -> LOG.warn(
+                        "listener {}: HTTP/3 is off on this node, because {}. The other protocols are served",
+                        listener,
+                        problem));
+        return QuicInternals.problem().isEmpty();
     }
 
     public QuicSslEngine newEngine(ByteBufAllocator allocator) {

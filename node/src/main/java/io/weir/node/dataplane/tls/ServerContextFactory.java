@@ -10,16 +10,14 @@ import io.netty.handler.ssl.OpenSslContextOption;
 import io.netty.handler.ssl.OpenSslCredential;
 import io.netty.handler.ssl.OpenSslCredentialBuilder;
 import io.netty.handler.ssl.OpenSslServerSessionContext;
-import io.netty.handler.ssl.ReferenceCountedOpenSslContext;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SupportedCipherSuiteFilter;
-import io.netty.internal.tcnative.SSLContext;
 import io.weir.config.model.Listener.ListenerTls;
 import io.weir.config.model.TlsProfile;
 import io.weir.node.dataplane.tls.TlsEngine.TlsProfiles;
+import io.weir.node.internals.netty.BoringSslInternals;
 import io.weir.node.state.Certificates.CertificateMaterial;
-import java.lang.reflect.Field;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import javax.net.ssl.SSLException;
@@ -97,9 +95,13 @@ final class ServerContextFactory {
         // Tasks would run on the loop anyway, and each makes the engine leave and reenter the handshake.
         builder.option(OpenSslContextOption.USE_TASKS, false);
         boolean staples = material.ocsp().length > 0 && OpenSsl.isOcspSupported();
-        SslContext context = staples ? builder.enableOcsp(true).build() : buildWithCredential(builder, material);
+        builder.enableOcsp(staples);
+        if (!BoringSslInternals.isTunable()) {
+            return builder.build();
+        }
+        SslContext context = staples ? builder.build() : buildWithCredential(builder, material);
         // Each handshake, also a resumed one, issues a ticket for the next.
-        SSLContext.setNumTickets(pointer(context), 1);
+        BoringSslInternals.setTickets(context, 1);
         return context;
     }
 
@@ -116,21 +118,10 @@ final class ServerContextFactory {
         }
         try {
             SslContext context = builder.addCredential(credential).build();
-            SSLContext.setCertificateCallback(pointer(context), null);
+            BoringSslInternals.removeCertificateCallback(context);
             return context;
         } finally {
             credential.release();
-        }
-    }
-
-    /** The handle of tcnative. Netty's public methods return that of BoringSSL, with which tcnative would crash. */
-    private static long pointer(SslContext context) {
-        try {
-            Field field = ReferenceCountedOpenSslContext.class.getDeclaredField("ctx");
-            field.setAccessible(true);
-            return field.getLong(context);
-        } catch (ReflectiveOperationException e) {
-            throw new LinkageError("this version of Netty has no ReferenceCountedOpenSslContext.ctx", e);
         }
     }
 

@@ -5,9 +5,9 @@ import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.ssl.ReferenceCountedOpenSslEngine;
 import io.netty.handler.ssl.SslHandler;
-import io.netty.internal.tcnative.SSL;
 import io.netty.util.NetUtil;
 import io.weir.node.dataplane.decide.SiteTable;
+import io.weir.node.internals.netty.BoringSslInternals;
 import io.weir.node.state.TrafficRecorder;
 import io.weir.node.state.TrafficRecorder.TlsHandshakeOutcome;
 import io.weir.policy.api.ClientTls;
@@ -256,7 +256,7 @@ public final class TlsConnection {
         /** Whether the session was resumed. */
         boolean isResumed(long begunMillis) {
             if (engine instanceof ReferenceCountedOpenSslEngine boring) {
-                return SSL.isSessionReused(boring.sslPointer());
+                return BoringSslInternals.isResumed(boring);
             }
             return engine.getSession().getCreationTime() < begunMillis; // the JDK has no API for this
         }

@@ -3,6 +3,7 @@ package io.weir.node.dataplane.tls;
 import io.netty.handler.ssl.OpenSsl;
 import io.netty.handler.ssl.SslProvider;
 import io.weir.config.model.TlsProfile;
+import io.weir.node.internals.netty.BoringSslInternals;
 import java.util.List;
 
 /** The TLS implementation. */
@@ -19,7 +20,7 @@ public enum TlsEngine {
 
     /** BoringSSL where its library can be loaded. */
     public static TlsEngine best() {
-        return OpenSsl.isAvailable() ? BORINGSSL : JDK;
+        return OpenSsl.isAvailable() && BoringSslInternals.isUsable() ? BORINGSSL : JDK;
     }
 
     public SslProvider provider() {

@@ -1,4 +1,4 @@
-package io.weir.node.dataplane.loop;
+package io.weir.node.internals.netty;
 
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
