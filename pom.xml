@@ -27,13 +27,13 @@
     <pekko.version>1.7.0</pekko.version>
     <pekko-http.version>1.3.0</pekko-http.version>
     <pekko-management.version>1.1.1</pekko-management.version>
-    <netty.version>4.2.18.Final</netty.version>
+    <netty.version>4.2.21.Final</netty.version>
     <jackson.version>2.21.6</jackson.version>
     <kamon.version>2.7.7</kamon.version>
     <logback.version>1.5.18</logback.version>
     <slf4j.version>2.0.17</slf4j.version>
     <picocli.version>4.7.7</picocli.version>
-    <tcnative.version>2.0.84.Final</tcnative.version>
+    <tcnative.version>2.0.85.Final</tcnative.version>
     <brotli4j.version>1.23.0</brotli4j.version>
     <protobuf.version>4.33.4</protobuf.version>
     <bouncycastle.version>1.84</bouncycastle.version>

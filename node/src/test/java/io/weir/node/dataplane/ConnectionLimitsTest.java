@@ -124,7 +124,10 @@ final class ConnectionLimitsTest {
             } catch (UncheckedIOException reset) {
                 assertThat(reset).hasMessageContaining("reset");
             }
-            Await.until(() -> "told", () -> gateway.refusals().size() == 1);
+            Await.until(
+                    () -> "told",
+                    () -> gateway.refusals().size() == 1
+                            && !gateway.handshakes().isEmpty());
             assertThat(gateway.handshakes()).as("the first one's").hasSize(1);
         }
     }

@@ -52,6 +52,7 @@ public final class QuicTlsContext {
                 .clientAuth(ServerContextFactory.clientAuth(terms))
                 .sni(this::forAnyName) // without a mapping the server name is not reported
                 .build();
+        QuicInternals.setSessionIdContext(context, sessions);
         setTicketKeys(keys);
     }
 
@@ -92,8 +93,8 @@ public final class QuicTlsContext {
     }
 
     /**
-     * The library has no session id context, so a ticket would be valid on every listener, whatever client certificates that
-     * requires. Keys that are derived from the context have the same effect.
+     * A ticket must not be valid on a listener that requires other client certificates. Keys that are derived from the session id
+     * context ensure that, also where the library's own context cannot be set.
      */
     void setTicketKeys(OpenSslSessionTicketKey[] keys) {
         context.sessionContext()

@@ -6,6 +6,7 @@ import io.netty.handler.ssl.ApplicationProtocolConfig.SelectedListenerFailureBeh
 import io.netty.handler.ssl.ApplicationProtocolConfig.SelectorFailureBehavior;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.OpenSsl;
+import io.netty.handler.ssl.OpenSslCertificateCompressionConfig;
 import io.netty.handler.ssl.OpenSslContextOption;
 import io.netty.handler.ssl.OpenSslCredential;
 import io.netty.handler.ssl.OpenSslCredentialBuilder;
@@ -94,6 +95,10 @@ final class ServerContextFactory {
         builder.option(OpenSslContextOption.GROUPS, GROUPS);
         // Tasks would run on the loop anyway, and each makes the engine leave and reenter the handshake.
         builder.option(OpenSslContextOption.USE_TASKS, false);
+        // Netty would compress the certificates again in each full handshake.
+        builder.option(
+                OpenSslContextOption.CERTIFICATE_COMPRESSION_ALGORITHMS,
+                OpenSslCertificateCompressionConfig.newBuilder().build());
         boolean staples = material.ocsp().length > 0 && OpenSsl.isOcspSupported();
         builder.enableOcsp(staples);
         if (!BoringSslInternals.isTunable()) {

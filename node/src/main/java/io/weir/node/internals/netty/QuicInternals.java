@@ -5,6 +5,7 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandler;
 import io.netty.handler.codec.http3.QpackException;
 import io.netty.handler.codec.quic.QuicChannel;
+import io.netty.handler.codec.quic.QuicSslContext;
 import io.netty.handler.codec.quic.QuicStreamChannel;
 import io.weir.node.internals.Library;
 import java.lang.invoke.MethodHandle;
@@ -14,6 +15,7 @@ import java.lang.invoke.WrongMethodTypeException;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import javax.net.ssl.SSLEngine;
+import org.slf4j.LoggerFactory;
 
 /** What Netty 4.2 can do with QUIC and QPACK but has no public method for. Use it only if there is no {@link #problem}. */
 public final class QuicInternals {
@@ -190,6 +192,28 @@ public final class QuicInternals {
         } catch (Throwable e) {
             throw unchecked(e);
         }
+    }
+
+    /**
+     * Replaces the session id context, which Netty derives from a random seed of the process. With that one, a ticket would resume only
+     * on the node that issued it. Logs a warning if Netty lacks a member.
+     */
+    public static void setSessionIdContext(QuicSslContext context, byte[] id) {
+        Library.Lookup set = () -> {
+            Class<?> handle = Handles.type(QUIC + "QuicheQuicSslContext$NativeSslContext");
+            Object address = Library.method(handle, long.class, "address")
+                    .invoke(Library.field(context.getClass(), handle, "nativeSslContext")
+                            .get(context));
+            Library.method(
+                            Handles.type(QUIC + "BoringSSL"),
+                            boolean.class,
+                            "SSLContext_setSessionIdContext",
+                            long.class,
+                            byte[].class)
+                    .invoke(null, address, id);
+        };
+        Library.NETTY.problem(set).ifPresent(problem -> LoggerFactory.getLogger(QuicInternals.class)
+                .warn("Sessions of HTTP/3 may resume only on the node that began them: {}", problem));
     }
 
     private static RuntimeException unchecked(Throwable e) {
