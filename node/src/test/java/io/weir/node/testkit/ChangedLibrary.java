@@ -9,10 +9,13 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 
 /** Loads all classes anew, as if a version of a library had renamed a member. */
 public final class ChangedLibrary extends URLClassLoader {
+    private static final List<ClassLoader> KEPT = new CopyOnWriteArrayList<>();
+
     private final String prefix;
     private final String name;
 
@@ -37,8 +40,8 @@ public final class ChangedLibrary extends URLClassLoader {
         }
         Thread thread = Thread.currentThread();
         ClassLoader before = thread.getContextClassLoader();
-        // It stays open, because threads that the probe has stopped may still load classes.
         ChangedLibrary loader = new ChangedLibrary(path.toArray(URL[]::new), prefix, member);
+        keep(loader);
         thread.setContextClassLoader(loader);
         try {
             @SuppressWarnings("unchecked")
@@ -48,6 +51,14 @@ public final class ChangedLibrary extends URLClassLoader {
         } finally {
             thread.setContextClassLoader(before);
         }
+    }
+
+    /**
+     * Keeps a loader of Netty from being collected. Its native libraries would be unloaded, and would then unregister the native
+     * methods of the classes that all other tests use.
+     */
+    public static void keep(ClassLoader loader) {
+        KEPT.add(loader);
     }
 
     @Override

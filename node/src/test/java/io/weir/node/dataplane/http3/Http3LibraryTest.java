@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.weir.node.dataplane.tls.TlsEngine;
 import io.weir.node.dataplane.tls.TlsResources;
 import io.weir.node.state.TicketKeys;
+import io.weir.node.testkit.ChangedLibrary;
 import io.weir.node.testkit.Documents;
 import io.weir.node.testkit.Logged;
 import io.weir.node.testkit.TestBackend;
@@ -42,6 +43,7 @@ class Http3LibraryTest {
                         return super.findClass(name);
                     }
                 }) {
+            ChangedLibrary.keep(loader);
             @SuppressWarnings("unchecked")
             Function<String, String> probe = (Function<String, String>)
                     loader.loadClass(Probe.class.getName()).getConstructor().newInstance();
