@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the end of a chunked body (RFC 9112 §7.1) while it streams, so that its bytes can be passed on as they are. As
- * strict as the heads: one hex number, extensions without control characters, CR LF at every end. One body at a time.
+ * strict as the heads: one hex number, extensions without control characters or open quotes, CR LF at every end. One body
+ * at a time.
  */
 final class ChunkScanner {
     private static final int MAX_EXTENSION = 256;
@@ -24,6 +25,10 @@ final class ChunkScanner {
         /** Whitespace after the size: an extension may follow, but no digit. */
         SPACE,
         EXTENSION,
+        /** After the equals sign of an extension, where a quoted string may begin. */
+        VALUE,
+        QUOTED,
+        ESCAPED,
         SIZE_END,
         DATA,
         DATA_CR,
@@ -111,7 +116,7 @@ final class ChunkScanner {
         return switch (part) {
             case SIZE -> size(b);
             case SPACE -> behindSize(b);
-            case EXTENSION -> extension(b);
+            case EXTENSION, VALUE, QUOTED, ESCAPED -> extension(b);
             case SIZE_END -> b == '\n' ? sized() : Part.BAD;
             case DATA_CR -> b == '\r' ? Part.DATA_LF : Part.BAD;
             case DATA_LF -> b == '\n' ? Part.SIZE : Part.BAD;
@@ -146,11 +151,27 @@ final class ChunkScanner {
     }
 
     private Part extension(byte b) {
+        boolean quoted = part == Part.QUOTED || part == Part.ESCAPED;
         if (b == '\r') {
-            return Part.SIZE_END;
+            // A recipient that reads on to the closing quote would find other chunks, and another end of the body.
+            return quoted ? Part.BAD : Part.SIZE_END;
         }
         boolean allowed = b == '\t' || b >= ' ' && b < 127;
-        return allowed && ++extension <= MAX_EXTENSION ? Part.EXTENSION : Part.BAD;
+        if (!allowed || ++extension > MAX_EXTENSION) {
+            return Part.BAD;
+        }
+        if (part == Part.ESCAPED) {
+            return Part.QUOTED;
+        }
+        if (quoted) {
+            return b == '"' ? Part.EXTENSION : b == '\\' ? Part.ESCAPED : Part.QUOTED;
+        }
+        return switch (b) {
+            case '"' -> part == Part.VALUE ? Part.QUOTED : Part.BAD;
+            case '=' -> Part.VALUE;
+            case ' ', '\t' -> part;
+            default -> Part.EXTENSION;
+        };
     }
 
     private Part sized() {

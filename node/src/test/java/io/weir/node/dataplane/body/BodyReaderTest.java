@@ -116,6 +116,22 @@ final class BodyReaderTest {
         assertThat(reader.ended()).isFalse();
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"a=\"", "a=\"b", "a=\"b\\\"", "a=\"b\\", "a=\"b\";c=\"", "a\"b=\"", "a=b\""})
+    void rejectsAnExtensionWithAnOpenQuote(String extension) {
+        BodyReader reader = chunked();
+        reader.read(bytes("1;" + extension + "\r\nx\r\n0\r\n\r\n"), null);
+        assertThat(reader.isMalformed()).isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"a=\"\"", "a = \"b\\\"c\" ; d", "a=\"\\\\\";b=\"=\"", "signature=ab/c=="})
+    void acceptsAnExtensionWithClosedQuotes(String extension) {
+        BodyReader reader = chunked();
+        reader.read(bytes("1;" + extension + "\r\nx\r\n0\r\n\r\n"), null);
+        assertThat(reader.ended()).isTrue();
+    }
+
     @Test
     void extensionsAndTrailersAreBounded() {
         BodyReader extended = chunked();
