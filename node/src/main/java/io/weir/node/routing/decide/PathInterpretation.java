@@ -87,6 +87,8 @@ final class PathInterpretation {
             cues |= value == ';' ? DECODED_PARAMETERS | TRAILING_SLASH : 0;
             cues |= path[i] == ';' ? TRAILING_SLASH : 0;
             cues |= value >= 0x80 ? CASE : 0;
+            // These begin the characters that folding turns into a slash or a dot, such as U+FF0F and U+2024.
+            cues |= value == 0xe2 || value == 0xef ? TRAILING_SLASH : 0;
         }
         return cues;
     }

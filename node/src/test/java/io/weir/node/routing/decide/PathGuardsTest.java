@@ -65,6 +65,13 @@ final class PathGuardsTest {
     }
 
     @Test
+    void aCharacterThatFoldsToATrailingSlashDoesNotAvoidAGuard() {
+        route("", "/**").route("", "/admin", "admins");
+        assertThat(find("x", "/admin%EF%BC%8F")).isEqualTo("0 ambiguous");
+        assertThat(find("x", "/admin/%E2%80%A4")).isEqualTo("0 ambiguous");
+    }
+
+    @Test
     void whatNeedsNoEscapeIsTheSameWithOne() {
         route("", "/**").route("", "/a%2Ab/**", "known").route("", "/@admin/**", "admins");
         assertThat(find("x", "/a*b/x")).isEqualTo("0 1");
