@@ -33,10 +33,17 @@ final class TextDelta {
                         .array();
     }
 
+    /** @throws IllegalArgumentException if the difference does not fit the base */
     static byte[] apply(byte[] base, byte[] delta) {
+        if (delta.length < HEADER_BYTES) {
+            throw new IllegalArgumentException("a difference of the configuration is truncated");
+        }
         ByteBuffer changed = ByteBuffer.wrap(delta);
         int start = changed.getInt();
         int end = changed.getInt();
+        if (start < 0 || end < 0 || start > base.length - end) {
+            throw new IllegalArgumentException("a difference of the configuration keeps more bytes than its base has");
+        }
         return ByteBuffer.allocate(start + changed.remaining() + end)
                 .put(base, 0, start)
                 .put(changed)

@@ -28,6 +28,7 @@ final class UsageCounts {
 
     private static final int COUNT_BITS = 52;
     private static final long COUNT_MASK = (1L << COUNT_BITS) - 1;
+    private static final long MAX_INDEX = Long.MAX_VALUE >>> COUNT_BITS;
 
     long requests;
     private long bytesIn;
@@ -72,7 +73,7 @@ final class UsageCounts {
             System.arraycopy(bins, at, bins, at + 1, used++ - at);
             bins[at] = index << COUNT_BITS;
         }
-        bins[at] += count;
+        bins[at] += Math.min(count, COUNT_MASK - (bins[at] & COUNT_MASK));
     }
 
     /** @param byClass requests by class of status and by outcome */
@@ -128,15 +129,22 @@ final class UsageCounts {
         counts.bytesIn = decodeUnsignedVarLong(in);
         counts.bytesOut = decodeUnsignedVarLong(in);
         counts.micros = decodeUnsignedVarLong(in);
-        counts.used = (int) decodeUnsignedVarLong(in);
+        counts.used = (int) within(decodeUnsignedVarLong(in), 0, MAX_INDEX + 1);
         counts.bins = new long[counts.used];
         long index = 0;
         for (int i = 0; i < counts.used; i++) {
-            index += decodeUnsignedVarLong(in);
-            long count = decodeUnsignedVarLong(in);
+            index += within(decodeUnsignedVarLong(in), i == 0 ? 0 : 1, MAX_INDEX - index);
+            long count = within(decodeUnsignedVarLong(in), 1, COUNT_MASK);
             counts.bins[i] = index << COUNT_BITS | count;
             counts.requests += count;
         }
         return counts;
+    }
+
+    private static long within(long value, long min, long max) throws IOException {
+        if (value < min || value > max) {
+            throw new IOException("the latencies of a usage table have " + value + ", expected " + min + " to " + max);
+        }
+        return value;
     }
 }

@@ -162,8 +162,14 @@ final class UsageTable {
         return (int) crc.getValue();
     }
 
+    /** @throws IOException if the table is malformed */
     static void read(byte[] encoded, boolean consumers, BiConsumer<Key, UsageCounts> to) throws IOException {
-        int middle = Integer.BYTES + ByteBuffer.wrap(encoded).getInt();
+        int length =
+                encoded.length < Integer.BYTES ? -1 : ByteBuffer.wrap(encoded).getInt();
+        if (length < 0 || length > encoded.length - 2 * Integer.BYTES) {
+            throw new IOException("a usage table is truncated");
+        }
+        int middle = Integer.BYTES + length;
         int start = consumers ? middle : Integer.BYTES;
         Input in = ByteArrayInput.wrap(encoded, start, (consumers ? encoded.length - Integer.BYTES : middle) - start);
         List<String> seen = new ArrayList<>();
@@ -197,11 +203,14 @@ final class UsageTable {
     private static String text(Input in, List<String> seen) throws IOException {
         int number = (int) decodeUnsignedVarLong(in);
         if (number == seen.size()) {
-            char[] characters = new char[(int) decodeUnsignedVarLong(in)];
-            for (int i = 0; i < characters.length; i++) {
-                characters[i] = (char) decodeUnsignedVarLong(in);
+            StringBuilder text = new StringBuilder();
+            for (long left = decodeUnsignedVarLong(in); left > 0; left--) {
+                text.append((char) decodeUnsignedVarLong(in));
             }
-            seen.add(new String(characters));
+            seen.add(text.toString());
+        }
+        if (number < 0 || number >= seen.size()) {
+            throw new IOException("a usage table refers to a text that it does not have");
         }
         return seen.get(number);
     }
