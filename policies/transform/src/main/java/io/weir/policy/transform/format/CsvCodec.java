@@ -165,6 +165,8 @@ public final class CsvCodec implements Codec {
         private long named;
         private long maxNamed = MAX_NAMED;
         private int line = 1;
+        /** Only the first piece can have a byte order mark or declare the delimiter. */
+        private boolean begun;
 
         CsvItems(Transform.Csv form) {
             this.form = form;
@@ -175,7 +177,7 @@ public final class CsvCodec implements Codec {
         public List<JsonNode> read(byte[] piece) throws BodyFault {
             maxNamed += (long) MAX_NAME_EXPANSION * piece.length;
             return objects(
-                    names.isEmpty()
+                    !begun
                             ? decode(piece, "")
                             : Utf8.isValid(piece)
                                     ? new String(piece, StandardCharsets.UTF_8)
@@ -184,7 +186,8 @@ public final class CsvCodec implements Codec {
 
         /** @param all whole records */
         List<JsonNode> objects(String all) throws BodyFault {
-            String text = names.isEmpty() ? withoutDelimiter(all) : all;
+            String text = begun ? all : withoutDelimiter(all);
+            begun = true;
             CsvRecords records = new CsvRecords(text, delimiter, MAX_COLUMNS, line);
             List<JsonNode> objects = new ArrayList<>();
             List<String> values = new ArrayList<>();
@@ -216,6 +219,7 @@ public final class CsvCodec implements Codec {
             int end = SEPARATOR.length() + 1;
             boolean declared = text.startsWith(SEPARATOR)
                     && text.length() >= end
+                    && "\r\n\"".indexOf(text.charAt(end - 1)) < 0
                     && (text.length() == end || text.charAt(end) == '\r' || text.charAt(end) == '\n');
             if (declared) {
                 delimiter = text.charAt(SEPARATOR.length());

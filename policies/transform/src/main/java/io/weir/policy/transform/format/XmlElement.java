@@ -302,11 +302,18 @@ final class XmlElement {
 
         /** Whether the text would be misread as an escape or as the empty name. */
         private static boolean isEscape(String name, int at) {
-            return isCode(name, at) || name.equals("_x_");
+            // The escape of the next character would supply the closing underscore.
+            return hasDigits(name, at) && (name.charAt(at + 6) == '_' || !isPart(name.charAt(at + 6)))
+                    || name.equals("_x_");
         }
 
         private static boolean isCode(String name, int at) {
-            if (name.length() < at + 7 || name.charAt(at + 1) != 'x' || name.charAt(at + 6) != '_') {
+            return hasDigits(name, at) && name.charAt(at + 6) == '_';
+        }
+
+        /** Whether an x, four hex digits and another character follow. */
+        private static boolean hasDigits(String name, int at) {
+            if (name.length() < at + 7 || name.charAt(at + 1) != 'x') {
                 return false;
             }
             for (int i = at + 2; i < at + 6; i++) {

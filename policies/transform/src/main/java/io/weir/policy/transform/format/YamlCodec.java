@@ -271,6 +271,9 @@ public final class YamlCodec implements Codec {
         /** Longer names may not fit an implicit key (YAML 1.2.2 §7.4: 1024 characters). */
         private static final int MAX_NAME_LENGTH = 200;
 
+        /** With quotes and escapes, which take up to six characters each. */
+        private static final int MAX_KEY_LENGTH = 1_000;
+
         private static final int MAX_PLAIN_LENGTH = 200;
         private static final Set<String> WORDS = Set.of("null", "true", "false", "yes", "no", "on", "off", "y", "n");
 
@@ -311,12 +314,10 @@ public final class YamlCodec implements Codec {
         }
 
         private void name(String name, int indent) {
-            if (name.length() <= MAX_NAME_LENGTH) {
-                text(name);
-            } else {
-                out.append("? ");
-                text(name);
-                out.append('\n');
+            int start = out.length();
+            text(name);
+            if (name.length() > MAX_NAME_LENGTH || out.length() - start > MAX_KEY_LENGTH) {
+                out.insert(start, "? ").append('\n');
                 indent(indent);
             }
             out.append(':');

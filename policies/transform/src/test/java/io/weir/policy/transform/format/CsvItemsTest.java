@@ -68,6 +68,13 @@ class CsvItemsTest {
         assertThatThrownBy(() -> inPieces(body, new Random(1))).hasMessage(whole.getMessage());
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"sep=\n1\n2\n", "\nsep=;\n1\n", "sep=;\nsep=,\n1\n", "\n\uFEFFa\n1\n"})
+    void onlyTheFirstLineDeclaresADelimiterOrAnEncoding(String text) throws BodyFault {
+        byte[] body = text.getBytes(StandardCharsets.UTF_8);
+        assertThat(inPieces(body, new Random(1))).isEqualTo(CODEC.read(body, ""));
+    }
+
     @Test
     void namesDoNotBecomeMuchMoreThanWhatCame() throws BodyFault {
         ItemReader reader = CODEC.items();

@@ -3,6 +3,7 @@ package io.weir.policy.transform.format;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.weir.policy.transform.Transform;
 import io.weir.policy.transform.Transform.Types;
@@ -85,6 +86,20 @@ final class FormatTreesTest {
             byte[] theirs = packer.toByteArray();
             assertSame("seed " + seed, new MsgpackCodec(DEPTH).read(theirs, ""), tree, theirs);
         }
+    }
+
+    @Test
+    void aNameWithManyEscapesComesBackFromYaml() throws Exception {
+        Codec codec = new YamlCodec(DEPTH);
+        JsonNode tree = JsonNodeFactory.instance.objectNode().put("\0".repeat(200), 1);
+        assertThat(codec.read(codec.write(tree), "")).isEqualTo(tree);
+    }
+
+    @Test
+    void aNameThatOnlyAnEscapeWouldCompleteComesBackFromXml() throws Exception {
+        Codec codec = new XmlCodec(Transform.Xml.DEFAULT, DEPTH);
+        JsonNode tree = JsonNodeFactory.instance.objectNode().put("a_x0027 b", 1);
+        assertThat(codec.read(codec.write(tree), "")).isEqualTo(tree);
     }
 
     @Test
