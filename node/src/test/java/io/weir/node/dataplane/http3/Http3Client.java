@@ -40,14 +40,12 @@ import java.net.DatagramSocket;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.security.cert.X509Certificate;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -147,12 +145,6 @@ final class Http3Client implements AutoCloseable {
 
     WireMessage get(String path, String... headers) {
         return request("GET", path, headers).end().response();
-    }
-
-    /** Ends the wait for responses on a connection that has stalled. */
-    void closeAfter(Duration delay) {
-        Future<?> timer = LOOP.schedule(() -> connection.close(), delay.toMillis(), TimeUnit.MILLISECONDS);
-        connection.closeFuture().addListener(closed -> timer.cancel(false));
     }
 
     X509Certificate certificate() throws IOException {

@@ -7,6 +7,8 @@ import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.util.Arrays;
 import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
@@ -22,7 +24,9 @@ final class UdpRelay implements AutoCloseable {
     private final InetSocketAddress gateway;
     private final long seed;
     private final double share;
+    private final Set<DatagramSocket> reached = ConcurrentHashMap.newKeySet();
     private volatile DatagramSocket back;
+    private volatile boolean oneWay;
     private volatile @Nullable SocketAddress client;
 
     /** @param share of the packets in each direction that is dropped; as many again are overtaken by the next one */
@@ -38,11 +42,17 @@ final class UdpRelay implements AutoCloseable {
         return (InetSocketAddress) front.getLocalSocketAddress();
     }
 
-    /** Goes on from another port of that loopback address, as a NAT does. */
-    void rebind(String ip) throws IOException {
+    /** Goes on from another port of that loopback address, as a NAT does. From now on, no packet reaches the client. */
+    void rebindOneWay(String ip) throws IOException {
+        oneWay = true;
         DatagramSocket before = back;
         back = newBack(ip);
         before.close();
+    }
+
+    /** Whether the gateway has sent a packet to the current address. */
+    boolean isReached() {
+        return reached.contains(back);
     }
 
     private DatagramSocket newBack(String ip) throws IOException {
@@ -96,7 +106,10 @@ final class UdpRelay implements AutoCloseable {
 
     private void forward(DatagramSocket from, byte[] packet) throws IOException {
         boolean up = from.equals(front);
-        (up ? back : front).send(new DatagramPacket(packet, packet.length, up ? gateway : client));
+        reached.add(from);
+        if (up || !oneWay) {
+            (up ? back : front).send(new DatagramPacket(packet, packet.length, up ? gateway : client));
+        }
     }
 
     @Override
