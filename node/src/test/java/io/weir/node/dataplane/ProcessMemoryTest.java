@@ -10,38 +10,34 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.MethodOrderer;
-import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A node with the memory that the launcher gives it, and clients that want more than that at once. */
-@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class ProcessMemoryTest {
     private static final int CLIENTS = 64;
     private static final String LARGE = "x".repeat(4 << 20);
 
-    private static TestBackend backend;
-    private static ProcessCluster node;
+    private TestBackend backend;
+    private ProcessCluster node;
 
-    @BeforeAll
-    static void start(@TempDir Path folder) {
+    @BeforeEach
+    void start(@TempDir Path folder) {
         backend = TestBackend.answering(request -> answer(request.target().startsWith("/large") ? LARGE : "small"));
         node = ProcessCluster.start(folder, 1, document());
     }
 
-    @AfterAll
-    static void stop() {
+    @AfterEach
+    void stop() {
         backend.close();
         if (node != null) {
             node.close();
         }
     }
 
-    private static String document() {
+    private String document() {
         return """
                 weir: 1
                 listeners: [ { name: public, address: "127.0.0.1:@PORT@" } ]
@@ -60,9 +56,8 @@ final class ProcessMemoryTest {
         return "HTTP/1.1 200 OK\r\nCache-Control: max-age=60\r\nContent-Length: " + body.length() + "\r\n\r\n" + body;
     }
 
-    /** What is to be stored is read on for clients that do not take it yet: 256 MiB in all. The cache stays full. */
+    /** What is to be stored is read on for clients that do not take it yet: 256 MiB in all. */
     @Test
-    @Order(2)
     void largeAnswersForClientsThatDoNotReadYetLeaveRoomForOthers() {
         InetSocketAddress address = new InetSocketAddress("127.0.0.1", node.dataPort(0));
         List<WireClient> slow = new ArrayList<>();
@@ -81,7 +76,6 @@ final class ProcessMemoryTest {
 
     /** A policy wants bodies as a whole, and 300 clients send all but the last byte of 1 MiB. */
     @Test
-    @Order(1)
     void bodiesThatDoNotEndLeaveRoomForOthers() {
         InetSocketAddress address = new InetSocketAddress("127.0.0.1", node.dataPort(0));
         String begun = "POST /bodies HTTP/1.1\r\nHost: example.com\r\nContent-Encoding: gzip\r\nContent-Length: "
