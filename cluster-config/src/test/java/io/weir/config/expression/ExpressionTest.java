@@ -180,7 +180,7 @@ final class ExpressionTest {
     @Test
     @Timeout(60)
     void nothingEscapesFromExpressionsMadeAtRandom() {
-        long seed = System.nanoTime();
+        long seed = Long.getLong("weir.seed", 1);
         Random random = new Random(seed);
         String[] parts = {
             "request.method",

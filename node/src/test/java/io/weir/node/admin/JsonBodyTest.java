@@ -2,6 +2,7 @@ package io.weir.node.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weir.policy.api.testkit.Seeds;
 import java.time.Instant;
 import java.util.List;
 import java.util.Random;
@@ -15,7 +16,7 @@ class JsonBodyTest {
 
     @Test
     void noNonsenseIsMoreThanRefused() {
-        long seed = System.nanoTime();
+        long seed = Seeds.orReplayed(1);
         Random random = new Random(seed);
         int read = 0;
         for (int i = 0; i < 20_000; i++) {

@@ -8,12 +8,12 @@ import io.weir.node.state.EndpointObservations.EndpointObservation;
 import io.weir.node.state.EndpointPlan;
 import io.weir.node.state.UpstreamPlan;
 import io.weir.node.testkit.TestUpstream;
+import io.weir.policy.api.testkit.Scheduler;
+import io.weir.policy.api.testkit.Seeds;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
-import java.util.PriorityQueue;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -40,12 +40,11 @@ final class BalancingSimulation {
 
     private record Response(long start, long end, Node node, EndpointPlan endpoint, Outcome outcome) {}
 
-    private final SplittableRandom random = new SplittableRandom(1);
+    private final SplittableRandom random = new SplittableRandom(Seeds.orReplayed(1));
     private final List<Server> servers;
     private final List<Node> nodes;
     private final long[][] workerFreeAt;
-    private final PriorityQueue<Response> responses = new PriorityQueue<>(Comparator.comparingLong(Response::end));
-    private long now;
+    private final Scheduler scheduler = new Scheduler();
 
     BalancingSimulation(Balance balance, List<Server> servers) {
         this.servers = servers;
@@ -54,7 +53,7 @@ final class BalancingSimulation {
         nodes = IntStream.range(0, NODES)
                 .mapToObj(i -> new Node(
                         TestUpstream.weights(weights).balance(balance).plan(),
-                        new BalancingPicker(new NoCookies(), "", i, () -> now),
+                        new BalancingPicker(new NoCookies(), "", i, scheduler::now),
                         new LoopCounters(ejected -> {})))
                 .toList();
     }
@@ -71,19 +70,14 @@ final class BalancingSimulation {
         int errors = 0;
         long nextGossip = 0;
         for (int measured = 0; measured < measuredRequests; ) {
-            now += (long) (random.nextExponential() * 1e9 / requestsPerSecond);
-            while (!responses.isEmpty() && responses.peek().end <= now) {
-                Response done = responses.remove();
-                done.node.counters.record(
-                        done.node.upstream, done.endpoint, null, done.outcome, done.end - done.start, done.end);
-                done.node.counters.ended(done.endpoint.status());
-            }
+            long now = scheduler.now() + (long) (random.nextExponential() * 1e9 / requestsPerSecond);
+            scheduler.runUntil(now);
             if (now >= nextGossip) {
                 nextGossip += GOSSIP_NANOS;
                 gossip();
             }
             Response response = send(nodes.get(random.nextInt(NODES)));
-            responses.add(response);
+            scheduler.after(response.end - now, () -> receive(response));
             if (now > WARM_UP_NANOS) {
                 latencies[measured++] = response.end - now;
                 errors += response.outcome == Outcome.SUCCESS ? 0 : 1;
@@ -93,7 +87,14 @@ final class BalancingSimulation {
         return new Result(latencies[measuredRequests * 95 / 100] / 1e6, (double) errors / measuredRequests);
     }
 
+    private static void receive(Response done) {
+        done.node.counters.record(
+                done.node.upstream, done.endpoint, null, done.outcome, done.end - done.start, done.end);
+        done.node.counters.ended(done.endpoint.status());
+    }
+
     private Response send(Node node) {
+        long now = scheduler.now();
         // Keys follow Zipf's law: the first of 10,000 has 7.5% of the requests.
         int key = (int) Math.pow(10_000, random.nextDouble());
         EndpointPlan endpoint = Objects.requireNonNull(node.picker.pickFor(

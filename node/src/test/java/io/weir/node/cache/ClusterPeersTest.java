@@ -13,6 +13,7 @@ import io.weir.node.testkit.WireMessage;
 import io.weir.policy.api.Caches.Purge;
 import io.weir.policy.api.testkit.Await;
 import io.weir.policy.api.testkit.Scale;
+import io.weir.policy.api.testkit.Seeds;
 import io.weir.policy.cache.CacheStores;
 import io.weir.policy.cache.PeerCacheServer;
 import java.nio.file.Path;
@@ -132,7 +133,7 @@ final class ClusterPeersTest {
 
     @Test
     void whatIsPurgedIsGoneOnAllMembersWhenTheReplyComes() throws Exception {
-        long seed = Long.getLong("weir.seed", System.nanoTime());
+        long seed = Seeds.ofCommit();
         Random random = new Random(seed);
         AtomicInteger version = new AtomicInteger();
         try (TestBackend backend = TestBackend.answering(request -> answer(Integer.toString(version.get())))) {

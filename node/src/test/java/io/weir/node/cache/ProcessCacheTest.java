@@ -12,6 +12,7 @@ import io.weir.node.testkit.WireClient;
 import io.weir.node.testkit.WireMessage;
 import io.weir.policy.api.testkit.Await;
 import io.weir.policy.api.testkit.Scale;
+import io.weir.policy.api.testkit.Seeds;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -188,7 +189,7 @@ class ProcessCacheTest {
 
     @Test
     void noNodeGivesWhatWasPurgedOnceTheResponseHasComeThroughKillsAndRestarts() {
-        long seed = Long.getLong("weir.seed", System.nanoTime());
+        long seed = Seeds.ofCommit();
         assertThat(new PurgeRounds(cluster, versioned, seed).run(ROUNDS))
                 .as("-Dweir.seed=" + seed)
                 .isEmpty();

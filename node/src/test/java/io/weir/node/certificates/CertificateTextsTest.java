@@ -11,6 +11,7 @@ import io.weir.node.certificates.decide.CertificateRules.KeyKind;
 import io.weir.node.state.Certificates.CertificateMaterial;
 import io.weir.node.testkit.TestCa;
 import io.weir.node.testkit.TestCertificate;
+import io.weir.policy.api.testkit.Seeds;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
@@ -183,7 +184,7 @@ final class CertificateTextsTest {
     /** Whatever is wrong with a text: the reason never shows the key, and nothing else is thrown. */
     @Test
     void damagedTextsAreRefusedWithoutShowingThem() {
-        long seed = System.nanoTime();
+        long seed = Seeds.ofCommit();
         Random random = new Random(seed);
         byte[] text = (GOOD.chainPem() + GOOD.keyPem()).getBytes(StandardCharsets.US_ASCII);
         String secret = GOOD.keyPem().split("\n", -1)[1];

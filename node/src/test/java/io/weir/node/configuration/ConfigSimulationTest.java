@@ -7,6 +7,7 @@ import io.weir.node.configuration.ConfigRound.Phase;
 import io.weir.node.configuration.ConfigRound.Step;
 import io.weir.node.configuration.RevisionLedger.Recovery;
 import io.weir.policy.api.testkit.Scale;
+import io.weir.policy.api.testkit.Seeds;
 import io.weir.protocol.cluster.ConfigMark;
 import io.weir.protocol.cluster.ConfigWriterMessage.Report;
 import io.weir.protocol.cluster.ConfigWriterMessage.Verdict;
@@ -26,13 +27,13 @@ class ConfigSimulationTest {
 
     @Test
     void anAcknowledgedRevisionIsNeverLostAndANumberMeansOneDocument() {
-        for (long seed = 0; seed < SCHEDULES; seed++) {
+        Seeds.ofCommit(SCHEDULES).forEach(seed -> {
             World world = new World(new Random(seed));
             for (int i = 0; i < STEPS; i++) {
                 world.step();
-                world.check("seed " + seed + ", step " + i);
+                world.check("step " + i);
             }
-        }
+        });
     }
 
     /** What a member has on disk. */

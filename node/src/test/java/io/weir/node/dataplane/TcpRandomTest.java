@@ -12,6 +12,7 @@ import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.WireClient;
 import io.weir.policy.api.testkit.Await;
 import io.weir.policy.api.testkit.Scale;
+import io.weir.policy.api.testkit.Seeds;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -136,7 +137,7 @@ final class TcpRandomTest {
 
     @EveryTransport
     void eachSideGetsAllThatTheOtherSent(Transport transport) throws InterruptedException, ExecutionException {
-        long seed = new Random().nextLong();
+        long seed = Seeds.ofCommit();
         Random random = new Random(seed);
         try (TestBackend backend = TestBackend.playing(TcpRandomTest::backend);
                 TestGateway gateway = TestGateway.start(

@@ -3,6 +3,7 @@ package io.weir.node.protection;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.node.testkit.Allocations;
+import io.weir.policy.api.testkit.Seeds;
 import io.weir.protocol.http.value.MediaTypeSet;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -53,7 +54,7 @@ final class MediaTypesTest {
 
     @Test
     void itTakesWhatTheGrammarSaysAndNothingElse() {
-        long seed = System.nanoTime();
+        long seed = Seeds.ofCommit();
         Random random = new Random(seed);
         MediaTypeSet types = new MediaTypeSet(List.of("application/json", "text/*", "image/*+xml"));
         String token = "[!#$%&'*+.^_`|~0-9A-Za-z-]+";

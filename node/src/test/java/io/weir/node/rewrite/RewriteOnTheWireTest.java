@@ -10,6 +10,7 @@ import io.weir.node.testkit.TestBackend;
 import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.WireClient;
 import io.weir.node.testkit.WireMessage;
+import io.weir.policy.api.testkit.Seeds;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -236,7 +237,7 @@ final class RewriteOnTheWireTest {
     /** Whatever a client puts into a value: its backend gets that value, in that place, and nothing else of it. */
     @Test
     void valuesArriveAsTheyAre() {
-        long seed = new Random().nextLong();
+        long seed = Seeds.ofCommit();
         Random random = new Random(seed);
         for (int i = 0; i < 200; i++) {
             String value = value(random);

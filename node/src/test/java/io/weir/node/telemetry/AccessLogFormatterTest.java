@@ -11,6 +11,7 @@ import io.weir.node.state.TcpRecord.TcpCloseReason;
 import io.weir.node.telemetry.AccessLog.TcpLine;
 import io.weir.policy.api.ConsumerPlan;
 import io.weir.policy.api.DenialReason;
+import io.weir.policy.api.testkit.Seeds;
 import io.weir.protocol.http.Method;
 import io.weir.protocol.http.Octets;
 import io.weir.protocol.http.ParsedRequest;
@@ -88,7 +89,7 @@ class AccessLogFormatterTest {
 
     @Test
     void whateverBytesArriveTheLineIsOneJsonObjectInAscii() throws JsonProcessingException {
-        long seed = System.nanoTime();
+        long seed = Seeds.ofCommit();
         Random random = new Random(seed);
         for (int i = 0; i < 500; i++) {
             byte[] bytes = new byte[random.nextInt(JsonLine.MAX_LONG)];

@@ -8,6 +8,7 @@ import io.weir.node.admin.AdminRole;
 import io.weir.node.admin.AdminTokens;
 import io.weir.node.admin.FakeNode;
 import io.weir.node.support.ReplicationResult;
+import io.weir.policy.api.testkit.Seeds;
 import java.net.http.HttpResponse;
 import java.time.Instant;
 import java.util.List;
@@ -155,7 +156,7 @@ class TokenResourceTest {
     /** Whatever a client sends as its credential: an answer, and not a good one. */
     @Test
     void noNonsenseIsACredential() throws Exception {
-        long seed = System.nanoTime();
+        long seed = Seeds.ofCommit();
         Random random = new Random(seed);
         for (int i = 0; i < 300; i++) {
             StringBuilder text = new StringBuilder(random.nextBoolean() ? "Bearer " : "");

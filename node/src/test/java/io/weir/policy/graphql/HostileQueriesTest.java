@@ -9,6 +9,7 @@ import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.WireClient;
 import io.weir.node.testkit.WireMessage;
 import io.weir.policy.api.testkit.Await;
+import io.weir.policy.api.testkit.Seeds;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Random;
@@ -141,7 +142,7 @@ final class HostileQueriesTest {
     /** Whatever words come: an answer, and nothing that hangs. */
     @Test
     void whateverIsSentIsAnswered() {
-        long seed = new Random().nextLong();
+        long seed = Seeds.ofCommit();
         Random random = new Random(seed);
         String[] words = {
             "{", "}", "(", ")", "a", "b:", "first:", "9", "\"x\"", "\"\\uD83D\"", "\"\\u{110000}\"", "...", "on", "T",

@@ -8,6 +8,7 @@ import com.google.rpc.RetryInfo;
 import com.google.rpc.Status;
 import io.weir.policy.api.BoundedWork;
 import io.weir.policy.api.RequestIds;
+import io.weir.policy.api.testkit.Seeds;
 import io.weir.policy.grpc.BindingReader.MethodBinding;
 import io.weir.policy.grpc.DescriptorFiles.InvalidDescriptorsException;
 import io.weir.policy.grpc.TranscodedResponse.JsonStreamFormat;
@@ -247,7 +248,7 @@ final class TranscodedResponseTest {
 
     @Test
     void anyBytesComeToOneEnd() {
-        long seed = System.nanoTime();
+        long seed = Seeds.ofCommit();
         Random random = new Random(seed);
         for (int turn = 0; turn < 3_000; turn++) {
             Collected one = new Collected();

@@ -14,6 +14,7 @@ import io.weir.node.testkit.WireClient;
 import io.weir.node.testkit.WireMessage;
 import io.weir.policy.api.StagingException;
 import io.weir.policy.api.testkit.Await;
+import io.weir.policy.api.testkit.Seeds;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -243,7 +244,7 @@ final class TranscodingTest {
 
     @Test
     void anyMessageGoesThereAndComesBack() throws Exception {
-        long seed = System.nanoTime();
+        long seed = Seeds.ofCommit();
         RandomMessages messages = new RandomMessages(new Random(seed));
         MessageWriter writer = new MessageWriter(Library.TYPES, false);
         try (WireClient client = gateway.client()) {
@@ -262,7 +263,7 @@ final class TranscodingTest {
     /** Requests that are nearly good: each is answered, and none by a mistake of the gateway's. */
     @Test
     void nothingThatIsSentIsTooMuch() throws Exception {
-        long seed = System.nanoTime();
+        long seed = Seeds.ofCommit();
         Random random = new Random(seed);
         RandomMessages messages = new RandomMessages(random);
         MessageWriter writer = new MessageWriter(Library.TYPES, false);

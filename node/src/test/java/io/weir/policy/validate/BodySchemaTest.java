@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.weir.config.json.BoundedJsonParser;
 import io.weir.config.json.JsonLimits;
 import io.weir.node.testkit.Logged;
+import io.weir.policy.api.testkit.Seeds;
 import io.weir.policy.validate.ContractErrors.SchemaException;
 import io.weir.protocol.http.Problem.Fault;
 import java.nio.charset.StandardCharsets;
@@ -235,7 +236,7 @@ final class BodySchemaTest {
     /** Whatever the body is, an answer comes. */
     @Test
     void noBodyMakesASchemaFail() throws Exception {
-        long seed = new Random().nextLong();
+        long seed = Seeds.orReplayed(1);
         Random random = new Random(seed);
         BodySchema schema = schema(
                 """

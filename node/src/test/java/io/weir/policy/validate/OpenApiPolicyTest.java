@@ -6,6 +6,7 @@ import io.weir.node.testkit.Documents;
 import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.WireClient;
 import io.weir.node.testkit.WireMessage;
+import io.weir.policy.api.testkit.Seeds;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -256,7 +257,7 @@ final class OpenApiPolicyTest {
 
     @Test
     void noTargetMakesTheGatewayFail() {
-        long seed = new Random().nextLong();
+        long seed = Seeds.ofCommit();
         Random random = new Random(seed);
         String[] parts = {
             "/", "v1", "orders", "%", "%2F", "%c3%a9", "1", "{id}", "?", "&", "=", "limit", "ids", ",", "+", ".json",

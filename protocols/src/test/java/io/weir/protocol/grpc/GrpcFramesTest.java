@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class GrpcFramesTest {
     @Test
     void messagesComeOutHoweverTheBytesWereCut() {
-        long seed = System.nanoTime();
+        long seed = Long.getLong("weir.seed", 1);
         Random random = new Random(seed);
         for (int turn = 0; turn < 300; turn++) {
             List<byte[]> messages = new ArrayList<>();
@@ -76,7 +76,7 @@ final class GrpcFramesTest {
 
     @Test
     void garbageNeverFailsOtherwise() {
-        long seed = System.nanoTime();
+        long seed = Long.getLong("weir.seed", 1);
         Random random = new Random(seed);
         for (int turn = 0; turn < 2_000; turn++) {
             GrpcFrames frames = new GrpcFrames(64);

@@ -38,7 +38,7 @@ final class GrpcMessageTest {
 
     @Test
     void anyTextComesBackAndIsOneFieldValue() {
-        long seed = System.nanoTime();
+        long seed = Long.getLong("weir.seed", 1);
         Random random = new Random(seed);
         for (int i = 0; i < 2_000; i++) {
             StringBuilder text = new StringBuilder();

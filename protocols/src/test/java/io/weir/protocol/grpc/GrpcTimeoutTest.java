@@ -61,7 +61,7 @@ final class GrpcTimeoutTest {
 
     @Test
     void whatIsWrittenIsReadAndNeverLonger() {
-        long seed = System.nanoTime();
+        long seed = Long.getLong("weir.seed", 1);
         Random random = new Random(seed);
         for (int i = 0; i < 10_000; i++) {
             long nanos = random.nextLong() >>> (1 + random.nextInt(62));

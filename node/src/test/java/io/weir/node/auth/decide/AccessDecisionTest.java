@@ -16,6 +16,7 @@ import io.weir.config.model.AccessRule.Not;
 import io.weir.config.model.AccessRule.Plan;
 import io.weir.config.model.AccessRule.Scope;
 import io.weir.policy.api.testkit.Scale;
+import io.weir.policy.api.testkit.Seeds;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
@@ -127,7 +128,7 @@ final class AccessDecisionTest {
     /** Whatever the rule: dropping one's credentials gains nothing that any caller would be refused. */
     @Test
     void nobodyIsLetInWhereSomebodyIsNot() {
-        long seed = System.nanoTime();
+        long seed = Seeds.ofCommit();
         Random random = new Random(seed);
         for (int i = 0; i < Scale.of(1_500, 50_000); i++) {
             AccessRule rule = rule(random, 4);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.weir.config.expression.Expression;
 import io.weir.config.model.AccessRule;
 import io.weir.policy.api.testkit.Scale;
+import io.weir.policy.api.testkit.Seeds;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -50,7 +51,7 @@ final class HostileClaimsTest {
 
     @Test
     void whateverATokenSaysRulesResponse() {
-        long seed = System.nanoTime();
+        long seed = Seeds.ofCommit();
         Random random = new Random(seed);
         Set<Ternary> responses = EnumSet.noneOf(Ternary.class);
         for (int i = 0; i < Scale.of(1_000, 20_000); i++) {

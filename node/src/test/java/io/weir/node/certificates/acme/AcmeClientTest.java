@@ -12,6 +12,7 @@ import io.weir.node.secrets.LocalSecrets;
 import io.weir.node.testkit.MemoryVault;
 import io.weir.node.testkit.NoChallenges;
 import io.weir.policy.api.testkit.Scale;
+import io.weir.policy.api.testkit.Seeds;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -152,7 +153,7 @@ final class AcmeClientTest {
 
     @Test
     void aReplyThatIsCutOrChangedAnywhereEndsInAReason() {
-        long seed = System.nanoTime();
+        long seed = Seeds.ofCommit();
         Random random = new Random(seed);
         for (int i = 0; i < Scale.of(20, 300); i++) {
             BiFunction<String, Reply, Reply> twist =

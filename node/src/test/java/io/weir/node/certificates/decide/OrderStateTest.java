@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.node.certificates.decide.OrderState.OrderFingerprint;
 import io.weir.node.certificates.decide.OrderState.OrderPhase;
+import io.weir.policy.api.testkit.Seeds;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -179,7 +180,7 @@ final class OrderStateTest {
     /** Whatever servers say and whenever nodes die, they are not asked more often than they should be, nor too late. */
     @Test
     void overYearsServersAreAskedNeitherTooOftenNorTooLate() {
-        long seed = System.nanoTime();
+        long seed = Seeds.ofCommit();
         Random random = new Random(seed);
         for (int run = 0; run < 300; run++) {
             Instant now = T;

@@ -8,12 +8,12 @@ import io.weir.node.cluster.decide.EdgeWorld.Core;
 import io.weir.node.cluster.decide.EdgeWorld.Edge;
 import io.weir.node.cluster.decide.EdgeWorld.Mistake;
 import io.weir.policy.api.testkit.Scale;
+import io.weir.policy.api.testkit.Seeds;
 import io.weir.protocol.cluster.EdgeMessage.Node;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -23,29 +23,26 @@ class EdgeSimulationTest {
 
     @Test
     void smallClustersKeepTheirPromises() {
-        Long seed = Long.getLong("weir.seed");
-        assertThat(firstBroken(
-                        seed == null ? LongStream.range(0, Scale.of(150, 10_000)) : LongStream.of(seed),
-                        6,
-                        Mistake.NONE))
-                .isEmpty();
+        Seeds.ofCommit(Scale.of(150, 10_000))
+                .forEach(seed -> assertThat(broken(seed, 6, Mistake.NONE)).isEmpty());
     }
 
     @Test
     void twoHundredNodesKeepTheirPromises() {
-        assertThat(firstBroken(LongStream.range(0, Scale.of(2, 100)), 195, Mistake.NONE))
-                .isEmpty();
+        Seeds.ofCommit(Scale.of(2, 100))
+                .forEach(seed -> assertThat(broken(seed, 195, Mistake.NONE)).isEmpty());
     }
 
     @ParameterizedTest
     @EnumSource(value = Mistake.class, mode = EnumSource.Mode.EXCLUDE, names = "NONE")
     void eachMistakeIsCaught(Mistake mistake) {
-        assertThat(firstBroken(LongStream.range(0, 3_000), 6, mistake)).isPresent();
+        assertThat(Seeds.anyFixed(0, 3_000, seed -> broken(seed, 6, mistake).isPresent()))
+                .isTrue();
     }
 
     @Test
     void eachCoreNodeAdmitsStarvedEdgeNodesOneAfterTheOther() {
-        for (long seed = 0; seed < Scale.of(5, 100); seed++) {
+        Seeds.fixed(Scale.of(5, 100)).forEach(seed -> {
             EdgeWorld world = new EdgeWorld(seed, Mistake.NONE);
             for (int i = 0; i < 3; i++) {
                 world.new Core("core-" + i);
@@ -73,7 +70,7 @@ class EdgeSimulationTest {
                 });
             }
             assertThat(world.edges).allMatch(edge -> edge.home != null);
-        }
+        });
     }
 
     @Test
@@ -88,7 +85,7 @@ class EdgeSimulationTest {
         Edge first =
                 world.edges.stream().filter(edge -> edge.home != null).findAny().orElseThrow();
 
-        first.pausedUntil = world.now + 10 * SECOND;
+        first.pausedUntil = world.now() + 10 * SECOND;
         world.run(14 * SECOND);
         assertThat(first.givenUp).isPositive();
         assertThat(world.cores.get(0).entry(first)).isPresent();
@@ -97,17 +94,14 @@ class EdgeSimulationTest {
         assertThat(world.edges).allMatch(edge -> edge.home != null);
     }
 
-    private static Optional<String> firstBroken(LongStream seeds, int edges, Mistake mistake) {
-        for (long seed : seeds.toArray()) {
-            Schedule schedule = new Schedule(new EdgeWorld(seed, mistake));
-            try {
-                schedule.run(edges);
-            } catch (Broken e) {
-                return Optional.of("seed " + seed + ", " + schedule.phase + ", at " + schedule.world.now / MS + " ms: "
-                        + e.getMessage());
-            }
+    private static Optional<String> broken(long seed, int edges, Mistake mistake) {
+        Schedule schedule = new Schedule(new EdgeWorld(seed, mistake));
+        try {
+            schedule.run(edges);
+            return Optional.empty();
+        } catch (Broken e) {
+            return Optional.of(schedule.phase + ", at " + schedule.world.now() / MS + " ms: " + e.getMessage());
         }
-        return Optional.empty();
     }
 
     private static final class Broken extends RuntimeException {
@@ -218,7 +212,7 @@ class EdgeSimulationTest {
 
         private void coreIsPaused() {
             phase = "a core node is paused";
-            any(world.cores).pausedUntil = world.now + world.random.nextLong(3 * SECOND);
+            any(world.cores).pausedUntil = world.now() + world.random.nextLong(3 * SECOND);
             settle(6 * SECOND);
             expect(live().stream().allMatch(edge -> edge.givenUp == 0), "no healthy node is given up");
         }
@@ -278,8 +272,10 @@ class EdgeSimulationTest {
                     edge.deaf = !edge.mute || world.random.nextBoolean();
                     edge.after(world.random.nextLong(8 * SECOND), () -> connect(edge));
                 }
-                case 7 -> edge.pausedUntil = Math.max(edge.pausedUntil, world.now + world.random.nextLong(8 * SECOND));
-                case 8 -> core.pausedUntil = Math.max(core.pausedUntil, world.now + world.random.nextLong(3 * SECOND));
+                case 7 ->
+                    edge.pausedUntil = Math.max(edge.pausedUntil, world.now() + world.random.nextLong(8 * SECOND));
+                case 8 ->
+                    core.pausedUntil = Math.max(core.pausedUntil, world.now() + world.random.nextLong(3 * SECOND));
                 case 9 -> world.loss = world.random.nextBoolean() ? 0 : world.random.nextDouble(0.4);
                 default -> {
                     if (coresAreWell) {

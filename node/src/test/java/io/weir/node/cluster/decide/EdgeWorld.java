@@ -2,17 +2,17 @@ package io.weir.node.cluster.decide;
 
 import io.weir.node.cluster.decide.RosterState.Cores;
 import io.weir.node.cluster.decide.RosterState.Entry;
+import io.weir.policy.api.testkit.Scheduler;
+import io.weir.policy.api.testkit.Seeds;
 import io.weir.protocol.cluster.EdgeMessage;
 import io.weir.protocol.cluster.EdgeMessage.Node;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 final class EdgeWorld {
     static final long MS = 1_000_000;
     static final long SECOND = 1_000 * MS;
-    private static final boolean TRACE = Long.getLong("weir.seed") != null;
+    private static final boolean TRACE = Seeds.isReplay();
 
     /** A fault in the protocol, made by changing what the states receive. */
     enum Mistake {
@@ -48,7 +48,6 @@ final class EdgeWorld {
     final SplittableRandom random;
     final List<Core> cores = new ArrayList<>();
     final List<Edge> edges = new ArrayList<>();
-    long now;
     long messages;
 
     /** Of the core nodes. */
@@ -59,12 +58,9 @@ final class EdgeWorld {
 
     private final Mistake mistake;
     private final Map<String, Host> hosts = new HashMap<>();
-    private final PriorityQueue<Event> events =
-            new PriorityQueue<>(Comparator.comparingLong(Event::at).thenComparingLong(Event::order));
+    private final Scheduler scheduler = new Scheduler();
+    private long stamps;
     private final List<Core> started = new ArrayList<>();
-    private long sequence;
-
-    private record Event(long at, long order, Host host, Runnable action) {}
 
     /** Of two writes, the later one wins. */
     private record Stored(long stamp, Optional<Entry> entry) {}
@@ -74,18 +70,12 @@ final class EdgeWorld {
         this.mistake = mistake;
     }
 
+    long now() {
+        return scheduler.now();
+    }
+
     void run(long duration) {
-        long end = now + duration;
-        while (!events.isEmpty() && events.element().at <= end) {
-            Event event = events.remove();
-            now = event.at;
-            if (event.host.alive && event.host.pausedUntil > now) {
-                event.host.after(event.host.pausedUntil - now, event.action);
-            } else if (event.host.alive) {
-                event.action.run();
-            }
-        }
-        now = end;
+        scheduler.runUntil(now() + duration);
     }
 
     /** The core nodes that run and reach each other. */
@@ -99,7 +89,7 @@ final class EdgeWorld {
                 core.after(random.nextLong(minDelay, maxDelay), () -> core.state.setCores(core.view(), core.clock())));
     }
 
-    abstract class Host {
+    abstract class Host implements Scheduler.Host {
         final String address;
         final long uid = random.nextLong();
         private final long offset = random.nextLong(-1_000 * SECOND, 1_000 * SECOND);
@@ -114,17 +104,27 @@ final class EdgeWorld {
             hosts.put(address, this);
         }
 
+        @Override
+        public boolean isAlive() {
+            return alive;
+        }
+
+        @Override
+        public long pausedUntil() {
+            return pausedUntil;
+        }
+
         long clock() {
-            return now + offset;
+            return now() + offset;
         }
 
         void after(long delay, Runnable action) {
-            events.add(new Event(now + delay, ++sequence, this, action));
+            scheduler.after(delay, this, action);
         }
 
         void trace(Object what) {
             if (TRACE) {
-                System.out.println(now / MS + " ms " + address + ": " + what);
+                System.out.println(now() / MS + " ms " + address + ": " + what);
             }
         }
 
@@ -244,12 +244,12 @@ final class EdgeWorld {
                                             .isEmpty());
                 }
                 trace(address + " becomes " + after);
-                Stored value = new Stored(++sequence, after);
+                Stored value = new Stored(++stamps, after);
                 merge(address, value);
                 spread(Map.of(address, value));
             }
             boolean allReply =
-                    majority().size() == cores.size() && cores.stream().allMatch(core -> core.pausedUntil < now);
+                    majority().size() == cores.size() && cores.stream().allMatch(core -> core.pausedUntil < now());
             after(mistake == Mistake.EDGE_SERVES_BEFORE_ALL_CORES_KNOW_IT ? 0 : allReply ? 61 * MS : SECOND, () -> {
                 state.hold(entries(), clock());
                 then.run();

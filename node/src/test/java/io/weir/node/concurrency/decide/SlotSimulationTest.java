@@ -10,6 +10,7 @@ import io.weir.node.concurrency.decide.SlotRequest.Verdict;
 import io.weir.node.concurrency.decide.SlotWorld.Node;
 import io.weir.node.concurrency.decide.SlotWorld.Request;
 import io.weir.policy.api.testkit.Scale;
+import io.weir.policy.api.testkit.Seeds;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -19,8 +20,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class SlotSimulationTest {
-    private static final int SEEDS = Scale.of(8, 1500);
-
     private static Concurrency limit(int max, int queue) {
         return new Concurrency(max, queue, Duration.ofSeconds(5));
     }
@@ -76,17 +75,17 @@ class SlotSimulationTest {
                     .mapToObj(any -> world.send(world.random.nextInt(5), 7, NORMAL, 0))
                     .toList();
             while (four.stream().anyMatch(one -> one.ended < 0)) {
-                world.runUntil(world.now + 1);
+                world.runUntil(world.now() + 1);
             }
         }
         assertThat(world.requests).noneMatch(Request::isRejected);
 
         world.serviceMillis = () -> 3000;
         IntStream.range(0, 4).forEach(node -> world.send(node, 7, NORMAL, 0));
-        world.runUntil(world.now + 1500);
+        world.runUntil(world.now() + 1500);
         Request fifth = world.send(4, 7, NORMAL, 0);
         Request ofOtherKey = world.send(4, 8, NORMAL, 0);
-        world.runUntil(world.now + 100);
+        world.runUntil(world.now() + 100);
         assertThat(fifth.verdict).isEqualTo(Verdict.QUEUE_FULL);
         assertThat(ofOtherKey.verdict).isEqualTo(Verdict.ADMITTED);
         assertThat(world.peak).isEqualTo(4);
@@ -96,7 +95,7 @@ class SlotSimulationTest {
     @ParameterizedTest
     @CsvSource({"2, 2", "3, 1", "4, 0", "6, 4"})
     void whatFitsIntoSlotsAndQueueIsNotRejectedSoonAfterARejection(int max, int queue) {
-        for (int seed = 0; seed < 5 * SEEDS; seed++) {
+        Seeds.fixed(Scale.of(40, 7_500)).forEach(seed -> {
             SlotWorld world = new SlotWorld(seed, 3, 0, limit(max, queue));
             IntStream.range(0, 3 * (max + queue + 1)).forEach(index -> world.send(index % 3, 0, NORMAL, index));
             world.runUntil(600);
@@ -105,11 +104,11 @@ class SlotSimulationTest {
             world.serviceMillis = () -> 1000;
             for (int index = 0; index < max + queue; index++) {
                 world.send(world.random.nextInt(3), 0, NORMAL, index);
-                world.runUntil(world.now + 30 * world.random.nextDouble());
+                world.runUntil(world.now() + 30 * world.random.nextDouble());
             }
             world.runUntil(1500);
-            assertThat(world.arrived(600, 1500)).as("seed %d", seed).noneMatch(Request::isRejected);
-        }
+            assertThat(world.arrived(600, 1500)).noneMatch(Request::isRejected);
+        });
     }
 
     @ParameterizedTest
@@ -150,10 +149,10 @@ class SlotSimulationTest {
     /** A cut lasts less than the time after which a node uses its fallback share. */
     @Test
     void theLimitHoldsThroughDelaysLossesPausesCutsAndCrashes() {
-        for (int seed = 0; seed < SEEDS; seed++) {
+        Seeds.ofCommit(Scale.of(36, 1_500)).forEach(seed -> {
             int cores = seed % 4 == 0 ? 5 : 3;
-            int max = 1 + seed % 13;
-            SlotWorld world = new SlotWorld(seed, cores, seed % 3, limit(max, seed % 2 * 10));
+            int max = 1 + (int) (seed % 13);
+            SlotWorld world = new SlotWorld(seed, cores, (int) (seed % 3), limit(max, (int) (seed % 2) * 10));
             world.serviceMillis = () -> 5 + 40 * world.random.nextDouble();
             world.maxDelayMillis = seed % 5 == 0 ? 150 : 5;
             world.loss = seed % 3 * 0.03;
@@ -166,7 +165,8 @@ class SlotSimulationTest {
                     case 0 ->
                         world.after(
                                 at,
-                                () -> world.nodes.get(node).frozenUntil = world.now + 4000 * world.random.nextDouble());
+                                () -> world.nodes.get(node).frozenUntil =
+                                        world.now() + 4000 * world.random.nextDouble());
                     case 1 -> {
                         world.after(at, () -> world.isCut = (from, to) -> to == node || !oneWay && from == node);
                         world.after(at + 2400 * world.random.nextDouble(), () -> world.isCut = (from, to) -> false);
@@ -177,11 +177,11 @@ class SlotSimulationTest {
             }
             world.runUntil(60_000);
 
-            assertThat(world.peak).as("seed %d", seed).isBetween(max / 2, max);
-            assertThat(world.inUse(19_000, 24_000)).as("seed %d", seed).isGreaterThan(0.05 * max);
-            assertThat(world.requests).as("seed %d", seed).allMatch(one -> one.ended >= 0 || one.node.dead);
-            assertThat(world.isQuiet()).as("seed %d", seed).isTrue();
-        }
+            assertThat(world.peak).isBetween(max / 2, max);
+            assertThat(world.inUse(19_000, 24_000)).isGreaterThan(0.05 * max);
+            assertThat(world.requests).allMatch(one -> one.ended >= 0 || one.node.dead);
+            assertThat(world.isQuiet()).isTrue();
+        });
     }
 
     @Test

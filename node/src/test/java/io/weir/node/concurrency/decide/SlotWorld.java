@@ -4,15 +4,14 @@ import io.weir.config.model.Concurrency;
 import io.weir.config.model.Importance;
 import io.weir.node.concurrency.decide.SlotRequest.Verdict;
 import io.weir.node.state.decide.Slot;
+import io.weir.policy.api.testkit.Scheduler;
 import io.weir.protocol.cluster.SlotMessage;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.Random;
 import java.util.Set;
@@ -37,19 +36,14 @@ final class SlotWorld {
     double loss;
     BiPredicate<Integer, Integer> isCut = (from, to) -> false;
 
-    double now;
     int messages;
     /** The most requests of one key that the backend has had at a time. */
     int peak;
 
-    private final PriorityQueue<Event> events =
-            new PriorityQueue<>(Comparator.comparingDouble(Event::at).thenComparingLong(Event::order));
+    private final Scheduler scheduler = new Scheduler();
     private final Map<Long, Integer> atBackend = new HashMap<>();
     private final Queue<Request> backlog = new ArrayDeque<>();
     private int busy;
-    private long order;
-
-    private record Event(double at, long order, Runnable action) {}
 
     final class Node {
         final int index;
@@ -61,7 +55,7 @@ final class SlotWorld {
         final Set<Request> inFlight = new HashSet<>();
         boolean dead;
         double frozenUntil;
-        private double wakeAt = Double.MAX_VALUE;
+        private long wakeAt = Long.MAX_VALUE;
 
         Node(int index) {
             this.index = index;
@@ -69,7 +63,7 @@ final class SlotWorld {
         }
 
         long nanos() {
-            return offset + (long) (now * 1e6 * clockRate);
+            return offset + (long) (scheduler.now() * clockRate);
         }
 
         private void send(int to, SlotMessage message) {
@@ -85,8 +79,8 @@ final class SlotWorld {
 
         void run(double delay, Runnable action) {
             after(delay, () -> {
-                if (now < frozenUntil) {
-                    run(frozenUntil - now + random.nextDouble(), action);
+                if (now() < frozenUntil) {
+                    run(frozenUntil - now() + random.nextDouble(), action);
                 } else if (!dead) {
                     action.run();
                 }
@@ -94,12 +88,12 @@ final class SlotWorld {
         }
 
         private void wakeAfter(double delay) {
-            double at = now + delay;
+            long at = scheduler.now() + toNanos(delay);
             if (at < wakeAt) {
                 wakeAt = at;
                 run(delay, () -> {
-                    if (wakeAt <= now) {
-                        wakeAt = Double.MAX_VALUE;
+                    if (wakeAt <= scheduler.now()) {
+                        wakeAt = Long.MAX_VALUE;
                         step();
                     }
                 });
@@ -121,7 +115,7 @@ final class SlotWorld {
 
     final class Request extends SlotRequest {
         final Node node;
-        final double arrived = now;
+        final double arrived = now();
         double started = -1;
         double ended = -1;
         double service;
@@ -143,13 +137,13 @@ final class SlotWorld {
                 start();
             } else {
                 verdict = decided;
-                ended = now;
+                ended = now();
             }
         }
 
         private void start() {
             verdict = Verdict.ADMITTED;
-            started = now;
+            started = now();
             sentNanos = node.nanos();
             node.inFlight.add(this);
             peak = Math.max(peak, atBackend.merge(key, 1, Integer::sum));
@@ -168,8 +162,8 @@ final class SlotWorld {
             leaveBackend();
             work();
             node.run(0, () -> {
-                ended = now;
-                held.release(sentNanos, (long) ((now - started) * 1e6));
+                ended = now();
+                held.release(sentNanos, (long) ((now() - started) * 1e6));
             });
         }
 
@@ -195,24 +189,28 @@ final class SlotWorld {
         }
     }
 
+    /** In milliseconds, as all times here. */
+    double now() {
+        return scheduler.now() / 1e6;
+    }
+
     void after(double delay, Runnable action) {
-        events.add(new Event(now + delay, order++, action));
+        scheduler.after(toNanos(delay), action);
     }
 
     void runUntil(double time) {
-        while (!events.isEmpty() && events.element().at() <= time) {
-            Event next = events.remove();
-            now = next.at();
-            next.action().run();
-        }
-        now = time;
+        scheduler.runUntil(toNanos(time));
+    }
+
+    private static long toNanos(double millis) {
+        return Math.round(millis * 1e6);
     }
 
     boolean isQuiet() {
-        return events.isEmpty();
+        return scheduler.isIdle();
     }
 
-    /** A request arrives now, as in the filter. */
+    /** A request arrives now(), as in the filter. */
     Request send(int index, long key, Importance importance, long client) {
         Node node = nodes.get(index);
         Request request = new Request(node, key, importance, client);
@@ -231,7 +229,7 @@ final class SlotWorld {
     void load(double from, double until, double perSecond, IntSupplier node, IntSupplier key) {
         for (double at = from; at < until; at += exponential(1000 / perSecond)) {
             Node target = nodes.get(node.getAsInt());
-            target.run(at - now, () -> send(target.index, key.getAsInt(), Importance.NORMAL, random.nextLong()));
+            target.run(at - now(), () -> send(target.index, key.getAsInt(), Importance.NORMAL, random.nextLong()));
         }
     }
 

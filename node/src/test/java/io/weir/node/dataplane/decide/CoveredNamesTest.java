@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.node.certificates.decide.CertificateHosts;
 import io.weir.node.dataplane.decide.CertificateTable.CoveredNames;
+import io.weir.policy.api.testkit.Seeds;
 import java.nio.charset.StandardCharsets;
 import java.util.Random;
 import java.util.Set;
@@ -44,7 +45,7 @@ class CoveredNamesTest {
 
     @Test
     void itSaysTheSameAsTheSlowWay() {
-        long seed = new Random().nextLong();
+        long seed = Seeds.ofCommit();
         Random random = new Random(seed);
         String[] labels = {"a", "b", "c", "dd", "e-e"};
         for (int round = 0; round < 200; round++) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.node.dataplane.decide.ProxyHeader.ProxyHeaderWriter;
 import io.weir.node.dataplane.decide.ProxyHeaderReader.ProxyParseResult;
+import io.weir.policy.api.testkit.Seeds;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
@@ -137,7 +138,7 @@ class ProxyHeaderTest {
     /** However it is cut, a header is read as if it had come at once; and whatever comes, reading ends. */
     @Test
     void whatIsWrittenIsRead() {
-        long seed = new Random().nextLong();
+        long seed = Seeds.ofCommit();
         Random random = new Random(seed);
         for (int round = 0; round < ROUNDS; round++) {
             ProxyHeader header = random(random);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.handler.codec.http2.Http2Headers;
 import io.weir.node.dataplane.loop.HeadBuffer;
+import io.weir.policy.api.testkit.Seeds;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -75,7 +76,7 @@ final class HeaderListWriterTest {
 
     @Test
     void whatIsRememberedIsNeverMistaken() {
-        long seed = System.nanoTime();
+        long seed = Seeds.ofCommit();
         Random random = new Random(seed);
         String letters = "aAbB\u00e9";
         for (int i = 0; i < 20_000; i++) {

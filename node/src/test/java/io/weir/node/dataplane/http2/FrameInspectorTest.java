@@ -10,6 +10,7 @@ import io.weir.node.dataplane.http2.Http2FloodLimits.FrameInspector;
 import io.weir.node.testkit.Frame;
 import io.weir.node.testkit.FrameClient;
 import io.weir.node.testkit.FramePeer;
+import io.weir.policy.api.testkit.Seeds;
 import java.util.Random;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -39,7 +40,7 @@ final class FrameInspectorTest {
     /** However frames are cut into reads: it is within a head when the last frame has not ended one, or is one itself. */
     @Test
     void howFramesAreCutDoesNotMatter() throws Http2Exception {
-        long seed = System.nanoTime();
+        long seed = Seeds.ofCommit();
         Random random = new Random(seed);
         look(FrameClient.prefaceBytes());
         boolean within = false;

@@ -11,6 +11,7 @@ import io.weir.node.testkit.NoLeaks;
 import io.weir.node.testkit.TestBackend;
 import io.weir.node.testkit.TestGateway;
 import io.weir.policy.api.testkit.Await;
+import io.weir.policy.api.testkit.Seeds;
 import java.io.UncheckedIOException;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -22,7 +23,7 @@ class RandomFramesTest {
     private static final int CONNECTIONS = 150;
     private static final int MAX_FRAMES = 60;
 
-    private final long seed = System.nanoTime();
+    private final long seed = Seeds.ofCommit();
     private final Random random = new Random(seed);
 
     @Test

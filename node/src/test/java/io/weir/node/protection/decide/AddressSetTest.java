@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.node.protection.decide.AddressSet.IpNetwork;
 import io.weir.node.testkit.Allocations;
+import io.weir.policy.api.testkit.Seeds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -43,7 +44,7 @@ final class AddressSetTest {
     /** Few bits vary, so that networks overlap, touch and hold one another. */
     @Test
     void agreesWithLookingAtEachNetworkOnItsOwn() {
-        long seed = System.nanoTime();
+        long seed = Seeds.ofCommit();
         Random random = new Random(seed);
         for (int round = 0; round < 300; round++) {
             boolean v4 = random.nextBoolean();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.config.model.BrowserPolicy;
 import io.weir.node.testkit.TestHead;
+import io.weir.policy.api.testkit.Seeds;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,7 +43,7 @@ final class CorsRulesTest {
     /** Whatever is announced: allowed exactly if each element of the list is a name that is. */
     @Test
     void whatIsAnnouncedIsReadAsAList() {
-        long seed = System.nanoTime();
+        long seed = Seeds.ofCommit();
         Random random = new Random(seed);
         CorsRules rules = rules("X-A", "Content-Type");
         CorsRules any = rules("*");

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.weir.config.model.BrowserPolicy;
 import io.weir.node.testkit.Allocations;
 import io.weir.node.testkit.TestHead;
+import io.weir.policy.api.testkit.Seeds;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -104,7 +105,7 @@ final class CsrfRulesTest {
     /** Whatever is in the fields: only the words and origins that are meant to pass do. */
     @Test
     void nothingMadeUpPasses() {
-        long seed = System.nanoTime();
+        long seed = Seeds.ofCommit();
         Random random = new Random(seed);
         String[] parts = {"https://", "http://", "shop.example.com", "evil.org", ":443", "/", "@", "#", "?", ".", "null"
         };

@@ -2,6 +2,7 @@ package io.weir.node.protection.decide;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weir.policy.api.testkit.Seeds;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -13,7 +14,7 @@ final class GcraRateTest {
     /** What a bucket of tokens would say, exactly, with a token every so many nanoseconds. */
     @Test
     void itSaysWhatABucketSays() {
-        long seed = System.nanoTime();
+        long seed = Seeds.ofCommit();
         Random random = new Random(seed);
         for (int round = 0; round < 200; round++) {
             long interval = 1L + random.nextInt(1000);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.node.protection.decide.AddressSet.IpNetwork;
 import io.weir.policy.api.testkit.Scale;
+import io.weir.policy.api.testkit.Seeds;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.Optional;
@@ -64,7 +65,7 @@ final class IpNetworkTest {
 
     @Test
     void whatTheJdkReadsIsReadAlikeAndWhatItRefusesIsRefused() throws UnknownHostException {
-        long seed = System.nanoTime();
+        long seed = Seeds.ofCommit();
         Random random = new Random(seed);
         String alphabet = "0123456789abcdef::::...";
         for (int i = 0; i < Scale.of(40_000, 1_000_000); i++) {

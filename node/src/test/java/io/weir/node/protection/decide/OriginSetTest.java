@@ -3,6 +3,7 @@ package io.weir.node.protection.decide;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.node.testkit.Allocations;
+import io.weir.policy.api.testkit.Seeds;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -46,7 +47,7 @@ final class OriginSetTest {
 
     @Test
     void itHasWhatItWasMadeOfAndNothingElse() {
-        long seed = System.nanoTime();
+        long seed = Seeds.ofCommit();
         Random random = new Random(seed);
         Set<String> listed = new HashSet<>();
         while (listed.size() < 200) {
@@ -62,7 +63,7 @@ final class OriginSetTest {
     /** One label, changed at random, is in the set exactly if it still is one label. */
     @Test
     void noBytesInPlaceOfALabelLeadElsewhere() {
-        long seed = System.nanoTime();
+        long seed = Seeds.ofCommit();
         Random random = new Random(seed);
         OriginSet set = OriginSet.of(List.of("https://*.example.com"));
         for (int i = 0; i < 20_000; i++) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.config.parse.Rollout;
 import io.weir.policy.api.testkit.Scale;
+import io.weir.policy.api.testkit.Seeds;
 import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -92,9 +93,7 @@ class RolloutSimulationTest {
     }
 
     private static List<Rollout> runAll(Version old, Version next, int perSecond, int count) {
-        return IntStream.range(0, count)
-                .mapToObj(seed -> run(old, next, perSecond, 1000L * seed + perSecond))
-                .toList();
+        return Seeds.fixed(count).map(seed -> run(old, next, perSecond, 1000L * seed + perSecond));
     }
 
     @ParameterizedTest

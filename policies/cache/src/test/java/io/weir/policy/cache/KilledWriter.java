@@ -18,7 +18,7 @@ final class KilledWriter {
         Path root = Path.of(args[0]);
         MemoryTier memory = new MemoryTier(1 << 20, new CacheStats());
         DiskTier disk = DiskTierTest.open(root, new PurgeLog());
-        Random random = new Random();
+        Random random = new Random(Long.parseLong(args[1]));
         for (int step = 0; ; step++) {
             int number = random.nextInt(KEYS);
             byte[] body = body(number, step, random.nextInt(5_000));

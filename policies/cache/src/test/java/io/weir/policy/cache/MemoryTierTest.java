@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weir.policy.api.StoredBody;
+import io.weir.policy.api.testkit.Seeds;
 import io.weir.policy.cache.PurgeLog.PurgeTarget;
 import io.weir.protocol.http.ParsedResponse;
 import java.nio.ByteBuffer;
@@ -175,7 +176,7 @@ final class MemoryTierTest {
 
     @Test
     void itAgreesWithAMapWhateverIsDone() {
-        long seed = System.nanoTime();
+        long seed = Seeds.orReplayed(1);
         Random random = new Random(seed);
         CacheStats figures = new CacheStats();
         MemoryTier tier = new MemoryTier(1 << 20, figures);
@@ -215,7 +216,7 @@ final class MemoryTierTest {
 
     @Test
     void manyThreadsNeverSeeAByteOfSomethingElse() throws Exception {
-        long seed = System.nanoTime();
+        long seed = Seeds.orReplayed(1);
         MemoryTier tier = new MemoryTier(512 << 10, new CacheStats());
         ExecutorService threads = Executors.newFixedThreadPool(6);
         List<Future<Integer>> results = new ArrayList<>();

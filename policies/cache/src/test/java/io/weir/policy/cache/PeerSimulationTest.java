@@ -14,6 +14,8 @@ import io.weir.policy.api.PeerDirectory.PeerReplyListener;
 import io.weir.policy.api.ResponseObserver;
 import io.weir.policy.api.ServedResponse;
 import io.weir.policy.api.StreamingResponse;
+import io.weir.policy.api.testkit.Scheduler;
+import io.weir.policy.api.testkit.Seeds;
 import io.weir.policy.api.testkit.StubContext;
 import io.weir.policy.cache.CacheStores.CachePeers;
 import io.weir.protocol.http.HeaderName;
@@ -32,7 +34,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
-import java.util.TreeMap;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -87,8 +88,7 @@ final class PeerSimulationTest {
     private static final class Schedule {
         private final Random random;
         private final List<Runnable> ready = new ArrayList<>();
-        private final TreeMap<Long, List<Runnable>> later = new TreeMap<>();
-        private long now;
+        private final Scheduler later = new Scheduler();
 
         Schedule(long seed) {
             random = new Random(seed);
@@ -99,8 +99,11 @@ final class PeerSimulationTest {
         }
 
         void after(Duration delay, Runnable step) {
-            later.computeIfAbsent(now + delay.toNanos(), at -> new ArrayList<>())
-                    .add(step);
+            later.after(delay.toNanos(), () -> ready.add(step));
+        }
+
+        long now() {
+            return later.now();
         }
 
         /** In whole milliseconds, up to so many seconds. */
@@ -109,9 +112,8 @@ final class PeerSimulationTest {
         }
 
         private synchronized @Nullable Runnable next() {
-            if (ready.isEmpty() && !later.isEmpty()) {
-                now = later.firstKey();
-                ready.addAll(later.pollFirstEntry().getValue());
+            if (ready.isEmpty()) {
+                later.runNext();
             }
             return ready.isEmpty() ? null : ready.remove(random.nextInt(ready.size()));
         }
@@ -181,7 +183,7 @@ final class PeerSimulationTest {
     private final class Node implements PeerDirectory {
         private final String name;
         private final Lane loop = new Lane(schedule);
-        private final CacheStores caches = new CacheStores(() -> schedule.now);
+        private final CacheStores caches = new CacheStores(() -> schedule.now());
         private final CacheFilter filter = new CacheFilter(
                 POLICY, caches, new RouteKey(ROUTE.name(), List.of(), List.of(), false, false), ResourceAliases.NONE);
         private final PeerCacheServer door = new PeerCacheServer(caches);
@@ -224,7 +226,7 @@ final class PeerSimulationTest {
         private boolean empty;
         private boolean preemptible;
         private Runnable sign = () -> {};
-        private final long began = schedule.now;
+        private final long began = schedule.now();
 
         Sim(Node node, byte[] request, Consumer<Sim> answered) {
             this.node = node;
@@ -455,7 +457,7 @@ final class PeerSimulationTest {
         private final Node from;
         private final @Nullable Node to;
         private final PeerReplyListener response;
-        private long heard = schedule.now;
+        private long heard = schedule.now();
 
         Call(Node from, @Nullable Node to, PeerReplyListener response) {
             this.from = from;
@@ -465,13 +467,13 @@ final class PeerSimulationTest {
     }
 
     private void heard(PeerReplyListener response) {
-        calls.stream().filter(call -> call.response == response).forEach(call -> call.heard = schedule.now);
+        calls.stream().filter(call -> call.response == response).forEach(call -> call.heard = schedule.now());
     }
 
     /** Who says nothing for too long is given up; within a body only if it would not answer another question either. */
     private void watch(Call call) {
         long heard = call.heard;
-        schedule.after(CachePeers.SILENCE_TIMEOUT.minusNanos(schedule.now - heard), () -> {
+        schedule.after(CachePeers.SILENCE_TIMEOUT.minusNanos(schedule.now() - heard), () -> {
             boolean silent = call.heard == heard;
             boolean gone = !answering.contains(call.response) || call.to != null && call.to.loop.frozen;
             if (over.contains(call.response) || call.from.dead) {
@@ -480,7 +482,7 @@ final class PeerSimulationTest {
             if (silent && gone) {
                 fail(call.from, call.response);
             } else {
-                call.heard = silent ? schedule.now : call.heard;
+                call.heard = silent ? schedule.now() : call.heard;
                 watch(call);
             }
         });
@@ -670,9 +672,7 @@ final class PeerSimulationTest {
             400 | 3 | 2 | 1 | whatever dies meanwhile
             """)
     void inWhateverOrderThingsHappen(int schedules, int maxPurges, int maxDeaths, int maxFreezes, String reason) {
-        for (long seed = 0; seed < schedules; seed++) {
-            run(seed, maxPurges, maxDeaths, maxFreezes);
-        }
+        Seeds.ofCommit(schedules).forEach(seed -> run(seed, maxPurges, maxDeaths, maxFreezes));
     }
 
     private void run(long seed, int maxPurges, int maxDeaths, int maxFreezes) {
@@ -713,7 +713,7 @@ final class PeerSimulationTest {
             }
         }
         schedule.all();
-        String scene = "seed " + seed + ", purges " + purged + ", deaths " + deaths + ", freezes " + freezes;
+        String scene = "purges " + purged + ", deaths " + deaths + ", freezes " + freezes;
         assertEquals(0, old, scene + ": old answers");
         if (purged == 0) {
             assertEquals(0, cut, scene + ": clients with a part of an answer");

@@ -3,6 +3,7 @@ package io.weir.policy.grpc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import io.weir.policy.api.testkit.Seeds;
 import io.weir.policy.grpc.BindingReader.MethodBinding;
 import io.weir.policy.grpc.DescriptorFiles.InvalidDescriptorsException;
 import io.weir.policy.grpc.decide.BindingTable;
@@ -132,7 +133,7 @@ final class CallReaderTest {
 
     @Test
     void anyQueryIsReadOrRefused() {
-        long seed = System.nanoTime();
+        long seed = Seeds.ofCommit();
         Random random = new Random(seed);
         String[] parts = {
             "name",

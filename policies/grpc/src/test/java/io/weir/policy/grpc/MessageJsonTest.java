@@ -14,6 +14,7 @@ import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.Message;
 import io.weir.config.json.BoundedJsonParser;
 import io.weir.config.json.JsonLimits;
+import io.weir.policy.api.testkit.Seeds;
 import io.weir.policy.grpc.InvalidFieldException.InputLocation;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -55,7 +56,7 @@ final class MessageJsonTest {
 
     @Test
     void whatIsWrittenIsWhatTheReferenceWritesAndIsReadAgain() throws Exception {
-        long seed = System.nanoTime();
+        long seed = Seeds.ofCommit();
         RandomMessages messages = new RandomMessages(new Random(seed));
         for (int turn = 0; turn < 1_000; turn++) {
             Message message = messages.of(EVERYTHING, 4);
@@ -247,7 +248,7 @@ final class MessageJsonTest {
     /** Values of one field put into another: either it fits, or the mistake is in the field. */
     @Test
     void anyJsonIsReadOrRefused() {
-        long seed = System.nanoTime();
+        long seed = Seeds.ofCommit();
         Random random = new Random(seed);
         String[] values = {
             "null",

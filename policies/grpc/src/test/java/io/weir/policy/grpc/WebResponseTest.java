@@ -2,6 +2,7 @@ package io.weir.policy.grpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weir.policy.api.testkit.Seeds;
 import io.weir.policy.grpc.WebCallFilter.WebResponse;
 import io.weir.policy.grpc.WebCallFilter.WebType;
 import io.weir.protocol.grpc.GrpcFrames;
@@ -84,7 +85,7 @@ final class WebResponseTest {
 
     @Test
     void piecesOfTextAreReadHoweverTheyWereCut() {
-        long seed = System.nanoTime();
+        long seed = Seeds.ofCommit();
         Random random = new Random(seed);
         for (int turn = 0; turn < 1_000; turn++) {
             byte[] bytes = new byte[random.nextInt(60)];

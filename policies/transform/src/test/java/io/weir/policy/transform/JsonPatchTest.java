@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.weir.config.json.JsonPointer;
+import io.weir.policy.api.testkit.Seeds;
 import io.weir.policy.transform.Transform.BodySteps.Op;
 import io.weir.policy.transform.format.BodyFault;
 import java.util.ArrayList;
@@ -119,7 +120,7 @@ final class JsonPatchTest {
     /** What add and remove do to a list of numbers, an ordinary list does. */
     @Test
     void arraysAreListsWhateverIsDone() throws Exception {
-        long seed = new Random().nextLong();
+        long seed = Seeds.ofCommit();
         Random random = new Random(seed);
         for (int round = 0; round < 300; round++) {
             List<Integer> model = new ArrayList<>(List.of(1, 2, 3));

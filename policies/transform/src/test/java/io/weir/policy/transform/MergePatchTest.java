@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.weir.policy.api.testkit.Seeds;
 import io.weir.policy.transform.EditSteps.MergePatch;
 import io.weir.policy.transform.format.BodyFault;
 import java.util.Map;
@@ -46,7 +47,7 @@ final class MergePatchTest {
 
     @Test
     void objectsWithoutArraysAreMergedAsInTheRfc() throws BodyFault {
-        long seed = new Random().nextLong();
+        long seed = Seeds.ofCommit();
         Random random = new Random(seed);
         for (int i = 0; i < 3_000; i++) {
             String body = object(random, 2).replaceAll("\\[.*?]", "true");

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.weir.config.json.BoundedJsonParser;
 import io.weir.config.json.JsonLimits;
+import io.weir.policy.api.testkit.Seeds;
 import io.weir.policy.validate.SafeKeywords.JsonOrder;
 import io.weir.protocol.http.Problem;
 import java.nio.charset.StandardCharsets;
@@ -117,7 +118,7 @@ final class JsonTextTest {
 
     @Test
     void theTreeIsTheOneThatAnotherReaderMakes() throws Exception {
-        long seed = new Random().nextLong();
+        long seed = Seeds.ofCommit();
         Random random = new Random(seed);
         ObjectMapper mapper = new ObjectMapper();
         for (int run = 0; run < 2_000; run++) {
@@ -134,7 +135,7 @@ final class JsonTextTest {
     /** No exception escapes, and what another strict reader refuses is refused. */
     @Test
     void brokenTextsAreRefused() {
-        long seed = new Random().nextLong();
+        long seed = Seeds.ofCommit();
         Random random = new Random(seed);
         ObjectMapper mapper = new ObjectMapper()
                 .enable(com.fasterxml.jackson.databind.DeserializationFeature.FAIL_ON_TRAILING_TOKENS);

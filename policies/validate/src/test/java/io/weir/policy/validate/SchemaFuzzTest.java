@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.fail;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.weir.config.json.BoundedJsonParser;
 import io.weir.config.json.JsonLimits;
+import io.weir.policy.api.testkit.Seeds;
 import io.weir.policy.validate.ContractErrors.SchemaException;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
@@ -164,7 +165,7 @@ final class SchemaFuzzTest {
 
     @Test
     void everySchemaIsRefusedOrWorks() {
-        long seed = new Random().nextLong();
+        long seed = Seeds.orReplayed(1);
         random = new Random(seed);
         int compiled = 0;
         for (int run = 0; run < 2_000; run++) {

@@ -2,6 +2,7 @@ package io.weir.policy.api.support;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weir.policy.api.testkit.Seeds;
 import io.weir.protocol.http.value.PercentEncoding;
 import io.weir.protocol.http.value.QueryEdits;
 import java.util.ArrayList;
@@ -62,7 +63,7 @@ final class TemplateEscapesTest {
 
     @Test
     void whatIsEncodedIsDecodedToTheSame() {
-        long seed = new Random().nextLong();
+        long seed = Seeds.ofCommit();
         Random random = new Random(seed);
         for (int i = 0; i < 2_000; i++) {
             String bytes = bytes(random);
@@ -89,7 +90,7 @@ final class TemplateEscapesTest {
     /** Against the plain reading: a list of names and values, changed one edit after the other. */
     @Test
     void queriesAreEditedAsListsOfPairsWouldBe() {
-        long seed = new Random().nextLong();
+        long seed = Seeds.ofCommit();
         Random random = new Random(seed);
         for (int i = 0; i < 3_000; i++) {
             List<String[]> pairs = new ArrayList<>();

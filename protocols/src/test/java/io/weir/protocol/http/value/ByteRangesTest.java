@@ -71,7 +71,7 @@ final class ByteRangesTest {
     /** Every byte that was asked for is there, none twice, and nothing else but what lies between two near ones. */
     @Test
     void partsAreWhatWasAskedFor() {
-        long seed = new Random().nextLong();
+        long seed = Long.getLong("weir.seed", 1);
         Random random = new Random(seed);
         for (int round = 0; round < 5_000; round++) {
             int length = 1 + random.nextInt(2_000);

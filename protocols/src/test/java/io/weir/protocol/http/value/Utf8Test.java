@@ -40,7 +40,7 @@ final class Utf8Test {
 
     @Test
     void agreesWithTheDecoderOfThePlatform() {
-        long seed = new Random().nextLong();
+        long seed = Long.getLong("weir.seed", 1);
         Random random = new Random(seed);
         byte[] interesting = HexFormat.of().parseHex("00617fc0c1c2dfe0e1edeff0f1f4f5ff808f909fa0bf");
         for (int run = 0; run < 20_000; run++) {

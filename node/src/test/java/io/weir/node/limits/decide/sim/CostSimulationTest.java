@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.weir.config.model.Policy;
 import io.weir.node.limits.decide.LimitSpec;
 import io.weir.policy.api.testkit.Scale;
+import io.weir.policy.api.testkit.Seeds;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -29,32 +30,30 @@ final class CostSimulationTest {
 
     @Test
     void costsCountOnceWhenMessagesAreLostOrDuplicated() {
-        for (long seed = 0; seed < Scale.of(6, 20); seed++) {
+        Seeds.fixed(Scale.of(6, 20)).forEach(seed -> {
             assertThat(admitted(seed, new Setting.WireSetting(0.03, 0.3, 0, Setting.MS, 0), List.of()))
-                    .as("seed %s", seed)
                     .isBetween(570L, 625L);
-        }
+        });
     }
 
     @Test
     void costsCountWhileTheOwnerIsMissingOrMoves() {
-        for (long seed = 0; seed < Scale.of(6, 20); seed++) {
+        Seeds.fixed(Scale.of(6, 20)).forEach(seed -> {
             Setting.Planned fault = new Setting.Planned(
                     seed % 2 == 0 ? Fault.OWNER_CRASH : Fault.HANDOVER, 5 * Setting.SECOND, Setting.SECOND);
             assertThat(admitted(seed, Setting.WireSetting.QUIET, List.of(fault)))
-                    .as("seed %s", seed)
                     .isBetween(520L, 635L);
-        }
+        });
     }
 
     @Test
     void noScheduleAdmitsMoreRequestsThanWithoutCosts() {
         Tally tally = new Tally();
-        for (long seed = 0; seed < Scale.of(30, 3_000); seed++) {
+        Seeds.ofCommit(Scale.of(30, 3_000)).forEach(seed -> {
             World world = new World(Setting.draw(seed), Slip.NONE, tally, false);
             world.reportCost(2 + seed % COST);
             world.run();
-        }
+        });
         assertThat(tally.admissions.sum()).isPositive();
     }
 }

@@ -14,6 +14,7 @@ import io.weir.node.limits.decide.MemberMessage.Spent;
 import io.weir.node.limits.decide.sim.Setting.Planned;
 import io.weir.node.limits.decide.sim.Setting.WireSetting;
 import io.weir.policy.api.testkit.Scale;
+import io.weir.policy.api.testkit.Seeds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -54,29 +55,33 @@ final class CreditSimulationTest {
     @Test
     void theLimitHoldsWhenFloodsAndFaultsMeetCredit() {
         Tally tally = new Tally();
-        int schedules = Scale.of(100, 30_000);
-        LongStream.range(0, schedules)
-                .forEach(seed -> drawn(seed, Slip.NONE, tally).run());
-        assertThat(tally.onCredit.sum()).isGreaterThan(10L * schedules);
+        Seeds.ofCommit(Scale.of(100, 30_000))
+                .forEach(seed -> drawn(seed, Slip.NONE, new Tally()).run());
+        Seeds.fixed(100).forEach(seed -> drawn(seed, Slip.NONE, tally).run());
+        if (!Seeds.isReplay()) {
+            assertThat(tally.onCredit.sum()).isGreaterThan(10L * 100);
+        }
     }
 
     /** A node is paused before it learns that the limit is exceeded. It wakes, uses its share, and replies to old pings. */
     @Test
     void aLateReplyDoesNotReleaseAShareForThePast() {
-        assertThat(breaks(drawn(20_338, Slip.NONE, new Tally()))).isFalse();
+        Seeds.fixed(20_338, 1)
+                .forEach(seed -> drawn(seed, Slip.NONE, new Tally()).run());
     }
 
     @ParameterizedTest
     @EnumSource(Mistake.class)
     void eachKnownMistakeIsSeen(Mistake mistake) {
         // The rarest mistake shows in one of several hundred schedules, such as number 579.
-        assertThat(LongStream.range(579, 5_000).anyMatch(seed -> breaks(drawn(seed, mistake, new Tally()))))
+        assertThat(Seeds.anyFixed(
+                        579, 4_421, seed -> drawn(seed, mistake, new Tally()).breaks()))
                 .isTrue();
     }
 
     @Test
     void aSlowClientCausesNoRequestToTheOwner() {
-        for (long seed = 0; seed < Scale.of(5, 100); seed++) {
+        Seeds.fixed(Scale.of(5, 100)).forEach(seed -> {
             World world = withCredit(seed);
             List<SimNode> nodes = world.cluster().able();
             long before = asks(nodes);
@@ -84,17 +89,17 @@ final class CreditSimulationTest {
                 nodes.get(i % nodes.size()).request(KEY);
                 pass(world, 100 * MS);
             }
-            assertThat(asks(nodes)).as("seed %d", seed).isEqualTo(before);
+            assertThat(asks(nodes)).isEqualTo(before);
             assertThat(nodes.stream()
                             .mapToLong(node -> node.leases().counts().onCredit())
                             .sum())
                     .isGreaterThanOrEqualTo(300);
-        }
+        });
     }
 
     @Test
     void oneNodeCanUseTheWholeBurst() {
-        for (long seed = 0; seed < Scale.of(20, 500); seed++) {
+        Seeds.fixed(Scale.of(20, 500)).forEach(seed -> {
             World world = withCredit(seed);
             List<Long> admitted = new ArrayList<>();
             world.onAdmission(() -> admitted.add(world.scheduler().now()));
@@ -105,24 +110,23 @@ final class CreditSimulationTest {
                 world.cluster().able().get(0).request(KEY);
             }
             pass(world, 100 * MS + 20 * MS);
-            assertThat(admitted).as("seed %d", seed).hasSize(100);
-        }
+            assertThat(admitted).hasSize(100);
+        });
     }
 
     @Test
     void aSlowClientIsNotDeniedForCreditThatAHandoverWritesOff() {
-        for (long seed = 0; seed < Scale.of(100, 2_000); seed++) {
+        Seeds.fixed(Scale.of(100, 2_000)).forEach(seed -> {
             World world = withCredit(seed);
-            long current = seed;
             world.onDenial((node, key) -> {
-                throw new AssertionError("denied, seed " + current);
+                throw new AssertionError("denied");
             });
             world.placement().handOver();
             for (int i = 0; i < 40; i++) {
                 world.cluster().able().get(i % 3).request(KEY);
                 pass(world, 100 * MS);
             }
-        }
+        });
     }
 
     private static World withCredit(long seed) {
@@ -141,15 +145,6 @@ final class CreditSimulationTest {
 
     private static void pass(World world, long nanos) {
         world.scheduler().runUntil(world.scheduler().now() + nanos);
-    }
-
-    private static boolean breaks(World world) {
-        try {
-            world.run();
-            return false;
-        } catch (World.Broken e) {
-            return true;
-        }
     }
 
     /** A trickle of requests. Around a fault, each node gets a few more, and then some get a flood. */

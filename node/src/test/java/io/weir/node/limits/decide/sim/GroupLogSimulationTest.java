@@ -3,6 +3,7 @@ package io.weir.node.limits.decide.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.node.limits.decide.GroupLog;
+import io.weir.policy.api.testkit.Seeds;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -10,7 +11,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /** Owners of a group follow each other on three replicas, and may crash in any write. */
@@ -19,14 +19,14 @@ final class GroupLogSimulationTest {
 
     @Test
     void numbersIncreaseAndNoPartitionStartsFullTwice() {
-        assertThat(LongStream.range(0, SCHEDULES).filter(seed -> !new Run(seed).holds(true)))
-                .isEmpty();
+        Seeds.ofCommit(SCHEDULES)
+                .forEach(seed -> assertThat(new Run(seed).holds(true)).isTrue());
     }
 
     @Test
     void anOwnerThatDoesNotWriteBackWhatItHasReadIsCaught() {
-        assertThat(LongStream.range(0, SCHEDULES).filter(seed -> !new Run(seed).holds(false)))
-                .isNotEmpty();
+        assertThat(Seeds.anyFixed(0, SCHEDULES, seed -> !new Run(seed).holds(false)))
+                .isTrue();
     }
 
     private static final class Run {

@@ -9,6 +9,7 @@ import io.weir.node.limits.decide.LimitSpec;
 import io.weir.node.limits.decide.sim.Setting.Planned;
 import io.weir.node.limits.decide.sim.Setting.WireSetting;
 import io.weir.policy.api.testkit.Scale;
+import io.weir.policy.api.testkit.Seeds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -21,25 +22,24 @@ class LeaseRefusalTest {
 
     @Test
     void refusesNobodyWithinTheLimitWhateverNodeIsAsked() {
-        assertThat(refused(Traffic.Demand.WITHIN, List.of())).isEmpty();
+        assertNobodyIsRefused(Traffic.Demand.WITHIN, List.of());
     }
 
     @Test
     void refusesNobodyWithinTheLimitWhileNodesStopAndStartAsPlanned() {
-        assertThat(refused(Traffic.Demand.WITHIN, List.of(Fault.HANDOVER, Fault.JOIN, Fault.LEAVE)))
-                .isEmpty();
+        assertNobodyIsRefused(Traffic.Demand.WITHIN, List.of(Fault.HANDOVER, Fault.JOIN, Fault.LEAVE));
     }
 
     /** Slow coordinators, late messages, handovers that are lost: whoever is far below the limit does not notice. */
     @Test
     void refusesNobodyFarBelowTheLimitButJustAfterACrash() {
-        assertThat(refused(Traffic.Demand.FAR_WITHIN, Fault.PLANNED)).isEmpty();
+        assertNobodyIsRefused(Traffic.Demand.FAR_WITHIN, Fault.PLANNED);
     }
 
     /** Clients begin half a second after the nodes, and wait for the first owner. */
     @Test
     void refusesNobodyFarBelowTheLimitOfANewClusterWhosePartitionIsNotPlacedYet() {
-        assertThat(refused(Traffic.Demand.FAR_WITHIN, List.of(), 3 * SECOND)).isEmpty();
+        assertNobodyIsRefused(Traffic.Demand.FAR_WITHIN, List.of(), 3 * SECOND);
     }
 
     private static List<Planned> faults(long seed, List<Fault> kinds) {
@@ -62,30 +62,21 @@ class LeaseRefusalTest {
                 .anyMatch(planned -> now >= planned.at() && now < planned.at() + planned.length() + 2 * SECOND);
     }
 
-    /** The first few; {@code -Dweir.seed=N} replays one schedule and prints what happened in it. */
-    private static List<String> refused(Traffic.Demand demand, List<Fault> kinds) {
-        return refused(demand, kinds, 0);
+    private static void assertNobodyIsRefused(Traffic.Demand demand, List<Fault> kinds) {
+        assertNobodyIsRefused(demand, kinds, 0);
     }
 
-    private static List<String> refused(Traffic.Demand demand, List<Fault> kinds, long latestPlacement) {
-        List<String> refused = new ArrayList<>();
+    /** {@code -Dweir.seed=N} replays one schedule and prints what happened in it. */
+    private static void assertNobodyIsRefused(Traffic.Demand demand, List<Fault> kinds, long latestPlacement) {
         Tally tally = new Tally();
-        Long only = Long.getLong("weir.seed");
-        long from = only == null ? 0 : only;
-        for (long seed = from; seed < from + (only == null ? SCHEDULES : 1) && refused.size() < 5; seed++) {
+        Seeds.ofCommit(SCHEDULES).forEach(seed -> {
             Setting setting = setting(seed, demand, faults(seed, kinds));
-            World world = new World(setting, Slip.NONE, tally, only != null);
+            World world = new World(setting, Slip.NONE, tally, Seeds.isReplay());
             world.placeAfter(latestPlacement == 0 ? 0 : new SplittableRandom(seed).nextLong(latestPlacement));
             world.onDenial((node, key) -> complain(world, setting, node));
-            try {
-                world.run();
-            } catch (World.Broken e) {
-                refused.add(String.valueOf(e.getMessage()));
-            }
-            world.trace().forEach(System.out::println);
-        }
+            world.run();
+        });
         assertThat(tally.admissions.sum()).isPositive();
-        return refused;
     }
 
     private static void complain(World world, Setting setting, SimNode node) {

@@ -10,6 +10,7 @@ import io.weir.node.limits.decide.LimitSpec;
 import io.weir.node.limits.decide.sim.Setting.Planned;
 import io.weir.node.limits.decide.sim.Setting.WireSetting;
 import io.weir.policy.api.testkit.Scale;
+import io.weir.policy.api.testkit.Seeds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -67,13 +68,13 @@ final class LeaseScaleTest {
                 "STORM"
             })
     void withoutRequestsNoMessageIsSentAndNoTimerRuns(Fault before) {
-        for (long seed = 0; seed < Scale.of(4, 200); seed++) {
+        Seeds.fixed(Scale.of(4, 200)).forEach(seed -> {
             Run run = new Run(seed, 4);
             run.requestOnAll();
             new Chaos(run.world, new SplittableRandom(seed))
                     .plan(List.of(new Planned(before, seed % 2 * 20 * SECOND, SECOND)));
             run.pass(50 * SECOND);
-            assertThat(run.pass(600 * SECOND)).as("seed %d", seed).isZero();
+            assertThat(run.pass(600 * SECOND)).isZero();
 
             run.admitted = 0;
             SimNode node = run.world.cluster().able().get(0);
@@ -81,10 +82,8 @@ final class LeaseScaleTest {
                 node.request(KEY);
             }
             run.pass(50 * MS);
-            assertThat(run.admitted)
-                    .as("the whole burst at once, seed %d", seed)
-                    .isEqualTo(400);
-        }
+            assertThat(run.admitted).as("the whole burst at once").isEqualTo(400);
+        });
     }
 
     @Test
@@ -148,19 +147,19 @@ final class LeaseScaleTest {
 
     @Test
     void afterARestRequestsWaitForTheSuccessorOfACrashedOwner() {
-        for (long seed = 0; seed < Scale.of(4, 200); seed++) {
+        Seeds.fixed(Scale.of(4, 200)).forEach(seed -> {
             Run run = new Run(seed, 2);
             run.pass(20 * SECOND);
             Objects.requireNonNull(run.world.placement().ownerOr(null)).end();
             run.requestOnAll();
             run.pass(15 * SECOND);
-            assertThat(List.of(run.admitted, run.denied)).as("seed %d", seed).containsExactly(4, 0);
-        }
+            assertThat(List.of(run.admitted, run.denied)).containsExactly(4, 0);
+        });
     }
 
     @Test
     void anOwnerThatHasStalledDeniesNobodyFarBelowTheLimit() {
-        for (long seed = 0; seed < Scale.of(20, 200); seed++) {
+        Seeds.fixed(Scale.of(20, 200)).forEach(seed -> {
             Run run = new Run(seed, 0);
             run.pass(6 * SECOND);
             run.requestOnAll();
@@ -169,8 +168,8 @@ final class LeaseScaleTest {
             owner.pause(2 * SECOND);
             run.world.scheduler().after(MS, owner, () -> owner.request(KEY));
             run.pass(4 * SECOND);
-            assertThat(List.of(run.admitted, run.denied)).as("seed %d", seed).containsExactly(4, 0);
-        }
+            assertThat(List.of(run.admitted, run.denied)).containsExactly(4, 0);
+        });
     }
 
     @Test
@@ -191,21 +190,20 @@ final class LeaseScaleTest {
 
     @Test
     void theLimitIsAvailableAgainSoonAfterAllEdgeNodesHaveEnded() {
-        for (long seed = 0; seed < Scale.of(1, 20); seed++) {
+        Seeds.fixed(Scale.of(1, 20)).forEach(seed -> {
             World world = saturated(seed, 22, 14, List.of(new Planned(Fault.EDGES_END, 8 * SECOND, 0)));
             List<Long> admissions = new ArrayList<>();
             world.onAdmission(() -> admissions.add(world.scheduler().now()));
             world.run();
             assertThat(admissions.stream().filter(at -> at >= 10 * SECOND).count())
-                    .as("seed %d", seed)
                     .isGreaterThan(4 * 400 * 95 / 100);
-        }
+        });
     }
 
     /** To 50 nodes, and to 200 in a long run. {@link World} checks each admission. */
     @Test
     void theLimitHoldsWhileAClusterDoublesAndLosesItsOwner() {
-        for (long seed = 0; seed < Scale.of(1, 20); seed++) {
+        Seeds.fixed(Scale.of(1, 20)).forEach(seed -> {
             SplittableRandom random = new SplittableRandom(seed);
             List<Planned> faults = new ArrayList<>();
             for (Fault fault : List.of(Fault.EDGES_JOIN, Fault.OWNER_CRASH, Fault.PARTITION, Fault.JOIN)) {
@@ -213,8 +211,8 @@ final class LeaseScaleTest {
             }
             World world = saturated(seed, Scale.of(23, 98), 17, faults);
             world.run();
-            assertThat(world.tally().admissions.sum()).as("seed %d", seed).isGreaterThan(7 * 400);
-        }
+            assertThat(world.tally().admissions.sum()).isGreaterThan(7 * 400);
+        });
     }
 
     private static World saturated(long seed, int edges, int seconds, List<Planned> faults) {

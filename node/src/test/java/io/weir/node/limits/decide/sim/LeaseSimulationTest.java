@@ -3,7 +3,7 @@ package io.weir.node.limits.decide.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.policy.api.testkit.Scale;
-import java.util.Optional;
+import io.weir.policy.api.testkit.Seeds;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -11,35 +11,33 @@ import org.junit.jupiter.api.Test;
  * one schedule and prints what happened in it.
  */
 class LeaseSimulationTest {
-    private static final int SCHEDULES = Scale.of(250, 100_000);
-
     @Test
     void noWindowEverHoldsMoreThanTheLimitPromises() {
-        Long seed = Long.getLong("weir.seed");
-        if (seed != null) {
-            Schedules.replay(seed, Slip.NONE);
-            return;
-        }
         Tally tally = new Tally();
-        Optional<String> broken = Schedules.firstBroken(0, SCHEDULES, Slip.NONE, tally);
-        assertThat(broken).isEmpty();
-        for (Fault fault : Fault.values()) {
-            assertThat(tally.count(fault)).as("%s", fault).isPositive();
+        Seeds.ofCommit(Scale.of(5_000, 100_000)).forEachInParallel(seed -> run(Setting.draw(seed), tally));
+        System.out.println(tally);
+        if (!Seeds.isReplay()) {
+            assertThat(Fault.values()).allMatch(fault -> tally.count(fault) > 0);
         }
     }
 
     /** The owner learns of the departure while the other nodes still use their shares. */
     @Test
     void norWhenAMemberLeavesWhileTheOwnerIsCutOff() {
-        assertThat(Schedules.firstBroken(73_978, 1, Slip.NONE, new Tally())).isEmpty();
+        Seeds.fixed(73_978, 1).forEach(seed -> run(Setting.draw(seed), new Tally()));
     }
 
     @Test
     void norWhenFaultsLastAndOverlap() {
         Tally tally = new Tally();
-        for (long seed = 0; seed < Scale.of(6, 3_000); seed++) {
-            new World(Setting.drawLong(seed), Slip.NONE, tally, false).run();
+        Seeds.ofCommit(Scale.of(6, 3_000)).forEachInParallel(seed -> run(Setting.drawLong(seed), new Tally()));
+        Seeds.fixed(6).forEach(seed -> run(Setting.drawLong(seed), tally));
+        if (!Seeds.isReplay()) {
+            assertThat(tally.byShare.sum()).isPositive();
         }
-        assertThat(tally.byShare.sum()).isPositive();
+    }
+
+    private static void run(Setting setting, Tally tally) {
+        new World(setting, Slip.NONE, tally, Seeds.isReplay()).run();
     }
 }

@@ -2,6 +2,7 @@ package io.weir.node.limits.decide.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weir.policy.api.testkit.Seeds;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -13,8 +14,8 @@ class LeaseSlipsTest {
     @EnumSource(Slips.class)
     void eachKnownMistakeIsSeen(Slips slip) {
         Tally tally = new Tally();
-        assertThat(Schedules.firstBroken(0, ENOUGH, slip, tally))
+        assertThat(Seeds.anyFixed(0, ENOUGH, seed -> new World(Setting.draw(seed), slip, tally, false).breaks()))
                 .as("%s, %s", slip, tally)
-                .isPresent();
+                .isTrue();
     }
 }

@@ -9,6 +9,7 @@ import io.weir.node.limits.decide.LimitSpec;
 import io.weir.node.limits.decide.sim.Setting.Planned;
 import io.weir.node.limits.decide.sim.Setting.WireSetting;
 import io.weir.policy.api.testkit.Scale;
+import io.weir.policy.api.testkit.Seeds;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -38,13 +39,13 @@ class LeaseUseTest {
     })
     void aSaturatedLimitIsUsedToNineteenTwentieths(double rate, long burst, int nodes) {
         long seconds = 10;
-        for (long seed = 0; seed < Scale.of(3, 30); seed++) {
+        Seeds.fixed(Scale.of(3, 30)).forEach(seed -> {
             int admitted = admissions(setting(seed, rate, burst, nodes, seconds, List.of()))
                     .size();
             assertThat(admitted)
-                    .as("seed %d: %s/s, burst %d, %d nodes", seed, rate, burst, nodes)
+                    .as("%s/s, burst %d, %d nodes", rate, burst, nodes)
                     .isGreaterThanOrEqualTo((int) (0.95 * (burst + rate * seconds)));
-        }
+        });
     }
 
     @ParameterizedTest
@@ -52,28 +53,26 @@ class LeaseUseTest {
     void sharesGoOnWhenAnOwnerDiesAndTheNextOneGoesOnInFull(int nodes) {
         double rate = 400;
         long end = 18;
-        for (long seed = 0; seed < Scale.of(4, 45); seed++) {
+        Seeds.fixed(Scale.of(4, 45)).forEach(seed -> {
             Planned crash = new Planned(Fault.OWNER_CRASH, 3 * SECOND, RESTART);
             List<Long> admissions = admissions(setting(seed, rate, 100, nodes, end, List.of(crash)));
             assertThat(longestShortage(admissions, 2 * SECOND, end * SECOND, 0.6 * rate * SLOT / SECOND))
-                    .as("seed %d, %d nodes: ns below 60 %%", seed, nodes)
+                    .as("%d nodes: ns below 60 %%", nodes)
                     .isLessThanOrEqualTo(1_500 * MS);
             assertThat(between(admissions, (end - 3) * SECOND, end * SECOND))
-                    .as("seed %d, %d nodes: the last 3 s", seed, nodes)
+                    .as("%d nodes: the last 3 s", nodes)
                     .isGreaterThanOrEqualTo((long) (0.95 * 3 * rate));
-        }
+        });
     }
 
     @ParameterizedTest
     @EnumSource(names = {"CRASH", "OWNER_CRASH", "PAUSE", "OWNER_PAUSE", "OWNER_CUT_OFF"})
     void anExceededLimitLosesLessThanASecondWhenANodeFails(Fault fault) {
-        for (long seed = 0; seed < Scale.of(8, 200); seed++) {
+        Seeds.fixed(Scale.of(8, 200)).forEach(seed -> {
             Planned failure = new Planned(fault, 4 * SECOND + seed % 10 * 10 * MS, 20 * SECOND);
             List<Long> admissions = admissions(setting(seed, 50, 50, 3, 18, List.of(failure)));
-            assertThat(between(admissions, 2 * SECOND, 18 * SECOND))
-                    .as("seed %d", seed)
-                    .isGreaterThanOrEqualTo(16 * 50 * 95 / 100);
-        }
+            assertThat(between(admissions, 2 * SECOND, 18 * SECOND)).isGreaterThanOrEqualTo(16 * 50 * 95 / 100);
+        });
     }
 
     private static Setting setting(long seed, double rate, long burst, int nodes, long seconds, List<Planned> faults) {

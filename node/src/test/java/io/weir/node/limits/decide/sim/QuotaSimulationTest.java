@@ -7,6 +7,8 @@ import io.weir.node.limits.decide.QuotaCell.Decision;
 import io.weir.node.limits.decide.QuotaLedger;
 import io.weir.node.limits.decide.QuotaSheet;
 import io.weir.policy.api.testkit.Scale;
+import io.weir.policy.api.testkit.Scheduler;
+import io.weir.policy.api.testkit.Seeds;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -25,25 +27,25 @@ final class QuotaSimulationTest {
 
     @Test
     void admitsExactlyTheQuotaAndDeniesNobodyBefore() {
-        for (int seed = 0; seed < SCHEDULES; seed++) {
+        Seeds.ofCommit(SCHEDULES).forEach(seed -> {
             Run run = new Run(seed, 5 + seed * 7L % 1500, 0);
             run.scheduler.runUntil(15_000 * MS);
-            assertThat(run.admittedAtFirstDenial).as("seed %s", seed).isEqualTo(run.requests);
+            assertThat(run.admittedAtFirstDenial).isEqualTo(run.requests);
             assertThat(run.admitted).isEqualTo(run.requests);
-            assertThat(run.undecided).as("seed %s", seed).isZero();
-        }
+            assertThat(run.undecided).isZero();
+        });
     }
 
     @Test
     void crashesLoseAtMostTheReserveAndTheWaitingRequests() {
-        for (int seed = 0; seed < SCHEDULES; seed++) {
+        Seeds.ofCommit(SCHEDULES).forEach(seed -> {
             Run run = new Run(seed, 5 + seed * 7L % 1500, 0.05);
             for (int i = 0; i < 4; i++) {
                 run.scheduler.after(run.random.nextLong(3_000 * MS), run::crash);
             }
             run.scheduler.runUntil(20_000 * MS);
-            assertThat(run.admitted).as("seed %s", seed).isBetween(run.requests - run.mayBeLost, run.requests);
-        }
+            assertThat(run.admitted).isBetween(run.requests - run.mayBeLost, run.requests);
+        });
     }
 
     @Test
@@ -85,11 +87,11 @@ final class QuotaSimulationTest {
         long waited;
         long mayBeLost;
 
-        Run(int seed, long requests, double loss) {
+        Run(long seed, long requests, double loss) {
             this.random = new SplittableRandom(seed);
             this.requests = requests;
             this.loss = loss;
-            int cost = 1 + seed % 3;
+            int cost = 1 + (int) (seed % 3);
             terms = new QuotaCell.Terms(requests * cost + cost - 1, cost, false);
             for (int i = 0; i < 3; i++) {
                 members.add(new Member(i, "node" + i));

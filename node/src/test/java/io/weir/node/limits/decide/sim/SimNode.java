@@ -7,6 +7,7 @@ import io.weir.node.limits.decide.LeaseMessage.Return;
 import io.weir.node.limits.decide.LimitNode;
 import io.weir.node.limits.decide.MemberMessage;
 import io.weir.node.limits.decide.NodeLeases;
+import io.weir.policy.api.testkit.Scheduler;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -14,7 +15,7 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** One process of Weir: its clock, its {@link LimitNode}, its traffic, and its view of the members. */
-final class SimNode implements LimitNode.Network {
+final class SimNode implements LimitNode.Network, Scheduler.Host {
 
     private final World world;
     private final String name;
@@ -185,7 +186,8 @@ final class SimNode implements LimitNode.Network {
         return alive && trueNow < pausedUntil;
     }
 
-    long pausedUntil() {
+    @Override
+    public long pausedUntil() {
         return pausedUntil;
     }
 
@@ -202,7 +204,8 @@ final class SimNode implements LimitNode.Network {
         return edge;
     }
 
-    boolean isAlive() {
+    @Override
+    public boolean isAlive() {
         return alive;
     }
 

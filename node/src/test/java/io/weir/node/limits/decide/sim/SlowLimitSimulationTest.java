@@ -9,12 +9,14 @@ import io.weir.node.limits.decide.OwnerState;
 import io.weir.node.limits.decide.sim.Setting.Planned;
 import io.weir.node.limits.decide.sim.Setting.WireSetting;
 import io.weir.policy.api.testkit.Scale;
+import io.weir.policy.api.testkit.Seeds;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Random;
 import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -22,7 +24,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Slow limits across crashes: clients get what they had left, and no more. {@link World} checks each admission. */
 final class SlowLimitSimulationTest {
     private static final long SECOND = Setting.SECOND;
-    private static final int SCHEDULES = Scale.of(50, 10_000);
 
     private static LimitSpec daily(long burst) {
         return new LimitSpec("sim", burst / 86_400.0, burst, Policy.WhenOwnerLost.SHARE);
@@ -84,7 +85,7 @@ final class SlowLimitSimulationTest {
                 "JOIN OWNER_CRASH HANDOVER OWNER_CRASH"
             })
     void clientsGetExactlyTheirBurstBeforeDuringAndAfterTheFaults(String faults) {
-        for (long seed = 0; seed < Scale.of(12, 120); seed++) {
+        Seeds.fixed(Scale.of(12, 120)).forEach(seed -> {
             int burst = seed % 2 == 0 ? 5 : 1;
             Run run = new Run(seed, 3 + (int) (seed % 3), daily(burst), WireSetting.QUIET, List.of());
             int before = (burst + 1) / 2;
@@ -99,17 +100,17 @@ final class SlowLimitSimulationTest {
             run.pass(14 * SECOND);
             run.send(0, burst - before, SECOND / 10);
             run.send(2, burst, SECOND / 10);
-            assertThat(List.of(run.admitted, run.denied)).as("seed %s", seed).containsExactly(3 * burst, 0);
+            assertThat(List.of(run.admitted, run.denied)).containsExactly(3 * burst, 0);
             for (int key = 0; key < 3; key++) {
                 run.send(key, 3, SECOND / 10);
             }
-            assertThat(List.of(run.admitted, run.denied)).as("seed %s", seed).containsExactly(3 * burst, 9);
-        }
+            assertThat(List.of(run.admitted, run.denied)).containsExactly(3 * burst, 9);
+        });
     }
 
     @Test
     void aStaleWitnessIsNotUsedWhenTheOtherCrashesWithTheOwner() {
-        for (long seed = 0; seed < Scale.of(20, 60); seed++) {
+        Seeds.ofCommit(Scale.of(20, 60)).forEach(seed -> {
             Run run = new Run(seed, 5, daily(5), WireSetting.QUIET, List.of());
             List<SimNode> others = new ArrayList<>(run.others());
             Collections.shuffle(others, new Random(seed));
@@ -120,7 +121,7 @@ final class SlowLimitSimulationTest {
             run.owner().end();
             run.send(0, 25, SECOND);
             assertThat(run.admitted).isLessThanOrEqualTo(5);
-        }
+        });
     }
 
     @Test
@@ -139,8 +140,8 @@ final class SlowLimitSimulationTest {
     @Test
     void aNodeThatStallsLosesNoToken() {
         int seeds = Scale.of(60, 2_000);
-        int denied = 0;
-        for (long seed = 0; seed < seeds; seed++) {
+        AtomicInteger denied = new AtomicInteger();
+        Seeds.fixed(seeds).forEach(seed -> {
             SplittableRandom random = new SplittableRandom(seed);
             Run run = new Run(seed, 2 + (int) (seed % 2), daily(3), WireSetting.QUIET, List.of());
             for (int i = 0; i < 3; i++) {
@@ -151,11 +152,11 @@ final class SlowLimitSimulationTest {
                 stalling.pause(random.nextLong(2 * SECOND));
                 run.pass(4 * SECOND);
             }
-            denied += run.denied;
+            denied.addAndGet(run.denied);
             run.send(0, 3, 2 * SECOND);
-            assertThat(run.admitted).as("seed %s", seed).isEqualTo(3);
-        }
-        assertThat(denied).as("denied while a token was on its way back").isLessThanOrEqualTo(seeds / 50);
+            assertThat(run.admitted).isEqualTo(3);
+        });
+        assertThat(denied.get()).as("denied while a token was on its way back").isLessThanOrEqualTo(seeds / 50);
     }
 
     @Test
@@ -185,27 +186,33 @@ final class SlowLimitSimulationTest {
 
     @Test
     void noScheduleAroundACrashExceedsTheLimit() {
-        long late = 0;
-        for (long seed = 0; seed < SCHEDULES; seed++) {
-            Setting drawn = Setting.draw(seed);
-            SplittableRandom random = new SplittableRandom(~seed);
-            List<Planned> faults = new ArrayList<>(drawn.faults());
-            faults.add(new Planned(
-                    seed % 3 == 0 ? Fault.OWNER_LOST : Fault.OWNER_CRASH,
-                    random.nextLong(SECOND, 6 * SECOND),
-                    6 * SECOND));
-            LimitSpec limit = new LimitSpec(
-                    "sim",
-                    seed % 2 == 0 ? 1e-4 : random.nextDouble(0.01, 1),
-                    random.nextLong(1, 100),
-                    Policy.WhenOwnerLost.SHARE);
-            Run run = new Run(seed, drawn.nodes(), limit, drawn.wire(), faults);
-            run.send(0, 60, SECOND / 10);
-            run.pass(10 * SECOND);
-            int before = run.admitted;
-            run.send(0, 120, SECOND / 50);
-            late += run.admitted - before;
+        Seeds.ofCommit(Scale.of(50, 10_000)).forEach(SlowLimitSimulationTest::admittedAfterACrash);
+    }
+
+    @Test
+    void restoredBucketsAdmitRequests() {
+        List<Integer> admitted = Seeds.fixed(50).map(SlowLimitSimulationTest::admittedAfterACrash);
+        if (!Seeds.isReplay()) {
+            assertThat(admitted.stream().mapToInt(count -> count).sum()).isGreaterThan(5 * 50);
         }
-        assertThat(late).as("admitted from restored buckets").isGreaterThan(5L * SCHEDULES);
+    }
+
+    private static int admittedAfterACrash(long seed) {
+        Setting drawn = Setting.draw(seed);
+        SplittableRandom random = new SplittableRandom(~seed);
+        List<Planned> faults = new ArrayList<>(drawn.faults());
+        faults.add(new Planned(
+                seed % 3 == 0 ? Fault.OWNER_LOST : Fault.OWNER_CRASH, random.nextLong(SECOND, 6 * SECOND), 6 * SECOND));
+        LimitSpec limit = new LimitSpec(
+                "sim",
+                seed % 2 == 0 ? 1e-4 : random.nextDouble(0.01, 1),
+                random.nextLong(1, 100),
+                Policy.WhenOwnerLost.SHARE);
+        Run run = new Run(seed, drawn.nodes(), limit, drawn.wire(), faults);
+        run.send(0, 60, SECOND / 10);
+        run.pass(10 * SECOND);
+        int before = run.admitted;
+        run.send(0, 120, SECOND / 50);
+        return run.admitted - before;
     }
 }

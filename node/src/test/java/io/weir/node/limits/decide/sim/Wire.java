@@ -1,6 +1,7 @@
 package io.weir.node.limits.decide.sim;
 
 import io.weir.node.limits.decide.sim.Setting.WireSetting;
+import io.weir.policy.api.testkit.Scheduler;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

@@ -3,6 +3,7 @@ package io.weir.node.limits.decide.sim;
 import io.weir.node.limits.decide.BucketKey;
 import io.weir.node.limits.decide.LimitSpec;
 import io.weir.node.limits.decide.LimitTimes;
+import io.weir.policy.api.testkit.Scheduler;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -83,11 +84,25 @@ final class World {
         return new Promise(key.limit().ratePerSecond(), key.limit().burst());
     }
 
-    /** Runs to its end, or throws {@link Broken}. */
+    /** Runs to its end, or throws {@link Broken}. Prints the last events if they are traced. */
     void run() {
-        begin();
-        scheduler.runUntil(setting.duration());
-        end();
+        try {
+            begin();
+            scheduler.runUntil(setting.duration());
+            end();
+        } finally {
+            trace.forEach(System.out::println);
+        }
+    }
+
+    /** Runs it, and returns whether the promise was broken. */
+    boolean breaks() {
+        try {
+            run();
+            return false;
+        } catch (Broken e) {
+            return true;
+        }
     }
 
     void begin() {
@@ -225,10 +240,6 @@ final class World {
         if (trace.size() > 2 * MAX_TRACED) {
             trace.subList(0, MAX_TRACED).clear();
         }
-    }
-
-    List<String> trace() {
-        return trace;
     }
 
     Scheduler scheduler() {

@@ -2,6 +2,7 @@ package io.weir.policy.cache.decide;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weir.policy.api.testkit.Seeds;
 import io.weir.protocol.http.value.ByteRanges;
 import io.weir.protocol.http.value.ConditionalRequests;
 import io.weir.protocol.http.value.HttpDate;
@@ -75,7 +76,7 @@ final class CacheControlTest {
 
     @Test
     void whateverIsSaidIsRead() {
-        long seed = new Random().nextLong();
+        long seed = Seeds.ofCommit();
         Random random = new Random(seed);
         String alphabet = "max-age=sno\"\\,; \t0159()?:*xA\u00e4";
         for (int i = 0; i < 20_000; i++) {

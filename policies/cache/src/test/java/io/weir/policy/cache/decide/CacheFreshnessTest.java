@@ -2,6 +2,7 @@ package io.weir.policy.cache.decide;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weir.policy.api.testkit.Seeds;
 import io.weir.protocol.http.value.HttpDate;
 import java.math.BigInteger;
 import java.util.Random;
@@ -55,7 +56,7 @@ final class CacheFreshnessTest {
     /** §4.2.3 word by word, in numbers of any size. */
     @Test
     void agesAreWhatTheRfcComputes() {
-        long seed = new Random().nextLong();
+        long seed = Seeds.ofCommit();
         Random random = new Random(seed);
         for (int i = 0; i < 50_000; i++) {
             long ageValue = random.nextInt(1000);

@@ -2,6 +2,7 @@ package io.weir.policy.cache.decide;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weir.policy.api.testkit.Seeds;
 import io.weir.protocol.http.value.HttpDate;
 import java.math.BigInteger;
 import java.time.Instant;
@@ -23,7 +24,7 @@ final class FreshnessModelTest {
     private static final BigInteger MAX = BigInteger.ONE.shiftLeft(31);
     private static final CacheFreshness.Defaults DEFAULTS = new CacheFreshness.Defaults(600, 5);
 
-    private final long seed = new Random().nextLong();
+    private final long seed = Seeds.ofCommit();
     private final Random random = new Random(seed);
 
     /** Directives as a list of words; none is malformed here, tables have those. */

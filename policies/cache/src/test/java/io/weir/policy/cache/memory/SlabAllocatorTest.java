@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.weir.policy.api.testkit.Seeds;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -36,7 +37,7 @@ final class SlabAllocatorTest {
     /** Blocks that are taken never share a byte, whatever was taken and given back before. */
     @Test
     void blocksKeepWhatIsWrittenToThem() {
-        long seed = System.nanoTime();
+        long seed = Seeds.orReplayed(1);
         Random random = new Random(seed);
         SlabAllocator slabs = new SlabAllocator(1 << 20);
         Map<Long, Taken> model = new HashMap<>();

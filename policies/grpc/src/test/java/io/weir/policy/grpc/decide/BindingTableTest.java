@@ -3,6 +3,7 @@ package io.weir.policy.grpc.decide;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
+import io.weir.policy.api.testkit.Seeds;
 import io.weir.policy.grpc.decide.BindingTable.Found;
 import io.weir.policy.grpc.decide.BindingTable.Lookup;
 import io.weir.policy.grpc.decide.BindingTable.Missed;
@@ -110,7 +111,7 @@ final class BindingTableTest {
     /** Against the plain definition: all templates are tried one after the other. */
     @Test
     void aLookupIsWhatComparingWithEveryTemplateWouldBe() throws Malformed {
-        long seed = System.nanoTime();
+        long seed = Seeds.ofCommit();
         Random random = new Random(seed);
         for (int turn = 0; turn < 400; turn++) {
             List<HttpRuleTemplate> templates = new ArrayList<>();

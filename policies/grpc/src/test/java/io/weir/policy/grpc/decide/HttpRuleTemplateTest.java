@@ -3,6 +3,7 @@ package io.weir.policy.grpc.decide;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.weir.policy.api.testkit.Seeds;
 import io.weir.policy.grpc.decide.HttpRuleTemplate.Malformed;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -73,7 +74,7 @@ final class HttpRuleTemplateTest {
 
     @Test
     void anyTextIsReadOrRefused() {
-        long seed = System.nanoTime();
+        long seed = Seeds.ofCommit();
         Random random = new Random(seed);
         String letters = "/ab{}=*.:_1%";
         for (int turn = 0; turn < 20_000; turn++) {
