@@ -103,6 +103,7 @@ public final class ClientHelloParser {
 
     private void extensions(int start, int end) {
         int at = start;
+        long seen = 0;
         while (at < end) {
             int kind = number(bytes, at, 2);
             int from = at + 4;
@@ -110,6 +111,12 @@ public final class ClientHelloParser {
             if (to > end || end > bytes.length) {
                 throw new IndexOutOfBoundsException();
             }
+            // RFC 8446 §4.2. With two server names, a backend could serve another one than the one that was routed.
+            long bit = kind < Long.SIZE ? 1L << kind : 0;
+            if ((seen & bit) != 0) {
+                throw new IndexOutOfBoundsException("an extension appears twice");
+            }
+            seen |= bit;
             switch (kind) {
                 case SERVER_NAME -> serverName(from, to);
                 case SIGNATURE_ALGORITHMS -> signatures(from, to);

@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.weir.node.dataplane.decide.ClientHello.KeyType;
 import io.weir.node.dataplane.decide.ClientHelloParser.HelloParseResult.Complete;
 import io.weir.node.dataplane.decide.ClientHelloParser.HelloParseResult.Other;
+import io.weir.policy.api.testkit.Seeds;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
 import javax.net.ssl.SNIHostName;
@@ -48,6 +50,20 @@ class ClientHelloParserTest {
     }
 
     private static final String[] BOTH = {"TLSv1.3", "TLSv1.2"};
+
+    @Test
+    void rejectsASecondServerNameExtension() {
+        String name = "0000" + "0006" + "0004" + "00" + "0001";
+        assertThat(read(withExtensions(name + "61")).serverName()).isEqualTo("a");
+        assertThat(ClientHelloParser.read(withExtensions(name + "61" + name + "62")))
+                .isEqualTo(Other.MALFORMED);
+    }
+
+    private static byte[] withExtensions(String hex) {
+        String body = "0303" + "00".repeat(32) + "00" + "0002c02f" + "0100" + "%04x".formatted(hex.length() / 2) + hex;
+        int length = body.length() / 2;
+        return HexFormat.of().parseHex("160301%04x01%06x%s".formatted(length + 4, length, body));
+    }
 
     @Test
     void aHelloSaysWhatIsAskedFor() {
@@ -135,7 +151,7 @@ class ClientHelloParserTest {
 
     @Test
     void noiseIsAnsweredWithoutAnException() {
-        long seed = new Random().nextLong();
+        long seed = Seeds.ofCommit();
         Random random = new Random(seed);
         byte[] whole = hello("example.com", BOTH, new String[0], "h2", "http/1.1");
         for (int round = 0; round < 20_000; round++) {
