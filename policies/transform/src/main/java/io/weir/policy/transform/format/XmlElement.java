@@ -138,7 +138,7 @@ final class XmlElement {
         if (attribute.equals("nil")) {
             nil = value.strip().equals("true") || value.strip().equals("1");
         } else {
-            attribute((bare ? "@" : "@xsi:") + attribute, value);
+            attribute('@' + named("xsi", attribute), value);
         }
     }
 

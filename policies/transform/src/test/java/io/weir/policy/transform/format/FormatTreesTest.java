@@ -103,6 +103,13 @@ final class FormatTreesTest {
     }
 
     @Test
+    void anXsiAttributeWithAnEscapedNameComesBackFromXml() throws Exception {
+        Codec codec = new XmlCodec(Transform.Xml.DEFAULT, DEPTH);
+        JsonNode tree = JsonNodeFactory.instance.objectNode().put("@xsi:a b", "c");
+        assertThat(codec.read(codec.write(tree), "")).isEqualTo(tree);
+    }
+
+    @Test
     void anArrayOfAnythingComesBackFromLines() throws Exception {
         Codec codec = new NdjsonCodec(DEPTH);
         for (long seed = 0; seed < ROUNDS; seed++) {
