@@ -83,12 +83,22 @@ final class SimNode implements LimitNode.Network, Scheduler.Host {
         }
         action.accept(now());
         limits.send(now());
-        long delay = traffic.stream().anyMatch(Traffic::isWaiting) ? LimitNode.BUSY_NANOS : limits.nextTick(now());
+        long delay = isWaiting() ? LimitNode.BUSY_NANOS : limits.nextTick(now());
         if (delay != LimitNode.NEVER && world.scheduler().now() + clock.trueNanos(delay) < tickAt) {
             long due = world.scheduler().now() + clock.trueNanos(delay);
             tickAt = due;
             world.scheduler().after(late(delay), this, () -> tick(due));
         }
+    }
+
+    /** Without a stream, because it runs in every step. */
+    private boolean isWaiting() {
+        for (Traffic one : traffic) {
+            if (one.isWaiting()) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private void tick(long due) {
