@@ -8,6 +8,7 @@ import io.weir.node.testkit.Ports;
 import io.weir.node.testkit.Tour;
 import io.weir.policy.api.testkit.Await;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -45,7 +46,12 @@ class TourTest {
                         .as("$ %s%n%s%nbut docs/tour.md has%n%s", step.command(), response, step.expected())
                         .isTrue();
             }
-            demo.terminate();
+            try (InputStream log = Files.newInputStream(Path.of(demoFolder, "node-1.log"))) {
+                demo.terminate();
+                assertThat(new String(log.readAllBytes(), StandardCharsets.UTF_8))
+                        .as("an orderly stop")
+                        .endsWith("WeirNode ended\n");
+            }
         }
         assertThat(Path.of(demoFolder)).as("what the demo leaves behind").doesNotExist();
     }

@@ -74,7 +74,8 @@ record DemoProcess(String name, Process process, Path log) {
 
     /** Requests graceful termination. */
     void end() {
-        process.destroy();
+        // Process.destroy also closes the standard input, and the watchdog would then halt it and remove the folder.
+        process.toHandle().destroy();
     }
 
     /** Waits for the process to exit and kills it on timeout. */
