@@ -42,13 +42,18 @@ run_fast_tests() {
     exit $status
 }
 
+# reports COMMAND...: runs it with the reports of all test classes.
+reports() {
+    find . -path '*/target/unlinted/surefire-reports/TEST-*.xml' -exec "$@" {} +
+}
+
 remove_reports() {
     rm -rf ./*/target/unlinted/surefire-reports policies/*/target/unlinted/surefire-reports node/target/faults/*/report.txt
 }
 
 # summarize COUNT: that many of the slowest test classes, and the tests that were skipped or have failed.
 summarize() {
-    find . -path '*/target/unlinted/surefire-reports/TEST-*.xml' -exec cat {} + | awk -v count="$1" '
+    reports cat | awk -v count="$1" '
         function attribute(name) {
             return match($0, " " name "=\"[^\"]*") ? substr($0, RSTART + length(name) + 3, RLENGTH - length(name) - 3) : ""
         }
@@ -204,7 +209,9 @@ run_tests() {
     trap 'kill $linting $(pgrep -P $linting); exit 130' INT TERM
     make_scratch
     tests=passed
-    maven -T 2 -Punlinted $mode "-Dweir.test.tmp=$scratch" "$@" test || tests=FAILED
+    # The modules after a failed test run too. Maven still fails if a test JVM crashes.
+    maven -T 2 -Punlinted $mode -Dmaven.test.failure.ignore "-Dweir.test.tmp=$scratch" "$@" test || tests=FAILED
+    [ -z "$(reports grep -lE '^    <(failure|error)')" ] || tests=FAILED
     touch target/tested
     linters=passed
     wait $linting || { linters=FAILED; cat target/lint.log; }
