@@ -261,14 +261,17 @@ class ClusterUsageTest {
     }
 
     @Test
-    void aReaderThatStallsBoundsTheQueueAndIsReported() throws IOException {
-        Node node = start("a");
+    void aReaderThatStallsBoundsTheQueueAndIsReported() {
+        UsageCollector collector = new UsageCollector(() -> now);
+        UsageQueue loop = collector.forLoop(() -> {});
+        UsageTable tap = collector.openTap(false);
         ExchangeRecord request = request("r", "", 200, 1);
         for (int i = 0; i < UsageQueue.MAX_WAITING + 7; i++) {
-            node.loop.accept(request);
+            loop.accept(request);
         }
-        assertThat(node.usage.dropped()).isEqualTo(7);
-        assertThat(report(node).total().requests()).isEqualTo(UsageQueue.MAX_WAITING);
+        assertThat(collector.dropped()).isEqualTo(7);
+        collector.drain();
+        assertThat(tap.requests()).isEqualTo(UsageQueue.MAX_WAITING);
     }
 
     @Test
