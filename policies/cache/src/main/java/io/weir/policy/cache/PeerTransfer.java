@@ -96,7 +96,11 @@ final class PeerTransfer implements PeerReplyListener {
 
     @Override
     public void onProgress() {
-        flight.onPeerProgress();
+        // Only a pull passes the report on. Each cycle of waiting nodes has one that asks, so no report goes round for
+        // ever.
+        if (!copy) {
+            flight.onPeerProgress();
+        }
         transferListener.waiting();
     }
 

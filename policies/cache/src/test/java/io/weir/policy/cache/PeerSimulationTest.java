@@ -14,6 +14,7 @@ import io.weir.policy.api.PeerDirectory.PeerReplyListener;
 import io.weir.policy.api.ResponseObserver;
 import io.weir.policy.api.ServedResponse;
 import io.weir.policy.api.StreamingResponse;
+import io.weir.policy.api.testkit.Scale;
 import io.weir.policy.api.testkit.Scheduler;
 import io.weir.policy.api.testkit.Seeds;
 import io.weir.policy.api.testkit.StubContext;
@@ -38,6 +39,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -225,6 +227,7 @@ final class PeerSimulationTest {
         private @Nullable Problem denied;
         private boolean empty;
         private boolean preemptible;
+        private long forwarded;
         private Runnable sign = () -> {};
         private final long began = schedule.now();
 
@@ -255,7 +258,10 @@ final class PeerSimulationTest {
         private void went(Filter.Outcome outcome) {
             switch (outcome) {
                 case RESPONDED -> answered.accept(this);
-                case CONTINUE -> schedule.after(slowness(), () -> originAnswers(this));
+                case CONTINUE -> {
+                    forwarded = schedule.now();
+                    schedule.after(slowness(), () -> originAnswers(this));
+                }
                 case WAIT -> {}
             }
         }
@@ -519,6 +525,8 @@ final class PeerSimulationTest {
     private int old;
     private int cut;
     private boolean slow;
+    /** A fetch has outlasted the route's timeout. Those who waited for it then go to the backend themselves. */
+    private boolean overdue;
 
     private void finish(PeerReplyListener response) {
         over.add(response);
@@ -552,6 +560,7 @@ final class PeerSimulationTest {
         ResponseObserver watch = Objects.requireNonNull(exchange.watch, "who asks a backend watches");
         List<Runnable> steps = new ArrayList<>();
         steps.add(() -> {
+            overdue |= schedule.now() - exchange.forwarded >= ROUTE.maxResponseNanos();
             ParsedResponse parsed = new ParsedResponse();
             parsed.parse(head, head.length);
             watch.onHead(parsed, exchange);
@@ -672,7 +681,21 @@ final class PeerSimulationTest {
             400 | 3 | 2 | 1 | whatever dies meanwhile
             """)
     void inWhateverOrderThingsHappen(int schedules, int maxPurges, int maxDeaths, int maxFreezes, String reason) {
-        Seeds.ofCommit(schedules).forEach(seed -> run(seed, maxPurges, maxDeaths, maxFreezes));
+        Seeds.ofCommit(schedules * Scale.of(1, 10)).forEach(seed -> run(seed, maxPurges, maxDeaths, maxFreezes));
+    }
+
+    /** The owner pulls from a node that has given it up and asks a third one, which waits for the owner. */
+    @Test
+    void threeNodesDoNotWaitForEachOtherForEver() {
+        run(53_516_477, 3, 2, 1);
+    }
+
+    @Test
+    void allClientsAreServedWhenAFrozenNodesFetchOutlastsTheTimeout() {
+        for (long seed : new long[] {1_677, 3_954_247}) {
+            run(seed, 0, 0, 2);
+            assertTrue(overdue, "seed " + seed);
+        }
     }
 
     private void run(long seed, int maxPurges, int maxDeaths, int maxFreezes) {
@@ -683,6 +706,7 @@ final class PeerSimulationTest {
         answering.clear();
         purges.clear();
         slow = seed % 2 == 1;
+        overdue = false;
         version = origin = old = cut = lastPurge = 0;
         for (String name : List.of("n1", "n2", "n3")) {
             nodes.put(name, new Node(name));
@@ -719,7 +743,9 @@ final class PeerSimulationTest {
             assertEquals(0, cut, scene + ": clients with a part of an answer");
             // Once more by who takes the place of one that is gone, once more by that one when it is back and knows
             // nothing.
-            assertTrue(origin <= 1 + 2 * (deaths + freezes), scene + ": the origin was asked " + origin + " times");
+            assertTrue(
+                    overdue || origin <= 1 + 2 * (deaths + freezes),
+                    scene + ": the origin was asked " + origin + " times");
         }
         nodes.values().forEach(node -> {
             assertEquals(0, node.open, scene + ": clients of " + node.name + " without an answer");
