@@ -35,12 +35,12 @@ final class IsolationScenario {
 
     /** The others of node 0 crash or freeze, then those of node 1: one cluster shows both settings. */
     void run(ProcessCluster cluster) {
-
         cluster.configure(GUARDED.replace("@KEY@", Hashes.sha256(KEY)));
         int port = cluster.dataPort(0);
         assertThat(get(port, "/guarded").statusCode()).isEqualTo(200);
-        cluster.node(2).kill();
+        // In the other order, nodes 0 and 1 could remove node 2 in between, and node 0 would then go on as half of two.
         cluster.signal(1, "STOP");
+        cluster.node(2).kill();
         Await.until(
                 () -> "credentials are refused",
                 () -> get(port, "/guarded").body().contains("node-out-of-date"));
