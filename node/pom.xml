@@ -116,12 +116,6 @@
             <goals><goal>test</goal></goals>
             <configuration>
               <groups>faults</groups>
-              <systemPropertyVariables>
-                <junit.jupiter.execution.parallel.enabled>true</junit.jupiter.execution.parallel.enabled>
-                <junit.jupiter.execution.parallel.config.strategy>fixed</junit.jupiter.execution.parallel.config.strategy>
-                <junit.jupiter.execution.parallel.config.fixed.parallelism>2</junit.jupiter.execution.parallel.config.fixed.parallelism>
-                <junit.jupiter.execution.parallel.config.fixed.max-pool-size>2</junit.jupiter.execution.parallel.config.fixed.max-pool-size>
-              </systemPropertyVariables>
               <includes combine.self="override"><include>**/ProcessFaultsTest.class</include></includes>
             </configuration>
           </execution>

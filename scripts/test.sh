@@ -141,7 +141,7 @@ run_faults() {
     remove_reports
     mkdir -p target
     status=0
-    maven -Punlinted -Dweir.specs.phase=none -am -pl node '-Dtest=ProcessFaultsTest#requested' "-Dweir.faults=$request" test \
+    maven -Punlinted -Dweir.specs.phase=none -am -pl node -Dtest=RequestedRun "-Dweir.faults=$request" test \
         >target/faults.log 2>&1 || status=1
     if [ -f "$folder/report.txt" ]; then
         cat "$folder/report.txt"
@@ -152,6 +152,7 @@ run_faults() {
         status=2
     else
         tail -n 40 target/faults.log
+        status=2
     fi
     exit $status
 }

@@ -72,6 +72,8 @@ public final class Namespaces implements AutoCloseable {
         command.addAll(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:+UseSerialGC",
+                // Its file is named by the process id, which is not unique between namespaces.
+                "-XX:-UsePerfData",
                 TestHome.JIT_FLAG,
                 "-Dweir.long=" + Boolean.getBoolean("weir.long"),
                 "-D" + OUTSIDE + "=" + Files.readSymbolicLink(OWN),
