@@ -260,6 +260,7 @@ final class PeerSimulationTest {
                 case RESPONDED -> answered.accept(this);
                 case CONTINUE -> {
                     forwarded = schedule.now();
+                    overdue |= forwarded - began >= ROUTE.maxResponseNanos();
                     schedule.after(slowness(), () -> originAnswers(this));
                 }
                 case WAIT -> {}
@@ -525,7 +526,7 @@ final class PeerSimulationTest {
     private int old;
     private int cut;
     private boolean slow;
-    /** A fetch has outlasted the route's timeout. Those who waited for it then go to the backend themselves. */
+    /** A fetch or a wait for it has outlasted the route's timeout. Waiting clients then go to the backend themselves. */
     private boolean overdue;
 
     private void finish(PeerReplyListener response) {
@@ -691,7 +692,7 @@ final class PeerSimulationTest {
     }
 
     @Test
-    void allClientsAreServedWhenAFrozenNodesFetchOutlastsTheTimeout() {
+    void allClientsAreServedWhenAFreezeOutlastsTheTimeout() {
         for (long seed : new long[] {1_677, 3_954_247}) {
             run(seed, 0, 0, 2);
             assertTrue(overdue, "seed " + seed);
