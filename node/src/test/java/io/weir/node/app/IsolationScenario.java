@@ -33,19 +33,20 @@ final class IsolationScenario {
     private final HttpClient client =
             HttpClient.newBuilder().connectTimeout(Duration.ofSeconds(2)).build();
 
-    /** The others of node 0 crash or freeze, then those of node 1: one cluster shows both settings. */
+    /** The others of node 0 freeze, then those of node 1 crash: one cluster shows both settings. */
     void run(ProcessCluster cluster) {
         cluster.configure(GUARDED.replace("@KEY@", Hashes.sha256(KEY)));
         int port = cluster.dataPort(0);
         assertThat(get(port, "/guarded").statusCode()).isEqualTo(200);
-        // In the other order, nodes 0 and 1 could remove node 2 in between, and node 0 would then go on as half of two.
+        // A crash is noticed 4 s before a freeze. Node 0 could remove one node in between, and go on as half of two.
         cluster.signal(1, "STOP");
-        cluster.node(2).kill();
+        cluster.signal(2, "STOP");
         Await.until(
                 () -> "credentials are refused",
                 () -> get(port, "/guarded").body().contains("node-out-of-date"));
         assertThat(get(port, "/open").body()).isEqualTo("open");
 
+        cluster.node(2).kill();
         cluster.node(0).kill();
         cluster.signal(1, "CONT");
         assertThat(cluster.node(1).awaitEnd()).as("exit status").isEqualTo(3);
