@@ -130,6 +130,7 @@
       <dependency><groupId>com.github.davidmoten</groupId><artifactId>subethasmtp</artifactId><version>7.2.2</version></dependency>
       <dependency><groupId>com.github.ben-manes.caffeine</groupId><artifactId>caffeine</artifactId><version>3.2.3</version></dependency>
       <dependency><groupId>com.graphql-java</groupId><artifactId>graphql-java</artifactId><version>25.0</version></dependency>
+      <dependency><groupId>io.microraft</groupId><artifactId>microraft</artifactId><version>0.9</version></dependency>
     </dependencies>
   </dependencyManagement>
 

@@ -33,7 +33,7 @@ final class ArchitectureTest {
     private static final String WIRE = NODE + "control.session";
 
     private static final String[] FOUNDATION = {
-        STATE, NODE + "support..", NODE + "cluster..", NODE + "internals..", ADMIN
+        STATE, NODE + "support..", NODE + "log..", NODE + "cluster..", NODE + "internals..", ADMIN
     };
 
     @ArchTest

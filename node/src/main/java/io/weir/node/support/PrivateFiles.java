@@ -66,17 +66,33 @@ public final class PrivateFiles {
 
     /** Writes the file atomically, through {@code NAME.new}. On return it survives a power failure. */
     public static void replace(Path file, ByteBuffer... content) throws IOException {
+        replace(file, channel -> {
+            for (ByteBuffer part : content) {
+                write(channel, part);
+            }
+        });
+    }
+
+    /** Writes the content of a file. */
+    public interface Content {
+        void writeTo(FileChannel channel) throws IOException;
+    }
+
+    public static void write(FileChannel channel, ByteBuffer bytes) throws IOException {
+        while (bytes.hasRemaining()) {
+            channel.write(bytes);
+        }
+    }
+
+    /** The same for content that need not fit in memory. */
+    public static void replace(Path file, Content content) throws IOException {
         Path fresh = file.resolveSibling(file.getFileName() + ".new");
         try {
             try (FileChannel channel = FileChannel.open(
                     fresh,
                     Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.TRUNCATE_EXISTING),
                     attributes(fresh))) {
-                for (ByteBuffer part : content) {
-                    while (part.hasRemaining()) {
-                        channel.write(part);
-                    }
-                }
+                content.writeTo(channel);
                 channel.force(true);
             }
             Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
@@ -85,6 +101,11 @@ public final class PrivateFiles {
                 Files.delete(fresh);
             }
         }
+        syncFolderOf(file);
+    }
+
+    /** Makes the name of a new file survive a power failure. */
+    public static void syncFolderOf(Path file) throws IOException {
         try (FileChannel folder =
                 FileChannel.open(file.toAbsolutePath().resolveSibling("."), StandardOpenOption.READ)) {
             folder.force(true);

@@ -1,0 +1,61 @@
+package io.weir.node.log;
+
+/**
+ * Sets the text of one entry.
+ *
+ * @param text empty to remove the entry
+ * @param keepStart how many characters of the former text stay before {@code text}
+ * @param keepEnd how many of them stay after it
+ */
+public record Change(String set, String id, String text, int keepStart, int keepEnd) {
+    /** Sets with this prefix change often. No node has a copy for its listeners, and they are read from the leader. */
+    public static final String UNFOLLOWED = "~";
+
+    public static Change put(String set, String id, String text) {
+        return new Change(set, id, text, 0, 0);
+    }
+
+    /** Carries only the part that differs. Its command needs a condition under which the entry is {@code before}. */
+    public static Change between(String set, String id, String before, String after) {
+        int shorter = Math.min(before.length(), after.length());
+        int start = 0;
+        while (start < shorter && before.charAt(start) == after.charAt(start)) {
+            start++;
+        }
+        int end = 0;
+        while (end < shorter - start
+                && before.charAt(before.length() - 1 - end) == after.charAt(after.length() - 1 - end)) {
+            end++;
+        }
+        // Half of a surrogate pair cannot be encoded.
+        start -= start > 0 && Character.isHighSurrogate(after.charAt(start - 1)) ? 1 : 0;
+        end -= end > 0 && Character.isLowSurrogate(after.charAt(after.length() - end)) ? 1 : 0;
+        return new Change(set, id, after.substring(start, after.length() - end), start, end);
+    }
+
+    String applyTo(String before) {
+        if (keepStart == 0 && keepEnd == 0) {
+            return text;
+        }
+        return before.substring(0, keepStart) + text + before.substring(before.length() - keepEnd);
+    }
+
+    boolean fits(String before) {
+        return keepStart >= 0 && keepEnd >= 0 && keepStart + keepEnd <= before.length();
+    }
+
+    boolean followed() {
+        return !set.startsWith(UNFOLLOWED);
+    }
+
+    /** An estimate of its size. */
+    int bytes() {
+        return set.length() + id.length() + text.length() + 48;
+    }
+
+    /** Texts may be secret. */
+    @Override
+    public String toString() {
+        return "a change of " + set;
+    }
+}

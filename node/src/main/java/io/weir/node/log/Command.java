@@ -1,0 +1,22 @@
+package io.weir.node.log;
+
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Changes that take effect together or not at all.
+ *
+ * @param conditions the texts that entries must have before; empty for one that must not exist
+ */
+public record Command(List<Change> conditions, List<Change> changes) {
+    public static Command of(List<Change> changes) {
+        return new Command(List.of(), changes);
+    }
+
+    /** @param texts by id; an empty text removes its entry */
+    public static Command of(String set, Map<String, String> texts) {
+        return of(texts.entrySet().stream()
+                .map(text -> Change.put(set, text.getKey(), text.getValue()))
+                .toList());
+    }
+}

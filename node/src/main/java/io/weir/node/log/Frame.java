@@ -1,0 +1,78 @@
+package io.weir.node.log;
+
+import com.fasterxml.jackson.annotation.JsonSubTypes;
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** A message of the log between nodes. Names of types and fields are part of the protocol; unknown fields are ignored. */
+@JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME)
+@JsonSubTypes({
+    @JsonSubTypes.Type(Frame.Hello.class), @JsonSubTypes.Type(Frame.Raft.class),
+            @JsonSubTypes.Type(Frame.Request.class), @JsonSubTypes.Type(Frame.Propose.class),
+    @JsonSubTypes.Type(Frame.Read.class), @JsonSubTypes.Type(Frame.Sync.class), @JsonSubTypes.Type(Frame.Remove.class),
+            @JsonSubTypes.Type(Frame.Done.class),
+    @JsonSubTypes.Type(Frame.Found.class), @JsonSubTypes.Type(Frame.Update.class),
+            @JsonSubTypes.Type(Frame.Await.class), @JsonSubTypes.Type(Frame.Applied.class)
+})
+@SuppressWarnings("ArrayRecordComponent")
+public sealed interface Frame {
+    /** For the {@link LogServer} of a core node. */
+    sealed interface ToServer extends Frame {}
+
+    /** For the {@link LogClient} of any node. */
+    sealed interface ToClient extends Frame {}
+
+    /** The content of a {@link Request}. */
+    sealed interface Call extends Frame {}
+
+    /** How far the sender has seen a voter's disk: an earlier state of it is an old copy. */
+    record Seen(String id, long committed) {}
+
+    /**
+     * @param asks whether the sender wants a reply
+     * @param addresses of other core nodes that the sender hears
+     * @param group the final one; only from a leader
+     */
+    record Hello(Peer from, Seen you, boolean asks, List<String> addresses, @Nullable Group group)
+            implements ToServer {}
+
+    record Raft(Peer from, Seen you, RaftWire.Message message) implements ToServer {}
+
+    /** A node that cannot handle it passes it on. The reply goes to the origin. */
+    record Request(String origin, int hops, Call call) implements ToServer {}
+
+    /** A session has one batch of commands under way at a time, so a repeated or late one has no effect. */
+    record Propose(long session, long sequence, byte[] commands) implements Call {}
+
+    /** @param set empty if only the position is wanted */
+    record Read(long id, String set) implements Call {}
+
+    record Sync(Position from) implements Call {}
+
+    /** Removes the voter with this name, unless it runs. */
+    record Remove(long id, String name) implements Call {}
+
+    /** @param rejected the numbers of the commands whose conditions did not hold */
+    record Done(long session, long sequence, Position position, List<Integer> rejected) implements ToClient {}
+
+    record Found(long id, Position position, Map<String, String> texts) implements ToClient {}
+
+    /** @param from the index that the changes follow, or {@link #WHOLE} */
+    record Update(long from, Position to, List<Change> changes) implements ToClient {
+        static final long WHOLE = -1;
+    }
+
+    record Await(String origin, long id, Position position) implements ToClient {}
+
+    record Applied(long id) implements ToClient {}
+
+    static byte[] encode(Frame frame) {
+        return Cbor.encode(frame);
+    }
+
+    static Frame decode(byte[] bytes) {
+        return Cbor.decode(bytes, Frame.class);
+    }
+}

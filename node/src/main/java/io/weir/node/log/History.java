@@ -1,0 +1,19 @@
+package io.weir.node.log;
+
+/**
+ * Names one sequence of entries.
+ *
+ * @param cluster drawn when the cluster is founded
+ * @param epoch rises when an operator forms the cluster anew from one node
+ */
+public record History(String cluster, long epoch) {
+    static final History NONE = new History("", 0);
+
+    public boolean exists() {
+        return !cluster.isEmpty();
+    }
+
+    boolean replaces(History other) {
+        return cluster.equals(other.cluster) && epoch > other.epoch;
+    }
+}

@@ -1,0 +1,399 @@
+package io.weir.node.log;
+
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Any node's access to the log. It proposes commands, and keeps a copy of the followed sets by applying their changes in order. It sends
+ * nothing while nobody waits. Thread-safe, never blocks; listeners and futures run on its loop.
+ */
+public final class LogClient {
+    private static final Logger LOG = LoggerFactory.getLogger(LogClient.class);
+    private static final long TICK_MILLIS = 100;
+    private static final long REPEAT_MILLIS = 400;
+    /** A change that another node knows of is usually on its way. */
+    private static final long PUSH_MILLIS = 150;
+
+    private static final long MAX_SYNC_PAUSE_MILLIS = 8_000;
+    private static final long GAP_MILLIS = 30_000;
+    private static final int BATCH_BYTES = 2 << 20;
+    private static final int BYTES_A_MILLI = 2_000;
+
+    private final Host host;
+    private final Loop loop;
+    private final Network network;
+    private final long session;
+    private final Entries copy = new Entries();
+    private final Map<String, List<Listener>> listeners = new HashMap<>();
+    private final Deque<Proposal> queued = new ArrayDeque<>();
+    private final Map<Long, Question> questions = new LinkedHashMap<>();
+    private final List<Waiter> waiters = new ArrayList<>();
+    private volatile Position position = Position.NONE;
+    private volatile boolean behind;
+    private @Nullable Batch batch;
+    private long sequence;
+    private long lastId;
+    private long nextSyncMillis = Long.MIN_VALUE;
+    private long syncPauseMillis = PUSH_MILLIS;
+    private boolean ticking;
+
+    /** Called on the loop; must not block. */
+    public interface Host {
+        /** The core node that takes this node's requests. */
+        Optional<String> server();
+
+        /** The nodes that get their changes from this one. */
+        Collection<String> followers();
+
+        /** The copy has a new position, and the listeners have run. */
+        default void moved(Position position) {}
+    }
+
+    /** Receives all existing entries of a set, then each change. */
+    public interface Listener {
+        /** @param texts by id; an empty text means removed */
+        void changed(Map<String, String> texts);
+    }
+
+    /** No majority has replied in time. A command may take effect all the same. */
+    public static final class NoReplyException extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+
+        NoReplyException() {
+            super("no majority of the voters has replied in time", null, false, false);
+        }
+    }
+
+    private record Proposal(Command command, long endMillis, CompletableFuture<Optional<Position>> result) {}
+
+    private record Batch(List<Proposal> proposals, Frame.Propose frame, long repeatMillis) {}
+
+    private record Question(Runnable send, long repeatMillis, long endMillis, CompletableFuture<Frame> reply) {}
+
+    private record Waiter(Position position, long sinceMillis, long endMillis, CompletableFuture<Void> reached) {}
+
+    public LogClient(Host host, Loop loop, Network network, Random random) {
+        this.host = host;
+        this.loop = loop;
+        this.network = network;
+        session = random.nextLong();
+        lastId = random.nextLong();
+    }
+
+    public Position position() {
+        return position;
+    }
+
+    /** Whether this node knows of a change that its copy lacks. */
+    public boolean isBehind() {
+        return behind;
+    }
+
+    /** Completes when the listener has the existing entries. */
+    public CompletableFuture<Void> subscribe(String set, Listener listener) {
+        return onLoop(done -> {
+            listeners.computeIfAbsent(set, name -> new ArrayList<>()).add(listener);
+            if (!copy.set(set).isEmpty()) {
+                tell(listener, Map.copyOf(copy.set(set)));
+            }
+            done.complete(null);
+        });
+    }
+
+    /** Fills the copy from another source, for as long as no log has. An empty text removes its entry. */
+    public CompletableFuture<Void> preload(String set, Map<String, String> texts) {
+        return onLoop(done -> {
+            if (!position.history().exists()) {
+                apply(Command.of(set, texts).changes());
+            }
+            done.complete(null);
+        });
+    }
+
+    /**
+     * Commands of one node take effect in their order, and at most once. Completes when a majority has the command on disk: with a
+     * position that includes it, or empty if a condition did not hold.
+     */
+    public CompletableFuture<Optional<Position>> write(Command command, Duration timeout) {
+        return onLoop(result -> {
+            queued.add(new Proposal(command, loop.millis() + timeout.toMillis(), result));
+            // Commands that are already waiting for this loop join the batch.
+            loop.execute(this::sendBatch);
+            wake();
+        });
+    }
+
+    /** The leader's entries of a set, with all that was acknowledged before this call. */
+    public CompletableFuture<Map<String, String>> read(String set, Duration timeout) {
+        return ask(id -> request(new Frame.Read(id, set)), timeout).thenApply(reply -> ((Frame.Found) reply).texts());
+    }
+
+    /** Completes when the listeners have all that was acknowledged before this call. */
+    public CompletableFuture<Void> catchUp(Duration timeout) {
+        return ask(id -> request(new Frame.Read(id, "")), timeout)
+                .thenCompose(reply -> await(((Frame.Found) reply).position(), timeout));
+    }
+
+    /** Completes when the listeners of this node have all changes up to that position. */
+    public CompletableFuture<Void> await(Position wanted, Duration timeout) {
+        return onLoop(reached -> addWaiter(wanted, timeout.toMillis(), reached));
+    }
+
+    /** The same for another node. */
+    public CompletableFuture<?> await(String node, Position wanted, Duration timeout) {
+        return ask(id -> network.send(node, new Frame.Await(network.self(), id, wanted)), timeout);
+    }
+
+    public CompletableFuture<Removal> removeVoter(String name, Duration timeout) {
+        return ask(id -> request(new Frame.Remove(id, name)), timeout)
+                .thenApply(
+                        reply -> Removal.valueOf(((Frame.Found) reply).texts().get(LogServer.REMOVAL)));
+    }
+
+    /** Fetches the changes that the server has and this copy lacks. */
+    public void sync() {
+        loop.execute(this::syncIfDue);
+    }
+
+    /** Repeats all that is unanswered at once, because the server or the leader has changed. */
+    public void repeat() {
+        loop.execute(() -> {
+            repeat(Long.MAX_VALUE);
+            nextSyncMillis = Long.MIN_VALUE;
+            syncPauseMillis = PUSH_MILLIS;
+        });
+    }
+
+    /** Any thread. */
+    public void receive(Frame.ToClient frame) {
+        loop.execute(() -> {
+            if (frame instanceof Frame.Update update) {
+                onUpdate(update);
+            } else if (frame instanceof Frame.Done done) {
+                onDone(done);
+            } else if (frame instanceof Frame.Found found) {
+                onReply(found.id(), found);
+            } else if (frame instanceof Frame.Applied applied) {
+                onReply(applied.id(), applied);
+            } else if (frame instanceof Frame.Await await) {
+                addWaiter(await.position(), MAX_SYNC_PAUSE_MILLIS, new CompletableFuture<>())
+                        .thenRun(() -> network.send(await.origin(), new Frame.Applied(await.id())));
+            }
+        });
+    }
+
+    private <T> CompletableFuture<T> onLoop(Consumer<CompletableFuture<T>> task) {
+        CompletableFuture<T> result = new CompletableFuture<>();
+        loop.execute(() -> task.accept(result));
+        return result;
+    }
+
+    private void request(Frame.Call call) {
+        host.server().ifPresent(server -> network.send(server, new Frame.Request(network.self(), 0, call)));
+    }
+
+    private CompletableFuture<Frame> ask(LongConsumer send, Duration timeout) {
+        return onLoop(reply -> {
+            long id = ++lastId;
+            questions.put(
+                    id,
+                    new Question(
+                            () -> send.accept(id),
+                            loop.millis() + REPEAT_MILLIS,
+                            loop.millis() + timeout.toMillis(),
+                            reply));
+            send.accept(id);
+            wake();
+        });
+    }
+
+    private void onReply(long id, Frame reply) {
+        Question question = questions.remove(id);
+        if (question != null) {
+            question.reply().complete(reply);
+        }
+    }
+
+    private void sendBatch() {
+        if (batch != null || queued.isEmpty()) {
+            return;
+        }
+        List<Proposal> proposals = new ArrayList<>();
+        for (long bytes = 0; !queued.isEmpty() && bytes < BATCH_BYTES; ) {
+            bytes += queued.element().command().changes().stream()
+                    .mapToLong(Change::bytes)
+                    .sum();
+            proposals.add(queued.remove());
+        }
+        byte[] commands = Cbor.encode(proposals.stream().map(Proposal::command).toList());
+        send(proposals, new Frame.Propose(session, ++sequence, commands));
+    }
+
+    private void send(List<Proposal> proposals, Frame.Propose frame) {
+        batch = new Batch(proposals, frame, loop.millis() + REPEAT_MILLIS + frame.commands().length / BYTES_A_MILLI);
+        request(frame);
+    }
+
+    private void onDone(Frame.Done done) {
+        Batch sent = batch;
+        if (sent == null || done.session() != session || done.sequence() != sequence) {
+            return;
+        }
+        batch = null;
+        Set<Integer> rejected = Set.copyOf(done.rejected());
+        for (int i = 0; i < sent.proposals().size(); i++) {
+            sent.proposals()
+                    .get(i)
+                    .result()
+                    .complete(rejected.contains(i) ? Optional.empty() : Optional.of(done.position()));
+        }
+        sendBatch();
+    }
+
+    private void onUpdate(Frame.Update update) {
+        Position to = update.to();
+        if (position.includes(to) || position.history().replaces(to.history())) {
+            return;
+        }
+        boolean whole = update.from() == Frame.Update.WHOLE;
+        if (!whole && !position.equals(new Position(to.history(), update.from()))) {
+            addWaiter(to, GAP_MILLIS, new CompletableFuture<>());
+            syncIfDue();
+            return;
+        }
+        apply(whole ? replacing(update.changes()) : update.changes());
+        position = to;
+        nextSyncMillis = Long.MIN_VALUE;
+        syncPauseMillis = PUSH_MILLIS;
+        // A follower that needs everything asks for it.
+        Frame onward = whole ? new Frame.Await(network.self(), 0, to) : update;
+        host.followers().forEach(follower -> network.send(follower, onward));
+        host.moved(to);
+        List<Waiter> reached = waiters.stream()
+                .filter(waiter -> to.includes(waiter.position()))
+                .toList();
+        waiters.removeIf(waiter -> to.includes(waiter.position()));
+        behind = !waiters.isEmpty();
+        reached.forEach(waiter -> waiter.reached().complete(null));
+    }
+
+    /** Adds the removal of all other entries. */
+    private List<Change> replacing(List<Change> all) {
+        Entries next = new Entries();
+        all.forEach(next::apply);
+        Stream<Change> removals = copy.all()
+                .filter(entry -> next.text(entry.set(), entry.id()).isEmpty())
+                .map(entry -> Change.put(entry.set(), entry.id(), ""));
+        return Stream.concat(removals, all.stream()).toList();
+    }
+
+    private void apply(List<Change> changes) {
+        Map<String, Map<String, String>> changed = new LinkedHashMap<>();
+        for (Change change : changes) {
+            if (copy.apply(change)) {
+                changed.computeIfAbsent(change.set(), set -> new LinkedHashMap<>())
+                        .put(change.id(), copy.text(change.set(), change.id()));
+            }
+        }
+        changed.forEach(
+                (set, texts) -> listeners.getOrDefault(set, List.of()).forEach(listener -> tell(listener, texts)));
+    }
+
+    private static void tell(Listener listener, Map<String, String> texts) {
+        try {
+            listener.changed(texts);
+        } catch (RuntimeException e) {
+            LOG.error("a change of the shared state could not be applied", e);
+        }
+    }
+
+    private CompletableFuture<Void> addWaiter(Position wanted, long timeoutMillis, CompletableFuture<Void> reached) {
+        if (position.includes(wanted)) {
+            reached.complete(null);
+        } else {
+            waiters.add(new Waiter(wanted, loop.millis(), loop.millis() + timeoutMillis, reached));
+            behind = true;
+            wake();
+        }
+        return reached;
+    }
+
+    /** The reply may be large, so the pauses grow. */
+    private void syncIfDue() {
+        if (loop.millis() >= nextSyncMillis) {
+            syncPauseMillis = Math.min(2 * syncPauseMillis, waiters.isEmpty() ? REPEAT_MILLIS : MAX_SYNC_PAUSE_MILLIS);
+            nextSyncMillis = loop.millis() + syncPauseMillis;
+            request(new Frame.Sync(position));
+        }
+    }
+
+    private void wake() {
+        if (!ticking) {
+            ticking = true;
+            loop.schedule(this::tick, TICK_MILLIS);
+        }
+    }
+
+    private void tick() {
+        ticking = false;
+        long now = loop.millis();
+        expire(now);
+        repeat(now);
+        sendBatch();
+        if (waiters.stream()
+                .anyMatch(waiter -> now - waiter.sinceMillis() >= PUSH_MILLIS
+                        || !position.history().exists())) {
+            syncIfDue();
+        }
+        if (batch != null || !questions.isEmpty() || !waiters.isEmpty()) {
+            wake();
+        }
+    }
+
+    private void expire(long now) {
+        List<CompletableFuture<?>> late = new ArrayList<>();
+        queued.removeIf(proposal -> proposal.endMillis() <= now && late.add(proposal.result()));
+        questions.values().removeIf(question -> question.endMillis() <= now && late.add(question.reply()));
+        waiters.removeIf(waiter -> waiter.endMillis() <= now && late.add(waiter.reached()));
+        behind = !waiters.isEmpty();
+        Batch sent = batch;
+        if (sent != null) {
+            List<Proposal> over = sent.proposals().stream()
+                    .filter(proposal -> proposal.endMillis() <= now)
+                    .toList();
+            over.forEach(proposal -> late.add(proposal.result()));
+            batch = over.size() == sent.proposals().size() ? null : sent;
+        }
+        late.forEach(future -> future.completeExceptionally(new NoReplyException()));
+    }
+
+    private void repeat(long dueMillis) {
+        if (batch != null && batch.repeatMillis() <= dueMillis) {
+            send(batch.proposals(), batch.frame());
+        }
+        questions.replaceAll((id, question) -> {
+            if (question.repeatMillis() > dueMillis) {
+                return question;
+            }
+            question.send().run();
+            return new Question(question.send(), loop.millis() + REPEAT_MILLIS, question.endMillis(), question.reply());
+        });
+    }
+}

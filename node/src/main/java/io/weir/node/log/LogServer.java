@@ -1,0 +1,521 @@
+package io.weir.node.log;
+
+import java.io.IOException;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A core node's part in the log: it finds the others, stores entries, and as the leader changes the voters. While nothing is amiss,
+ * only the heartbeats of the leader are sent. Confined to one loop, which may block on the disk.
+ */
+public final class LogServer {
+    private static final Logger LOG = LoggerFactory.getLogger(LogServer.class);
+    private static final long TICK_MILLIS = 500;
+    /** Between two attempts to use a disk that has failed, and between two searches for a voter that is away. */
+    private static final long RETRY_MILLIS = 2_000;
+    /** Nodes that are stopped together have all said so by then. */
+    private static final long TOGETHER_MILLIS = 300;
+
+    private static final long MAX_LEAVING_MILLIS = 4_000;
+    private static final int MAX_HOPS = 3;
+    /** The reply to {@link Frame.Remove} has this key. */
+    static final String REMOVAL = "removal";
+
+    private final Host host;
+    private final Loop loop;
+    private final Network network;
+    private final Peers peers;
+    private final LogStore store;
+    private final CompletableFuture<Void> released = new CompletableFuture<>();
+    /** The members that have been asked who they are. */
+    private final Set<Long> greeted = new HashSet<>();
+
+    private Peer.Phase phase = Peer.Phase.RUNNING;
+    /** A node that was removed gets no entry that says so. */
+    private Group leadersGroup = Group.NONE;
+    /** The position of this node's client, as far as this server has moved it. */
+    private Position delivered = Position.NONE;
+
+    private @Nullable Peer announced;
+    private long announcedGroup;
+    private long searchedMillis = Long.MIN_VALUE / 2;
+    /** As a leader, this node has applied all entries. */
+    private boolean hasLed;
+
+    private boolean ticking;
+    private boolean stepping;
+
+    /** The node around the server. Called on the loop; must not block. */
+    public interface Host {
+        String name();
+
+        Peer.Presence presence();
+
+        /** The addresses of the seeds or discovered nodes. */
+        List<String> contacts();
+
+        /** The core nodes in this node's cluster of actor systems: their addresses, by incarnation. */
+        Map<Long, String> members();
+
+        void changed(LogStatus status);
+    }
+
+    /**
+     * Reads the disk. Blocks.
+     *
+     * @param snapshotEvery the number of entries between two snapshots
+     * @throws IOException with the remedy, if the file is damaged
+     */
+    public LogServer(Host host, Loop loop, Network network, LogDisk disk, Random random, int snapshotEvery)
+            throws IOException {
+        this.host = host;
+        this.loop = loop;
+        this.network = network;
+        peers = new Peers(loop);
+        store = new LogStore(
+                host.name(), disk, random, file -> new Voter(file, loop, random, snapshotEvery, new Effects()));
+    }
+
+    public void start() {
+        store.run();
+        changed();
+        search();
+    }
+
+    /** Founds a cluster with this node as its only voter, unless it has a log. */
+    public void found(List<Change> entries) {
+        if (!store.history().exists()) {
+            store.found(entries);
+            changed();
+        }
+    }
+
+    /** Makes this node the only voter, with the entries that it has. Other nodes of the cluster give up theirs when they hear it. */
+    public void formAlone(long nowMillis) {
+        store.formAlone(nowMillis);
+        stepping = false;
+        leadersGroup = Group.NONE;
+        changed();
+    }
+
+    /** Announces an orderly stop. */
+    public void stopping() {
+        if (phase == Peer.Phase.RUNNING) {
+            phase = Peer.Phase.STOPPING;
+            changed();
+        }
+    }
+
+    /** Completes when the other voters can go on without this node, or cannot be helped. Call after {@link #stopping}. */
+    public CompletionStage<Void> leave() {
+        if (phase == Peer.Phase.STOPPING) {
+            Runnable ask = () -> {
+                phase = phase == Peer.Phase.STOPPING ? Peer.Phase.LEAVING : phase;
+                changed();
+            };
+            boolean alone = store.group().voters().size() <= 1;
+            loop.schedule(ask, alone ? 0 : TOGETHER_MILLIS);
+            loop.schedule(this::release, MAX_LEAVING_MILLIS);
+            search();
+        }
+        return phase == Peer.Phase.RUNNING ? CompletableFuture.completedFuture(null) : released;
+    }
+
+    private void release() {
+        if (phase != Peer.Phase.GONE) {
+            phase = Peer.Phase.GONE;
+            changed();
+            released.complete(null);
+        }
+    }
+
+    public void receive(Frame.ToServer frame) {
+        if (frame instanceof Frame.Request request) {
+            serve(request);
+        } else if (frame instanceof Frame.Hello hello) {
+            onHello(hello);
+        } else if (frame instanceof Frame.Raft raft) {
+            onRaft(raft);
+        }
+    }
+
+    private void onHello(Frame.Hello hello) {
+        Peer from = hello.from();
+        if (from.presence().incarnation() == host.presence().incarnation()) {
+            return; // a seed is another name of this node
+        }
+        boolean news = hear(from, hello.you());
+        Group group = hello.group();
+        if (group != null
+                && from.history().equals(store.history())
+                && group.index() >= store.group().index()) {
+            leadersGroup = group;
+            if (!group.has(store.id()) && store.stored() > 0 && phase == Peer.Phase.RUNNING) {
+                LOG.info("this node is no voter any more, and asks to become one again");
+                restart(from.history());
+            }
+            news = true;
+        }
+        // A node that has just started may know less than this one has seen of it.
+        if (hello.asks() || from.stored() < peers.seen(from.id()).committed() && news) {
+            greet(from.address(), false);
+        }
+        hello.addresses().stream()
+                .filter(address ->
+                        !address.equals(network.self()) && peers.at(address).isEmpty() && !hello.asks())
+                .forEach(address -> greet(address, true));
+        if (news) {
+            changed();
+        }
+    }
+
+    private void onRaft(Frame.Raft raft) {
+        Peer from = raft.from();
+        boolean news = hear(from, raft.you());
+        boolean forMe = raft.you().id().equals(store.id());
+        if (forMe && from.role() == Peer.Role.LEADER && store.awaitsAdmission(from.history())) {
+            store.admit(from.history(), raft.message().sender());
+            news = true;
+        }
+        if (forMe && from.history().equals(store.history())) {
+            store.voter().ifPresent(voter -> voter.receive(raft.message(), from.stored()));
+        }
+        boolean unknown = !store.group().has(from.id()) && leads();
+        if (!forMe
+                || unknown
+                || !from.history().equals(store.history())
+                || store.voter().isEmpty()) {
+            greet(from.address(), false);
+        }
+        if (news || leads() && !store.group().votes(from.id())) {
+            changed();
+        }
+    }
+
+    /** Returns whether anything may have changed. */
+    private boolean hear(Peer from, Frame.Seen me) {
+        boolean news = peers.heard(from);
+        if (from.history().replaces(store.history())) {
+            LOG.warn(
+                    "{} has formed the cluster anew. This node gives up its log, with the changes that {} lacks",
+                    from.name(),
+                    from.name());
+            store.keepCopy();
+            restart(from.history());
+            return true;
+        }
+        if (me.id().equals(store.id())
+                && me.committed() > store.stored()
+                && store.failure().isEmpty()) {
+            LOG.warn(
+                    "the data directory is an old copy: {} has seen later entries in it. This node joins as a new voter",
+                    from.name());
+            restart(store.history());
+            return true;
+        }
+        return news;
+    }
+
+    private void restart(History history) {
+        store.startOver(history);
+        stepping = false;
+        leadersGroup = Group.NONE;
+    }
+
+    private void serve(Frame.Request request) {
+        Consumer<Frame> reply = frame -> network.send(request.origin(), frame);
+        Voter voter = store.voter().orElse(null);
+        Frame.Call call = request.call();
+        if (call instanceof Frame.Sync sync && voter != null && voter.leader().isPresent()) {
+            voter.state().since(sync.from()).ifPresent(reply);
+        } else if (voter != null && voter.leads()) {
+            lead(voter, call, reply);
+        } else if (call instanceof Frame.Read read && read.set().isEmpty() && isAloneWithoutDisk()) {
+            reply.accept(new Frame.Found(read.id(), delivered, Map.of()));
+        } else if (request.hops() < MAX_HOPS) {
+            relay().ifPresent(next ->
+                    network.send(next.address(), new Frame.Request(request.origin(), request.hops() + 1, call)));
+        }
+    }
+
+    /** Nothing can have changed since this node could last write. */
+    private boolean isAloneWithoutDisk() {
+        return hasLed && !store.failure().isEmpty() && store.group().members().size() == 1;
+    }
+
+    private void lead(Voter voter, Frame.Call call, Consumer<Frame> reply) {
+        if (call instanceof Frame.Propose batch) {
+            voter.propose(batch, reply);
+        } else if (call instanceof Frame.Read read) {
+            voter.read(read, reply);
+        } else if (call instanceof Frame.Remove remove && !stepping) {
+            voter.finalGroup().ifPresent(group -> remove(voter, group, remove, reply));
+        }
+    }
+
+    private void remove(Voter voter, Group group, Frame.Remove remove, Consumer<Frame> reply) {
+        VoterPlan plan = plan(group);
+        Consumer<Removal> answer =
+                result -> reply.accept(new Frame.Found(remove.id(), delivered, Map.of(REMOVAL, result.name())));
+        Optional<VoterId> away = plan.away(remove.name());
+        if (away.isPresent()) {
+            take(
+                    voter,
+                    new VoterPlan.Step(VoterPlan.Action.REMOVE, away.get()),
+                    group,
+                    () -> answer.accept(Removal.REMOVED));
+        } else {
+            boolean runs =
+                    group.voters().stream().anyMatch(one -> plan.name(one).equals(remove.name()));
+            answer.accept(runs ? Removal.RUNNING : Removal.UNKNOWN);
+        }
+    }
+
+    /** The leader, or else a node that hears it. */
+    private Optional<Peer> relay() {
+        return store.voter()
+                .flatMap(Voter::leader)
+                .flatMap(leader -> peers.get(leader.id()))
+                .or(() -> peers.alive().stream()
+                        .filter(peer -> peer.role() != Peer.Role.APART)
+                        .filter(peer -> peer.history().equals(store.history())
+                                || !store.history().exists() && isMember(peer))
+                        .max(Comparator.comparing(Peer::role)));
+    }
+
+    private boolean isMember(Peer peer) {
+        return host.members().containsKey(peer.presence().incarnation());
+    }
+
+    private boolean leads() {
+        return store.voter().filter(Voter::leads).isPresent();
+    }
+
+    private Peer self() {
+        boolean led = store.voter().flatMap(Voter::leader).isPresent();
+        Peer.Role role = leads() ? Peer.Role.LEADER : led ? Peer.Role.FOLLOWER : Peer.Role.APART;
+        return new Peer(
+                network.self(),
+                store.id(),
+                host.name(),
+                store.history(),
+                host.presence(),
+                phase,
+                role,
+                store.stored(),
+                store.voter().map(Voter::committed).orElse(0L));
+    }
+
+    private VoterPlan plan(Group group) {
+        Stream<VoterPlan.Heard> others = peers.all().stream()
+                .filter(peer -> peer.history().equals(store.history())
+                        || !peer.history().exists())
+                .map(peer -> new VoterPlan.Heard(
+                        peer, peers.isAlive(peer.id()), peer.presence().member() && isMember(peer)));
+        return new VoterPlan(
+                store.id(),
+                group,
+                Stream.concat(Stream.of(new VoterPlan.Heard(self(), true, true)), others)
+                        .toList());
+    }
+
+    /** The latest one that this node knows of. */
+    private Group group() {
+        Group own = store.group();
+        return leadersGroup.index() > own.index() && store.stored() > 0 && !leadersGroup.has(store.id())
+                ? leadersGroup
+                : own;
+    }
+
+    public LogStatus status() {
+        Group group = group();
+        VoterPlan plan = plan(group);
+        // A newcomer passes through earlier groups while it catches up.
+        List<LogStatus.Voting> voters = group.voters().stream()
+                .filter(voter -> store.group().votes(store.id()))
+                .map(voter -> new LogStatus.Voting(
+                        plan.name(voter),
+                        plan.of(voter)
+                                .map(one -> one.peer().presence().incarnation())
+                                .orElse(0L),
+                        plan.isAlive(voter)))
+                .toList();
+        Set<Long> heard =
+                peers.all().stream().map(peer -> peer.presence().incarnation()).collect(Collectors.toUnmodifiableSet());
+        return new LogStatus(self(), voters, peers.alive(), heard, store.failure());
+    }
+
+    /** Call when anything that the {@link Host} reports has changed. */
+    public void changed() {
+        announce();
+        store.voter().filter(voter -> voter.leads() && !stepping).ifPresent(voter -> voter.finalGroup()
+                .ifPresent(group -> plan(group).next().ifPresent(step -> take(voter, step, group, () -> {}))));
+        if (phase == Peer.Phase.LEAVING && plan(group()).mayStop(leads())) {
+            release();
+        }
+        host.changed(status());
+        if (!ticking && !isSettled()) {
+            ticking = true;
+            loop.schedule(this::tick, TICK_MILLIS);
+        }
+    }
+
+    private void take(Voter voter, VoterPlan.Step step, Group from, Runnable then) {
+        stepping = true;
+        voter.take(step, from).thenAccept(done -> {
+            if (done) {
+                log(step);
+                then.run();
+            }
+            // One that has failed is tried again later.
+            loop.schedule(
+                    () -> {
+                        stepping = false;
+                        changed();
+                    },
+                    done ? 0 : TICK_MILLIS / 5);
+        });
+    }
+
+    private static void log(VoterPlan.Step step) {
+        if (step.action() == VoterPlan.Action.PROMOTE) {
+            LOG.info("{} is a voter now", step.node().name());
+        } else if (step.action() == VoterPlan.Action.REMOVE) {
+            LOG.info("{} is no voter any more", step.node().name());
+        }
+    }
+
+    /** Tells the others what is new about this node. */
+    private void announce() {
+        Peer now = self();
+        Peer before = announced;
+        long group = store.voter()
+                .filter(Voter::leads)
+                .flatMap(Voter::finalGroup)
+                .map(Group::index)
+                .orElse(announcedGroup);
+        if (before == null || !before.id().equals(now.id()) || !Peers.isSame(before, now) || group != announcedGroup) {
+            announced = now;
+            announcedGroup = group;
+            peers.all().forEach(peer -> greet(peer.address(), false));
+        }
+        host.members().forEach((incarnation, address) -> {
+            if (!isHeard(incarnation) && greeted.add(incarnation)) {
+                greet(address, true);
+            }
+        });
+        greeted.retainAll(host.members().keySet());
+    }
+
+    private boolean isHeard(long incarnation) {
+        return incarnation == host.presence().incarnation()
+                || peers.all().stream().anyMatch(peer -> peer.presence().incarnation() == incarnation);
+    }
+
+    private boolean isSettled() {
+        Group group = store.group();
+        return self().role() != Peer.Role.APART
+                && host.presence().member()
+                && phase == Peer.Phase.RUNNING
+                && group.votes(store.id())
+                && group.members().size() == group.voters().size()
+                && host.members().keySet().stream().allMatch(this::isHeard)
+                && host.presence().majority();
+    }
+
+    private void tick() {
+        ticking = false;
+        if (!isSettled()) {
+            search();
+        }
+        changed();
+    }
+
+    private void search() {
+        searchedMillis = loop.millis();
+        peers.prune(store.group());
+        Stream.of(
+                        host.contacts().stream(),
+                        host.members().values().stream(),
+                        peers.all().stream().map(Peer::address))
+                .flatMap(addresses -> addresses)
+                .distinct()
+                .forEach(address -> greet(address, true));
+    }
+
+    private void greet(String address, boolean asks) {
+        if (!address.equals(network.self())) {
+            Frame.Seen you = peers.seen(peers.at(address).map(Peer::id).orElse(""));
+            Group group = store.voter()
+                    .filter(Voter::leads)
+                    .flatMap(Voter::finalGroup)
+                    .orElse(null);
+            network.send(
+                    address,
+                    new Frame.Hello(
+                            self(),
+                            you,
+                            asks,
+                            peers.alive().stream().map(Peer::address).toList(),
+                            group));
+        }
+    }
+
+    private final class Effects implements Voter.Effects {
+        @Override
+        public void send(VoterId to, RaftWire.Message message) {
+            boolean alive = peers.isAlive(to.id());
+            // Large messages would pile up for a node that is away.
+            peers.get(to.id())
+                    .filter(peer -> alive || !message.isLarge())
+                    .ifPresent(
+                            peer -> network.send(peer.address(), new Frame.Raft(self(), peers.seen(to.id()), message)));
+            if (!alive && leads() && loop.millis() - searchedMillis >= RETRY_MILLIS) {
+                search();
+                loop.execute(LogServer.this::changed);
+            }
+        }
+
+        @Override
+        public void applied(LogState state) {
+            hasLed = hasLed || leads();
+            state.since(delivered).ifPresent(update -> {
+                delivered = update.to();
+                network.send(network.self(), update);
+            });
+        }
+
+        @Override
+        public void changed() {
+            LogServer.this.changed();
+        }
+
+        @Override
+        public void failed(String reason) {
+            store.failed(reason);
+            stepping = false;
+            loop.schedule(this::reopen, RETRY_MILLIS);
+            changed();
+        }
+
+        private void reopen() {
+            if (store.reopen()) {
+                loop.schedule(this::reopen, RETRY_MILLIS);
+            }
+            changed();
+        }
+    }
+}

@@ -1,0 +1,45 @@
+package io.weir.node.log;
+
+/**
+ * What a core node says about itself.
+ *
+ * @param id its {@link VoterId}
+ * @param history {@link History#NONE} until it has been admitted to a log
+ * @param stored the index of the last entry on its disk
+ * @param committed the same among the entries that it knows to be final
+ */
+public record Peer(
+        String address,
+        String id,
+        String name,
+        History history,
+        Presence presence,
+        Phase phase,
+        Role role,
+        long stored,
+        long committed) {
+    /**
+     * Its place in the cluster of actor systems.
+     *
+     * @param incarnation differs for each start
+     * @param majority whether the members that it reaches are a majority of the voters
+     */
+    public record Presence(long incarnation, boolean member, boolean majority) {}
+
+    /** The steps of an orderly stop. */
+    public enum Phase {
+        RUNNING,
+        STOPPING,
+        /** It waits until the others have a majority without it. */
+        LEAVING,
+        GONE
+    }
+
+    /** Its part in the current term. */
+    public enum Role {
+        /** It hears no leader. */
+        APART,
+        FOLLOWER,
+        LEADER
+    }
+}

@@ -1,0 +1,317 @@
+package io.weir.node.log;
+
+import io.microraft.MembershipChangeMode;
+import io.microraft.model.RaftModelFactory;
+import io.microraft.model.groupop.UpdateRaftGroupMembersOp;
+import io.microraft.model.impl.DefaultRaftModelFactory;
+import io.microraft.model.log.LogEntry;
+import io.microraft.model.log.RaftGroupMembersView;
+import io.microraft.model.log.SnapshotChunk;
+import io.microraft.model.message.AppendEntriesFailureResponse;
+import io.microraft.model.message.AppendEntriesRequest;
+import io.microraft.model.message.AppendEntriesSuccessResponse;
+import io.microraft.model.message.InstallSnapshotRequest;
+import io.microraft.model.message.InstallSnapshotResponse;
+import io.microraft.model.message.PreVoteRequest;
+import io.microraft.model.message.PreVoteResponse;
+import io.microraft.model.message.RaftMessage;
+import io.microraft.model.message.TriggerLeaderElectionRequest;
+import io.microraft.model.message.VoteRequest;
+import io.microraft.model.message.VoteResponse;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** The library's messages and entries as records, for the network and the disk. */
+final class RaftWire {
+    static final RaftModelFactory MODELS = new DefaultRaftModelFactory();
+    /** Frames name their {@link History} instead. */
+    static final String GROUP_ID = "weir";
+
+    private RaftWire() {}
+
+    enum Kind {
+        APPEND,
+        APPENDED,
+        NOT_APPENDED,
+        SNAPSHOT,
+        WANT_CHUNK,
+        PRE_VOTE,
+        PRE_VOTED,
+        VOTE,
+        VOTED,
+        CAMPAIGN
+    }
+
+    /** Has either a part or a change of the group. */
+    record Entry(long index, int term, LogState.@Nullable Part part, @Nullable Regroup regroup) {
+        static Entry of(LogEntry entry) {
+            return entry.getOperation() instanceof UpdateRaftGroupMembersOp op
+                    ? new Entry(
+                            entry.getIndex(),
+                            entry.getTerm(),
+                            null,
+                            new Regroup(
+                                    Group.of(entry.getIndex(), op.getMembers(), op.getVotingMembers()),
+                                    (VoterId) op.getEndpoint(),
+                                    op.getMode()))
+                    : new Entry(entry.getIndex(), entry.getTerm(), (LogState.Part) entry.getOperation(), null);
+        }
+
+        LogEntry model() {
+            Object operation = regroup == null
+                    ? Objects.requireNonNull(part)
+                    : MODELS.createUpdateRaftGroupMembersOpBuilder()
+                            .setMembers(List.copyOf(regroup.group().members()))
+                            .setVotingMembers(List.copyOf(regroup.group().voters()))
+                            .setEndpoint(regroup.node())
+                            .setMode(regroup.mode())
+                            .build();
+            return MODELS.createLogEntryBuilder()
+                    .setIndex(index)
+                    .setTerm(term)
+                    .setOperation(operation)
+                    .build();
+        }
+    }
+
+    record Regroup(Group group, VoterId node, MembershipChangeMode mode) {}
+
+    /** One piece of the snapshot at an index. */
+    record Chunk(long index, int term, int number, int count, Group group, LogState.Piece piece) {
+        static Chunk of(SnapshotChunk chunk) {
+            return new Chunk(
+                    chunk.getIndex(),
+                    chunk.getTerm(),
+                    chunk.getSnapshotChunkIndex(),
+                    chunk.getSnapshotChunkCount(),
+                    RaftWire.group(chunk.getGroupMembersView()),
+                    (LogState.Piece) chunk.getOperation());
+        }
+
+        SnapshotChunk model() {
+            return MODELS.createSnapshotChunkBuilder()
+                    .setIndex(index)
+                    .setTerm(term)
+                    .setSnapshotChunkIndex(number)
+                    .setSnapshotChunkCount(count)
+                    .setGroupMembersView(view(group))
+                    .setOperation(piece)
+                    .build();
+        }
+    }
+
+    /** A place in the log. Its meaning depends on the kind of the message. */
+    record At(long index, int term) {
+        static final At NONE = new At(0, 0);
+    }
+
+    /** What the leader numbers its requests by. */
+    record Round(long query, long flow) {
+        static final Round NONE = new Round(0, 0);
+    }
+
+    /** @param number the commit index, or a number of chunks, or 1 for yes */
+    record Message(Kind kind, VoterId sender, int term, At at, long number, Round round, Load load) {
+        boolean isLarge() {
+            return !load.entries().isEmpty() || load.chunk() != null;
+        }
+    }
+
+    record Load(List<Entry> entries, @Nullable Group group, @Nullable Chunk chunk) {
+        static final Load NONE = new Load(List.of(), null, null);
+    }
+
+    static Group group(RaftGroupMembersView view) {
+        return Group.of(view.getLogIndex(), view.getMembers(), view.getVotingMembers());
+    }
+
+    static RaftGroupMembersView view(Group group) {
+        return MODELS.createRaftGroupMembersViewBuilder()
+                .setLogIndex(group.index())
+                .setMembers(List.copyOf(group.members()))
+                .setVotingMembers(List.copyOf(group.voters()))
+                .build();
+    }
+
+    static Message of(RaftMessage model) {
+        VoterId sender = (VoterId) model.getSender();
+        int term = model.getTerm();
+        if (model instanceof AppendEntriesRequest it) {
+            return new Message(
+                    Kind.APPEND,
+                    sender,
+                    term,
+                    new At(it.getPreviousLogIndex(), it.getPreviousLogTerm()),
+                    it.getCommitIndex(),
+                    new Round(it.getQuerySequenceNumber(), it.getFlowControlSequenceNumber()),
+                    new Load(it.getLogEntries().stream().map(Entry::of).toList(), null, null));
+        } else if (model instanceof AppendEntriesSuccessResponse it) {
+            return new Message(
+                    Kind.APPENDED,
+                    sender,
+                    term,
+                    new At(it.getLastLogIndex(), 0),
+                    0,
+                    new Round(it.getQuerySequenceNumber(), it.getFlowControlSequenceNumber()),
+                    Load.NONE);
+        } else if (model instanceof AppendEntriesFailureResponse it) {
+            return new Message(
+                    Kind.NOT_APPENDED,
+                    sender,
+                    term,
+                    new At(it.getExpectedNextIndex(), 0),
+                    0,
+                    new Round(it.getQuerySequenceNumber(), it.getFlowControlSequenceNumber()),
+                    Load.NONE);
+        } else if (model instanceof InstallSnapshotRequest it) {
+            SnapshotChunk chunk = it.getSnapshotChunk();
+            return new Message(
+                    Kind.SNAPSHOT,
+                    sender,
+                    term,
+                    new At(it.getSnapshotIndex(), it.getSnapshotTerm()),
+                    it.getTotalSnapshotChunkCount(),
+                    new Round(it.getQuerySequenceNumber(), it.getFlowControlSequenceNumber()),
+                    new Load(List.of(), group(it.getGroupMembersView()), chunk == null ? null : Chunk.of(chunk)));
+        } else if (model instanceof InstallSnapshotResponse it) {
+            return new Message(
+                    Kind.WANT_CHUNK,
+                    sender,
+                    term,
+                    new At(it.getSnapshotIndex(), 0),
+                    it.getRequestedSnapshotChunkIndex(),
+                    new Round(it.getQuerySequenceNumber(), it.getFlowControlSequenceNumber()),
+                    Load.NONE);
+        }
+        return ofElection(model);
+    }
+
+    private static Message ofElection(RaftMessage model) {
+        if (model instanceof PreVoteRequest it) {
+            return election(Kind.PRE_VOTE, it, new At(it.getLastLogIndex(), it.getLastLogTerm()), false);
+        } else if (model instanceof PreVoteResponse it) {
+            return election(Kind.PRE_VOTED, it, At.NONE, it.isGranted());
+        } else if (model instanceof VoteRequest it) {
+            return election(Kind.VOTE, it, new At(it.getLastLogIndex(), it.getLastLogTerm()), it.isSticky());
+        } else if (model instanceof VoteResponse it) {
+            return election(Kind.VOTED, it, At.NONE, it.isGranted());
+        }
+        TriggerLeaderElectionRequest it = (TriggerLeaderElectionRequest) model;
+        return election(Kind.CAMPAIGN, it, new At(it.getLastLogIndex(), it.getLastLogTerm()), false);
+    }
+
+    private static Message election(Kind kind, RaftMessage model, At at, boolean yes) {
+        return new Message(kind, (VoterId) model.getSender(), model.getTerm(), at, yes ? 1 : 0, Round.NONE, Load.NONE);
+    }
+
+    static RaftMessage model(Message it) {
+        VoterId sender = it.sender();
+        At at = it.at();
+        long query = it.round().query();
+        long flow = it.round().flow();
+        boolean yes = it.number() == 1;
+        return switch (it.kind()) {
+            case APPEND ->
+                MODELS.createAppendEntriesRequestBuilder()
+                        .setGroupId(GROUP_ID)
+                        .setSender(sender)
+                        .setTerm(it.term())
+                        .setPreviousLogIndex(at.index())
+                        .setPreviousLogTerm(at.term())
+                        .setCommitIndex(it.number())
+                        .setLogEntries(
+                                it.load().entries().stream().map(Entry::model).toList())
+                        .setQuerySequenceNumber(query)
+                        .setFlowControlSequenceNumber(flow)
+                        .build();
+            case APPENDED ->
+                MODELS.createAppendEntriesSuccessResponseBuilder()
+                        .setGroupId(GROUP_ID)
+                        .setSender(sender)
+                        .setTerm(it.term())
+                        .setLastLogIndex(at.index())
+                        .setQuerySequenceNumber(query)
+                        .setFlowControlSequenceNumber(flow)
+                        .build();
+            case NOT_APPENDED ->
+                MODELS.createAppendEntriesFailureResponseBuilder()
+                        .setGroupId(GROUP_ID)
+                        .setSender(sender)
+                        .setTerm(it.term())
+                        .setExpectedNextIndex(at.index())
+                        .setQuerySequenceNumber(query)
+                        .setFlowControlSequenceNumber(flow)
+                        .build();
+            case SNAPSHOT -> snapshot(it);
+            case WANT_CHUNK ->
+                MODELS.createInstallSnapshotResponseBuilder()
+                        .setGroupId(GROUP_ID)
+                        .setSender(sender)
+                        .setTerm(it.term())
+                        .setSnapshotIndex(at.index())
+                        .setRequestedSnapshotChunkIndex((int) it.number())
+                        .setQuerySequenceNumber(query)
+                        .setFlowControlSequenceNumber(flow)
+                        .build();
+            case PRE_VOTE ->
+                MODELS.createPreVoteRequestBuilder()
+                        .setGroupId(GROUP_ID)
+                        .setSender(sender)
+                        .setTerm(it.term())
+                        .setLastLogIndex(at.index())
+                        .setLastLogTerm(at.term())
+                        .build();
+            case PRE_VOTED ->
+                MODELS.createPreVoteResponseBuilder()
+                        .setGroupId(GROUP_ID)
+                        .setSender(sender)
+                        .setTerm(it.term())
+                        .setGranted(yes)
+                        .build();
+            case VOTE ->
+                MODELS.createVoteRequestBuilder()
+                        .setGroupId(GROUP_ID)
+                        .setSender(sender)
+                        .setTerm(it.term())
+                        .setLastLogIndex(at.index())
+                        .setLastLogTerm(at.term())
+                        .setSticky(yes)
+                        .build();
+            case VOTED ->
+                MODELS.createVoteResponseBuilder()
+                        .setGroupId(GROUP_ID)
+                        .setSender(sender)
+                        .setTerm(it.term())
+                        .setGranted(yes)
+                        .build();
+            case CAMPAIGN ->
+                MODELS.createTriggerLeaderElectionRequestBuilder()
+                        .setGroupId(GROUP_ID)
+                        .setSender(sender)
+                        .setTerm(it.term())
+                        .setLastLogIndex(at.index())
+                        .setLastLogTerm(at.term())
+                        .build();
+        };
+    }
+
+    /** Only a leader sends snapshots, so it is also the node to ask for their chunks. */
+    private static RaftMessage snapshot(Message it) {
+        Chunk chunk = it.load().chunk();
+        return MODELS.createInstallSnapshotRequestBuilder()
+                .setGroupId(GROUP_ID)
+                .setSender(it.sender())
+                .setTerm(it.term())
+                .setSenderLeader(true)
+                .setSnapshotIndex(it.at().index())
+                .setSnapshotTerm(it.at().term())
+                .setTotalSnapshotChunkCount((int) it.number())
+                .setSnapshotChunk(chunk == null ? null : chunk.model())
+                .setSnapshottedMembers(List.of(it.sender()))
+                .setGroupMembersView(view(Objects.requireNonNull(it.load().group())))
+                .setQuerySequenceNumber(it.round().query())
+                .setFlowControlSequenceNumber(it.round().flow())
+                .build();
+    }
+}

@@ -1,0 +1,298 @@
+package io.weir.node.log;
+
+import io.microraft.MembershipChangeMode;
+import io.microraft.Ordered;
+import io.microraft.QueryPolicy;
+import io.microraft.RaftConfig;
+import io.microraft.RaftEndpoint;
+import io.microraft.RaftNode;
+import io.microraft.RaftNodeStatus;
+import io.microraft.executor.RaftNodeExecutor;
+import io.microraft.model.message.InstallSnapshotRequest;
+import io.microraft.model.message.RaftMessage;
+import io.microraft.report.RaftNodeReport;
+import io.microraft.statemachine.StateMachine;
+import io.microraft.transport.Transport;
+import java.time.Clock;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.ZoneOffset;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Runs the library's node on a {@link LogFile} and a {@link LogState}, until it is closed or its disk fails. Confined to one loop. */
+final class Voter {
+    private static final Logger LOG = LoggerFactory.getLogger(Voter.class);
+    private static final int MAX_PENDING = 4096;
+    /** The library needs room for the first entry of a new term. */
+    private static final int RESERVE = 100;
+
+    private static final int ENTRIES_OF_A_MESSAGE = 128;
+    private static final int ELECTION_MILLIS = 300;
+    private static final int LEADER_TIMEOUT_SECONDS = 2;
+    private static final int REPORT_SECONDS = 3600;
+
+    private final LogFile file;
+    private final Loop loop;
+    private final Effects effects;
+    private final RaftNode node;
+    private final RaftGuards guards;
+    /** The sessions whose batch this leader has appended and not applied yet. */
+    private final Map<Long, Long> underWay = new HashMap<>();
+
+    private LogState state;
+    private long applied;
+    /** Handed to the library, and not yet in its log. */
+    private int queuedParts;
+
+    private boolean closed;
+    private boolean timerStarted;
+
+    interface Effects {
+        void send(VoterId to, RaftWire.Message message);
+
+        /** The state has a new position. */
+        void applied(LogState state);
+
+        /** The leader or the group may have changed. */
+        void changed();
+
+        /** This voter is closed, and a new one may be started from the disk. */
+        void failed(String reason);
+    }
+
+    /** @param snapshotEvery the number of entries between two snapshots */
+    Voter(LogFile file, Loop loop, Random random, int snapshotEvery, Effects effects) {
+        this.file = file;
+        this.loop = loop;
+        this.effects = effects;
+        state = new LogState(file.identity().history());
+        Ports ports = new Ports();
+        node = RaftNode.newBuilder()
+                .setGroupId(RaftWire.GROUP_ID)
+                .setConfig(RaftConfig.newBuilder()
+                        .setLeaderHeartbeatPeriodSecs(1)
+                        .setLeaderHeartbeatTimeoutSecs(LEADER_TIMEOUT_SECONDS)
+                        .setLeaderElectionTimeoutMillis(ELECTION_MILLIS)
+                        .setCommitCountToTakeSnapshot(snapshotEvery)
+                        .setMaxPendingLogEntryCount(MAX_PENDING + RESERVE)
+                        .setAppendEntriesRequestBatchSize(ENTRIES_OF_A_MESSAGE)
+                        .setTransferSnapshotsFromFollowersEnabled(false)
+                        .setRaftNodeReportPublishPeriodSecs(REPORT_SECONDS)
+                        .build())
+                .setRestoredState(file.restore(failure -> fail(String.valueOf(failure.getMessage()))))
+                .setStore(file)
+                .setExecutor(ports)
+                .setTransport(ports)
+                .setStateMachine(ports)
+                .setRaftNodeReportListener(this::reported)
+                .setRandom(random)
+                .setClock(clock())
+                .build();
+        guards = new RaftGuards(node);
+        node.start();
+    }
+
+    private Clock clock() {
+        InstantSource monotonic = () -> Instant.ofEpochMilli(loop.millis());
+        return monotonic.withZone(ZoneOffset.UTC);
+    }
+
+    private void reported(RaftNodeReport report) {
+        if (report.getStatus() == RaftNodeStatus.TERMINATED) {
+            fail("the log has ended");
+        } else {
+            later(effects::changed);
+        }
+    }
+
+    private void fail(String reason) {
+        if (!closed) {
+            closed = true;
+            loop.execute(() -> effects.failed(reason));
+        }
+    }
+
+    /** From now on nothing that the library does has an effect. */
+    void close() {
+        closed = true;
+    }
+
+    private void later(Runnable task) {
+        loop.execute(unlessClosed(task));
+    }
+
+    private Runnable unlessClosed(Runnable task) {
+        return () -> {
+            if (!closed) {
+                task.run();
+            }
+        };
+    }
+
+    void receive(RaftWire.Message message, long sendersLast) {
+        guards.deliver(RaftWire.model(message), sendersLast);
+    }
+
+    LogState state() {
+        return state;
+    }
+
+    /** The index of the last entry that is both final and on this node's disk. */
+    long committed() {
+        return Math.min(applied, file.stored());
+    }
+
+    Optional<VoterId> leader() {
+        return Optional.ofNullable(closed ? null : (VoterId) node.getTerm().getLeaderEndpoint());
+    }
+
+    boolean leads() {
+        return leader().filter(node.getLocalEndpoint()::equals).isPresent();
+    }
+
+    /** Empty while a change is under way. */
+    Optional<Group> finalGroup() {
+        return Optional.of(Group.of(node.getCommittedMembers()))
+                .filter(group -> group.index() == node.getEffectiveMembers().getLogIndex());
+    }
+
+    /** There is no reply if it fails: the proposer repeats it. */
+    void propose(Frame.Propose batch, Consumer<Frame> reply) {
+        List<LogState.Part> parts = LogState.Part.of(batch);
+
+        if (underWay.getOrDefault(batch.session(), 0L) >= batch.sequence()
+                || file.lastIndex() - applied + queuedParts + parts.size() > MAX_PENDING) {
+            return;
+        }
+        underWay.put(batch.session(), batch.sequence());
+        queuedParts += parts.size();
+        CompletableFuture<Ordered<Optional<Frame.Done>>> last = new CompletableFuture<>();
+        for (LogState.Part part : parts) {
+            last = node.replicate(part);
+        }
+        later(() -> queuedParts -= parts.size());
+        last.whenComplete((result, failure) -> {
+            underWay.remove(batch.session(), batch.sequence());
+            if (result != null && !closed) {
+                result.getResult().ifPresent(reply);
+            }
+        });
+    }
+
+    /** Replies when a majority has confirmed that this node still leads. */
+    void read(Frame.Read read, Consumer<Frame> reply) {
+        node.<Frame.Found>query(read, QueryPolicy.LINEARIZABLE, Optional.empty(), Optional.empty())
+                .thenAccept(result -> {
+                    if (!closed) {
+                        reply.accept(result.getResult());
+                    }
+                });
+    }
+
+    /** Completes with whether it has succeeded. */
+    CompletableFuture<Boolean> take(VoterPlan.Step step, Group from) {
+        CompletableFuture<?> done =
+                switch (step.action()) {
+                    case ADMIT -> node.changeMembership(step.node(), MembershipChangeMode.ADD_LEARNER, from.index());
+                    case PROMOTE ->
+                        node.changeMembership(
+                                step.node(), MembershipChangeMode.ADD_OR_PROMOTE_TO_FOLLOWER, from.index());
+                    case REMOVE -> node.changeMembership(step.node(), MembershipChangeMode.REMOVE_MEMBER, from.index());
+                    case HAND_OVER -> node.transferLeadership(step.node());
+                };
+        return done.handle((result, failure) -> failure == null);
+    }
+
+    private final class Ports implements RaftNodeExecutor, Transport, StateMachine {
+        @Override
+        public void execute(Runnable task) {
+            later(task);
+        }
+
+        @Override
+        public void submit(Runnable task) {
+            later(task);
+        }
+
+        /** The first timer is the check for a leader. A single voter takes the lead in it, and need not wait. */
+        @Override
+        public void schedule(Runnable task, long delay, TimeUnit unit) {
+            boolean atOnce = !timerStarted
+                    && file.group().voters().equals(List.of(file.identity().self()));
+            timerStarted = true;
+            loop.schedule(unlessClosed(task), atOnce ? 0 : unit.toMillis(delay));
+        }
+
+        @Override
+        public boolean isReachable(RaftEndpoint endpoint) {
+            return true;
+        }
+
+        @Override
+        public void send(RaftEndpoint to, RaftMessage message) {
+            // A former leader's snapshot would pass for that of the current one.
+            boolean allowed = !(message instanceof InstallSnapshotRequest offer) || offer.isSenderLeader();
+            if (!closed && allowed && guards.passes(to, message)) {
+                effects.send((VoterId) to, RaftWire.of(message));
+            }
+        }
+
+        @Override
+        public Object getNewTermOperation() {
+            return LogState.Part.NONE;
+        }
+
+        @Override
+        public Object runOperation(long index, Object operation) {
+            if (operation instanceof Frame.Read read) {
+                return state.read(read);
+            }
+            return guarded(() -> {
+                Optional<Frame.Done> done = state.apply(index, (LogState.Part) operation);
+                advanced(index);
+                return done;
+            });
+        }
+
+        @Override
+        public void takeSnapshot(long index, Consumer<Object> chunks) {
+            guarded(state::snapshot).forEach(chunks);
+        }
+
+        @Override
+        public void installSnapshot(long index, List<Object> chunks) {
+            List<LogState.Piece> pieces =
+                    chunks.stream().map(LogState.Piece.class::cast).toList();
+            state = guarded(() -> LogState.restore(file.identity().history(), pieces));
+            advanced(index);
+        }
+
+        private void advanced(long index) {
+            applied = index;
+            if (!closed) {
+                effects.applied(state);
+            }
+        }
+
+        /** The library would log the failure and go on with a wrong state. */
+        private <T> T guarded(Supplier<T> work) {
+            try {
+                return work.get();
+            } catch (RuntimeException | Error e) {
+                LOG.debug("an entry of the log could not be applied", e);
+                fail(e.getClass().getSimpleName());
+                throw e;
+            }
+        }
+    }
+}

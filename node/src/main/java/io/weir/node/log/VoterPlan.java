@@ -1,0 +1,135 @@
+package io.weir.node.log;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Decides the next change of the voters. Pure. A timeout alone never removes one: that takes a successor, an orderly stop or an operator.
+ *
+ * @param heard the last word of each node of this history, and of those that have none
+ */
+record VoterPlan(String self, Group group, List<Heard> heard) {
+    enum Action {
+        ADMIT,
+        PROMOTE,
+        REMOVE,
+        HAND_OVER
+    }
+
+    record Step(Action action, VoterId node) {}
+
+    /**
+     * @param alive it has spoken in the last seconds
+     * @param admissible it is a member of this node's cluster
+     */
+    record Heard(Peer peer, boolean alive, boolean admissible) {}
+
+    /** For the leader. It never removes itself, since the library would go on counting its vote. */
+    Optional<Step> next() {
+        return forStop().or(this::forLearners).or(this::forNewcomers);
+    }
+
+    /** Whether the others need nothing more from a node that stops. */
+    boolean mayStop(boolean leads) {
+        List<VoterId> staying = staying();
+        long alive = group.voters().stream().filter(this::isAlive).count();
+        return staying.isEmpty()
+                || !group.isMajority(alive)
+                || !leads && (!group.votes(self) || group.isMajority(staying.size()));
+    }
+
+    private Optional<Step> forStop() {
+        List<VoterId> staying = staying();
+        if (staying.isEmpty() || group.voters().stream().noneMatch(voter -> is(voter, Peer.Phase.LEAVING))) {
+            return Optional.empty();
+        }
+        if (staying.stream().noneMatch(voter -> voter.id().equals(self))) {
+            return staying.stream()
+                    .max(Comparator.comparingLong(this::stored))
+                    .map(voter -> new Step(Action.HAND_OVER, voter));
+        }
+        // Those that are away go first, or the others would need them for the next step.
+        return group.voters().stream()
+                .filter(voter -> !staying.contains(voter) && !group.isMajority(staying.size()))
+                .min(Comparator.comparing(this::isAlive))
+                .map(voter -> new Step(Action.REMOVE, voter));
+    }
+
+    private Optional<Step> forLearners() {
+        for (VoterId learner : learners()) {
+            if (!is(learner, Peer.Phase.RUNNING)) {
+                return Optional.of(new Step(Action.REMOVE, learner));
+            }
+            if (stored(learner) >= group.index()) {
+                return Optional.of(new Step(Action.PROMOTE, learner));
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** One at a time. Each first takes the place of its former self, or else of a voter that was stopped in order. */
+    private Optional<Step> forNewcomers() {
+        Optional<Peer> newcomer = heard.stream()
+                .filter(one -> one.alive() && one.admissible() && learners().isEmpty())
+                .map(Heard::peer)
+                .filter(peer -> peer.stored() == 0 && peer.phase() == Peer.Phase.RUNNING && !group.has(peer.id()))
+                .min(Comparator.comparing(Peer::name));
+        return newcomer.map(peer -> away(peer.name())
+                .or(this::stoppedInOrder)
+                .map(former -> new Step(Action.REMOVE, former))
+                .orElseGet(() -> new Step(Action.ADMIT, new VoterId(peer.id(), peer.name()))));
+    }
+
+    /** The voter with this name, if it does not run. */
+    Optional<VoterId> away(String name) {
+        return group.voters().stream()
+                .filter(voter -> name(voter).equals(name)
+                        && !isAlive(voter)
+                        && !voter.id().equals(self))
+                .findFirst();
+    }
+
+    private Optional<VoterId> stoppedInOrder() {
+        return group.voters().stream()
+                .filter(voter -> !voter.id().equals(self))
+                .filter(voter -> of(voter)
+                        .filter(one -> one.peer().phase() == Peer.Phase.GONE)
+                        .isPresent())
+                .findFirst();
+    }
+
+    String name(VoterId voter) {
+        return of(voter).map(one -> one.peer().name()).orElse(voter.name());
+    }
+
+    private List<VoterId> learners() {
+        return group.members().stream()
+                .filter(member -> !group.voters().contains(member))
+                .toList();
+    }
+
+    private List<VoterId> staying() {
+        return group.voters().stream()
+                .filter(voter -> is(voter, Peer.Phase.RUNNING))
+                .toList();
+    }
+
+    private boolean is(VoterId node, Peer.Phase phase) {
+        return of(node).filter(one -> one.alive() && one.peer().phase() == phase)
+                .isPresent();
+    }
+
+    boolean isAlive(VoterId node) {
+        return of(node).filter(one -> one.alive() && one.peer().phase() != Peer.Phase.GONE)
+                .isPresent();
+    }
+
+    private long stored(VoterId node) {
+        return of(node).map(one -> one.peer().stored()).orElse(0L);
+    }
+
+    Optional<Heard> of(VoterId node) {
+        return heard.stream().filter(one -> one.peer().id().equals(node.id())).findFirst();
+    }
+}
