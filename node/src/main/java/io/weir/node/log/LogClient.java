@@ -164,7 +164,7 @@ public final class LogClient {
     public CompletableFuture<Removal> removeVoter(String name, Duration timeout) {
         return ask(id -> request(new Frame.Remove(id, name)), timeout)
                 .thenApply(
-                        reply -> Removal.valueOf(((Frame.Found) reply).texts().get(LogServer.REMOVAL)));
+                        reply -> Removal.valueOf(((Frame.Found) reply).texts().getOrDefault(LogServer.REMOVAL, "")));
     }
 
     /** Fetches the changes that the server has and this copy lacks. */

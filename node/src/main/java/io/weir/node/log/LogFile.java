@@ -158,6 +158,7 @@ final class LogFile implements RaftStore {
                 : null;
     }
 
+    @SuppressWarnings("ByteBufferBackingArray") // it wraps a whole array
     private static boolean isHeader(ByteBuffer bytes, int at) {
         return bytes.getInt(at) > 0 && checksum(bytes.array(), at, 8) == bytes.getInt(at + 8);
     }
