@@ -60,10 +60,9 @@ public final class AdminException extends RuntimeException {
         return headers;
     }
 
-    /** For a change of distributed data, which nodes apply before they store it. */
+    /** For a change that no majority of the voters has confirmed. */
     public static AdminException notStored() {
-        return notStored("It is in effect, and is written as soon as the disk has room. If the nodes restart before"
-                + " that, it may be lost and must be repeated.");
+        return notStored("It may still take effect; repeat it.");
     }
 
     /** @param effect what has become of the change */
@@ -72,7 +71,8 @@ public final class AdminException extends RuntimeException {
                 503,
                 "not-stored",
                 "The change could not be stored",
-                "A node could not write the change to disk; weir status names a node whose disk is full. " + effect);
+                "No majority of the voters has stored the change; weir status names those that are away or have a full disk. "
+                        + effect);
         return new AdminException(ProblemReport.of(problem), AdminResponses.header("Retry-After", "2"));
     }
 

@@ -2,6 +2,7 @@ package io.weir.node.admin;
 
 import io.weir.node.admin.AdminRequest.AdminCaller;
 import io.weir.node.admin.AdminRoutes.Resource;
+import io.weir.node.cluster.ReplicatedValue.NotReplicatedException;
 import io.weir.node.state.StalenessGuard;
 import io.weir.node.support.Failures;
 import io.weir.protocol.admin.ProblemReport;
@@ -200,7 +201,7 @@ final class AdminRequestHandler {
             attempt.rejected(refusal.report().type());
             return AdminResponses.problem(refusal.report()).addHeaders(refusal.headers());
         }
-        if (cause instanceof TimeoutException) {
+        if (cause instanceof TimeoutException || cause instanceof NotReplicatedException) {
             Problem problem = new Problem(
                     503, "no-answer-in-time", "The cluster did not reply in time", "Try again in a few seconds.");
             attempt.rejected(problem.type());

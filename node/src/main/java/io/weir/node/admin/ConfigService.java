@@ -17,7 +17,7 @@ public interface ConfigService {
     ParseResult read(String text, String fileName);
 
     /**
-     * Proposes a configuration. Completes when it is live on every member, or on none.
+     * Proposes a configuration. Completes when the log has it and the reachable members run it, or it has failed.
      *
      * @param ifMatch the base revision; empty for any
      * @param dryRun stage everywhere, then discard
@@ -94,7 +94,7 @@ public interface ConfigService {
     /** The result of a proposal. */
     sealed interface Outcome {
 
-        /** @param missing edge nodes that have not confirmed it; they catch up later */
+        /** @param missing nodes that have not confirmed it; they catch up later */
         record Accepted(long revision, String hash, List<String> missing) implements Outcome {
             public Accepted(long revision, String hash) {
                 this(revision, hash, List.of());
@@ -107,7 +107,7 @@ public interface ConfigService {
         /** A member cannot stage it. */
         record Refused(String node, String reason) implements Outcome {}
 
-        /** A member cannot be reached, and nothing was changed. */
+        /** It could not be made now, and nothing was changed. */
         record Unavailable(String reason) implements Outcome {}
 
         /**

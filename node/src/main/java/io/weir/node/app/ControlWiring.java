@@ -19,6 +19,7 @@ import io.weir.node.cache.CacheWiring;
 import io.weir.node.certificates.CertificateService;
 import io.weir.node.certificates.CertificateWiring;
 import io.weir.node.cluster.ClusterCalls;
+import io.weir.node.cluster.ClusterLog;
 import io.weir.node.cluster.EdgeLink;
 import io.weir.node.cluster.EdgeRoster;
 import io.weir.node.cluster.Members;
@@ -214,12 +215,8 @@ final class ControlWiring {
             throws IOException {
 
         ConfigControl config = ConfigControl.start(
-                system,
-                settings.name(),
-                settings.dataDir(),
-                alerts.checkingReceivers(checkingPlugins(stager)),
-                document);
-        config.watch(calls, usage);
+                system, calls, settings.dataDir(), alerts.checkingReceivers(checkingPlugins(stager)), document);
+        config.watch(usage);
         if (settings.role() == NodeSettings.Role.CORE) {
             EdgeRoster.announce(system, () -> config.live().revision());
         }
@@ -322,19 +319,10 @@ final class ControlWiring {
                 .toList();
     }
 
-    /** Resynchronizes cluster state after this node was absent. Used by one thread. */
+    /** Catches up with the log after this node was absent. */
     private final class ClusterResync implements PauseDetector.Resync {
-        private static final int NONE = -1;
-
+        private final ClusterLog log = ClusterLog.get(system);
         private final ConfigControl config;
-        private int absences;
-        /** Number of the last absence after which the live revision was confirmed. */
-        private volatile int confirmed;
-        /** Number of the absence for which confirmation is in progress. */
-        private volatile int asked = NONE;
-
-        /** The last reply of the writer named a newer revision. */
-        private volatile boolean outdated;
 
         ClusterResync(ConfigControl config) {
             this.config = config;
@@ -342,49 +330,24 @@ final class ControlWiring {
 
         @Override
         public void wasAway() {
-            absences++;
-            revocations.wasAway();
-            cache.purges().wasAway();
-            tokens.wasAway();
-            maintenance.entries().wasAway();
-            concurrency.entries().wasAway();
-            registrations.wasAway();
-            if (kubernetes != null) {
-                kubernetes.wasAway();
-            }
+            log.wasAway();
         }
 
-        /** Also requires replies from a majority, because this node may be a configuration writer that has been replaced. */
         @Override
         public boolean isConfigurationSynced() {
-            int now = absences;
-            if (confirmed != now && asked != now) {
-                asked = now;
-                membership
-                        .reachesMajority()
-                        .thenCombine(config.isCurrent(), (majority, current) -> {
-                            current.ifPresent(known -> outdated = !known);
-                            return majority && current.orElse(false);
-                        })
-                        .thenAccept(current -> {
-                            if (current) {
-                                confirmed = now;
-                            } else if (asked == now) {
-                                asked = NONE;
-                            }
-                        });
-            }
-            return confirmed == now;
+            return log.caughtUp() && config.isCurrent();
         }
 
         @Override
         public boolean areEntriesSynced() {
-            return revocations.caughtUp() && cache.purges().caughtUp() && tokens.caughtUp() && maintenance.caughtUp();
+            return log.caughtUp();
         }
 
         @Override
         public boolean isBehind() {
-            return outdated || EdgeLink.isBehind(system, config.live().revision());
+            return log.isBehind()
+                    || !config.isCurrent()
+                    || EdgeLink.isBehind(system, config.live().revision());
         }
 
         @Override

@@ -74,8 +74,7 @@ final class NodeCommand implements Callable<Integer> {
             }
             Optional<Configuration> document = StartFile.initial(settings);
             RejoinLoop node = new RejoinLoop(
-                    new WeirNode(formCluster ? settings.standalone() : settings, document),
-                    settings.isolated() != IsolationMode.STOP);
+                    new WeirNode(settings, document, formCluster), settings.isolated() != IsolationMode.STOP);
             onTermination(node::stop);
             handleSignal("USR1", node::reopenLogs);
             if (!hasTerminal()) { // at a terminal, HUP means that it was closed

@@ -93,6 +93,7 @@ final class WeirNode implements RejoinLoop.Node {
 
     private final NodeSettings settings;
     private final Optional<Configuration> document;
+    private final boolean forced;
     private final long startedNanos = System.nanoTime();
     private final StartClock startClock = new StartClock();
     private final Snapshots snapshots = new Snapshots();
@@ -115,6 +116,12 @@ final class WeirNode implements RejoinLoop.Node {
 
     /** @param document proposed when the cluster has none */
     WeirNode(NodeSettings settings, Optional<Configuration> document) {
+        this(settings, document, false);
+    }
+
+    /** @param forced {@code --form-cluster} */
+    WeirNode(NodeSettings settings, Optional<Configuration> document, boolean forced) {
+        this.forced = forced;
         this.settings = settings;
         this.document = document;
     }
@@ -175,12 +182,13 @@ final class WeirNode implements RejoinLoop.Node {
             } catch (IOException | RuntimeException e) {
                 boolean isEnding = own.isEnding();
                 own.system().terminate();
-                own.whenEnded().toCompletableFuture().join();
+                own.awaitEnd();
                 if (!isEnding) {
                     throw e;
                 }
                 LOG.debug("stopped or removed while it started", e);
             }
+            own.awaitEnd();
         }
         return exitStatus();
     }
@@ -286,7 +294,7 @@ final class WeirNode implements RejoinLoop.Node {
             LOG.info("this node is short of CPU, and joins after other such nodes have started");
             EdgeLink.setStarved(own.system(), true);
         }
-        own.join(settings);
+        own.join(settings, forced, lifecycle::starting);
         CompletableFuture.anyOf(own.whenUp().toCompletableFuture(), ended).join();
         if (!ended.isDone()) {
             ReleaseGuard.start(own.system());
@@ -510,6 +518,7 @@ final class WeirNode implements RejoinLoop.Node {
         }
         boolean serving = lifecycle.isServing();
         lifecycle.stopping();
+        own.announceStop();
         onStop.run();
         Duration delay = settings.shutdownDelay();
         if (serving && !delay.isZero()) {

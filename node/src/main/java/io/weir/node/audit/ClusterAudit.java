@@ -34,7 +34,6 @@ public final class ClusterAudit implements AuditLog {
     /** Total entries held on each node, about 5 MB. */
     static final int MAX_ENTRIES = 10_000;
 
-    private static final int SHARDS = 512;
     private static final long ROTATE_BYTES = 10L * 1024 * 1024;
     private static final int KEEP = 20;
     private static final Duration RETRY = Duration.ofSeconds(2);
@@ -70,7 +69,7 @@ public final class ClusterAudit implements AuditLog {
         this.retryAfter = retryAfter;
         this.journal = journal;
         this.blocking = system.dispatchers().lookup(DispatcherSelector.blocking());
-        this.entries = SharedEntries.start(system, "audit", SHARDS, this::changed);
+        this.entries = SharedEntries.start(system, "audit", this::changed);
     }
 
     /**
@@ -113,8 +112,13 @@ public final class ClusterAudit implements AuditLog {
     @Override
     public CompletionStage<Receipt> append(Event event) {
         return CompletableFuture.supplyAsync(() -> write(event), blocking)
-                .thenCompose(written -> entries.add(written.id(), written.line())
-                        .thenApply(replicated -> new Receipt(written.id(), replicated)))
+                .thenCompose(written -> entries.store(Map.of(written.id(), written.line()))
+                        .thenApply(replicated -> {
+                            if (!replicated) {
+                                entries.publish(written.id(), written.line());
+                            }
+                            return new Receipt(written.id(), replicated);
+                        }))
                 .exceptionally(failure -> {
                     LOG.error("The change cannot be written to the audit log: {}", event, failure);
                     return new Receipt("", false);

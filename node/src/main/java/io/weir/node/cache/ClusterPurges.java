@@ -25,8 +25,6 @@ import org.slf4j.LoggerFactory;
  * Thread-safe.
  */
 public final class ClusterPurges implements PurgeService {
-    /** 5,000 purges of 1 KiB URLs take about 80 KiB per shard. */
-    private static final int SHARDS = 64;
 
     private static final int ID_BYTES = 12;
     private static final Duration LOOK_EVERY = Duration.ofMinutes(1);
@@ -43,7 +41,7 @@ public final class ClusterPurges implements PurgeService {
 
     private ClusterPurges(ActorSystem<?> system, Caches caches) {
         this.caches = caches;
-        entries = SharedEntries.start(system, "purges", SHARDS, this::changed);
+        entries = SharedEntries.start(system, "purges", this::changed);
         caches.trust(entries::caughtUp, () -> Members.of(system).count() <= 1);
         Periodic.start(system, "old-purges", LOOK_EVERY, () -> forgetOld(system));
     }
@@ -51,11 +49,6 @@ public final class ClusterPurges implements PurgeService {
     /** Call before the node joins. */
     public static ClusterPurges start(ActorSystem<?> system, Caches caches) {
         return new ClusterPurges(system, caches);
-    }
-
-    /** Resynchronizes after an absence in which purges may have been missed. */
-    public void wasAway() {
-        entries.wasAway();
     }
 
     /** An entry is confirmed as applied only after this returns, when the caches have been purged. */

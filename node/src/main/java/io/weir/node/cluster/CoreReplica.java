@@ -5,6 +5,7 @@ import io.weir.protocol.cluster.ReplicaMessage.Outcome;
 import io.weir.protocol.cluster.ReplicaMessage.Quorum;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
@@ -25,6 +26,9 @@ record CoreReplica(ActorSystem<?> system) implements Replica {
     @Override
     public <D extends ReplicatedData> CompletionStage<Outcome> write(
             Key<D> key, D initial, Quorum quorum, Duration timeout, UnaryOperator<D> change) {
+        if (lacksMajority(quorum)) {
+            return CompletableFuture.completedFuture(Outcome.FAILED);
+        }
         Replicator.WriteConsistency consistency =
                 switch (quorum) {
                     case ONE -> Replicator.writeLocal();
@@ -48,6 +52,9 @@ record CoreReplica(ActorSystem<?> system) implements Replica {
 
     @Override
     public <D extends ReplicatedData> CompletionStage<Found<D>> read(Key<D> key, Quorum quorum, Duration timeout) {
+        if (lacksMajority(quorum)) {
+            return CompletableFuture.completedFuture(new Found<>(Outcome.TIMED_OUT, Optional.empty()));
+        }
         Replicator.ReadConsistency consistency =
                 switch (quorum) {
                     case ONE -> Replicator.readLocal();
@@ -69,6 +76,11 @@ record CoreReplica(ActorSystem<?> system) implements Replica {
     @Override
     public <D extends ReplicatedData> void subscribe(Key<D> key, Consumer<D> listener) {
         Subscribers.get(system).add(key, listener);
+    }
+
+    /** The replicator counts members, and most of those may be a minority of the voters. */
+    private boolean lacksMajority(Quorum quorum) {
+        return quorum == Quorum.MAJORITY && Members.of(system).isIsolated();
     }
 
     @SuppressWarnings("unchecked") // the type stays the same

@@ -73,7 +73,7 @@ public final class CutOffNodes implements Extension {
     private CutOffNodes(ActorSystem<?> system) {
         this.system = system;
 
-        entries = SharedEntries.start(system, "cut-off", 1, this::changed);
+        entries = SharedEntries.start(system, "cut-off", this::changed);
         Members.onEvent(system, "weir-cut-off-watch", MemberRemoved.class, this::removed);
         Members.onChange(system, this::noteRemovedEdges);
     }
@@ -116,7 +116,7 @@ public final class CutOffNodes implements Extension {
         String id = Members.isCore(member) ? Members.id(member) : edgeId(member, EDGE_LISTED);
         CutOff cutOff = CutOff.of(member);
         known.put(id, cutOff); // changes may come before the entry does
-        entries.putLocal(id, cutOff.text());
+        entries.publish(id, cutOff.text());
     }
 
     private static String edgeId(Member edge, Duration listed) {

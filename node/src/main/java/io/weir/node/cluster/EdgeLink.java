@@ -107,10 +107,9 @@ public final class EdgeLink {
         return Home.get(system).resting;
     }
 
-    /** Whether the home is known to have entries that this node lacks, or a later revision. False on a core node. */
+    /** Whether the home is known to have a later revision. False on a core node. */
     public static boolean isBehind(ActorSystem<?> system, long revision) {
-        Home home = Home.get(system);
-        return !home.differing.isEmpty() || home.revision > revision;
+        return Home.get(system).revision > revision;
     }
 
     private static Member withStatus(Member member, MemberStatus status) {
@@ -211,7 +210,7 @@ public final class EdgeLink {
 
         @Override
         public long entriesDigest() {
-            return EntriesDigest.of(system).value();
+            return ClusterLog.get(system).position().digest();
         }
 
         @Override

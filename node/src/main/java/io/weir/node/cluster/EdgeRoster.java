@@ -88,6 +88,10 @@ public final class EdgeRoster implements Extension {
         return system.registerExtension(ID).own;
     }
 
+    static void setEdgesOf(ActorSystem<?> system, Set<Address> edges) {
+        system.registerExtension(ID).own = edges;
+    }
+
     static EdgeMessage.Node node(Member member, boolean reachable) {
         return new EdgeMessage.Node(
                 member.address().toString(),
@@ -148,10 +152,12 @@ public final class EdgeRoster implements Extension {
         List<Entry> entries = stored.entrySet().stream()
                 .map(text -> parse(text.getKey(), text.getValue()))
                 .toList();
-        own = entries.stream()
-                .filter(entry -> entry.home() == uid)
-                .map(entry -> AddressFromURIString.parse(entry.edge().address()))
-                .collect(Collectors.toUnmodifiableSet());
+        setEdgesOf(
+                system,
+                entries.stream()
+                        .filter(entry -> entry.home() == uid)
+                        .map(entry -> AddressFromURIString.parse(entry.edge().address()))
+                        .collect(Collectors.toUnmodifiableSet()));
         List<Member> edges = entries.stream().map(entry -> member(entry.edge())).toList();
         Set<Member> unreachable = entries.stream()
                 .filter(entry -> !entry.edge().reachable())
@@ -245,7 +251,7 @@ public final class EdgeRoster implements Extension {
 
         @Override
         public long entriesDigest() {
-            return EntriesDigest.of(system).value();
+            return ClusterLog.get(system).position().digest();
         }
     }
 }

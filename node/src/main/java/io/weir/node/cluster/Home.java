@@ -2,8 +2,6 @@ package io.weir.node.cluster;
 
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
@@ -21,10 +19,7 @@ final class Home implements Extension {
         }
     };
 
-    /** The sets of entries that are known to differ from those of the home. */
-    final Set<EdgeEntries> differing = ConcurrentHashMap.newKeySet();
-
-    /** Each compares one set of entries with the home. They must not block. */
+    /** Each fetches what the home has and this node lacks. They must not block. */
     final List<Runnable> repairs = new CopyOnWriteArrayList<>();
 
     /** Of the configuration that the home runs. */

@@ -48,6 +48,9 @@ public final class Members {
     /** The member applies a replicated value on request. Core nodes of release 0.3.0 lack it, and apply each one when it arrives. */
     public static final String REFRESH_ROLE = "refreshes";
 
+    /** The member takes part in the replicated log. Those of release 0.3.0 do not. */
+    public static final String LOG_ROLE = "log";
+
     /** The member has {@code weir.kubernetes.enabled}. */
     public static final String KUBERNETES_ROLE = "kubernetes";
 
@@ -68,9 +71,11 @@ public final class Members {
     private final Set<Member> unreachable;
     private final @Nullable Address leader;
     private final Set<String> ended;
+    /** Their incarnations; empty if they are not known. */
+    private final List<Long> voters;
 
     Members(Member self, Collection<Member> members, Set<Member> unreachable, @Nullable Address leader) {
-        this(self, members, unreachable, leader, Set.of());
+        this(self, members, unreachable, leader, Set.of(), List.of());
     }
 
     private Members(
@@ -78,14 +83,20 @@ public final class Members {
             Collection<Member> members,
             Set<Member> unreachable,
             @Nullable Address leader,
-            Set<String> ended) {
+            Set<String> ended,
+            List<Long> voters) {
         this.ended = ended;
+        this.voters = voters;
         this.self = self;
         this.members = members.stream().sorted(Member.ordering()).toList();
         this.unreachable = unreachable;
         this.leader = leader;
         this.cores = where(member -> isCore(member));
-        this.reachableCores = (int) cores.stream().filter(this::isReachable).count();
+        this.reachableCores = (int) cores.stream()
+                .filter(core -> isReachable(core)
+                        && (voters.isEmpty()
+                                || voters.contains(core.uniqueAddress().longUid())))
+                .count();
     }
 
     /** The current view. Any thread, never blocks. */
@@ -103,6 +114,15 @@ public final class Members {
         Watch watch = system.registerExtension(WATCH);
         watch.ended = ids;
         watch.check();
+    }
+
+    /** Sets the voters of the log, by their incarnations; 0 for one that has not been heard. */
+    static void setVoters(ActorSystem<?> system, List<Long> incarnations) {
+        Watch watch = system.registerExtension(WATCH);
+        if (!watch.voters.equals(incarnations)) {
+            watch.voters = incarnations;
+            watch.check();
+        }
     }
 
     /** Runs the listener now, and whenever {@link #of} may return something new. It must be thread-safe and must not block. */
@@ -158,7 +178,7 @@ public final class Members {
         return members;
     }
 
-    /** The core nodes among {@link #all}. Majorities are counted over them. */
+    /** The core nodes among {@link #all}. */
     public List<Member> cores() {
         return cores;
     }
@@ -248,15 +268,17 @@ public final class Members {
         return member.address().equals(leader);
     }
 
-    /** Whether more than half of {@link #cores} are reachable. Neither half of an even split has a majority. */
+    /** Whether more than half of the voters are reachable members. A node that does not know the voters counts {@link #cores}. */
     public boolean seesMajority() {
-        return reachableCores * 2 > cores().size();
+        return reachableCores * 2 > (voters.isEmpty() ? cores.size() : voters.size());
     }
 
-    /** Whether this node is on the side of a partition that loses. Of two halves, the one with the lowest address wins. */
+    /** Whether this node has joined, and has no majority. If it does not know the voters, it follows the half with the lowest address. */
     public boolean isIsolated() {
-        int twice = reachableCores * 2;
-        return twice < cores.size() || twice == cores.size() && twice > 0 && !isReachable(cores.get(0));
+        boolean winsTie = voters.isEmpty()
+                && reachableCores * 2 == cores.size()
+                && (cores.isEmpty() || isReachable(cores.get(0)));
+        return !cores.isEmpty() && !seesMajority() && !winsTie;
     }
 
     /** The member's {@code weir.node.name}. */
@@ -316,6 +338,7 @@ public final class Members {
         private final Cluster cluster;
         private volatile @Nullable Members extension;
         private volatile Set<String> ended = Set.of();
+        private volatile List<Long> voters = List.of();
         private volatile @Nullable Built built;
         private @Nullable Members announced;
         private Cancellable nextCheck = Cancellable.alreadyCancelled();
@@ -335,15 +358,17 @@ public final class Members {
             CurrentClusterState state = cluster.state();
             Members more = extension;
             Set<String> gone = ended;
+            List<Long> voting = voters;
             if (last == null
                     || last.view.ended != gone
+                    || last.view.voters != voting
                     || last.extension != more
                     || last.state.members() != state.members()
                     || last.state.unreachable() != state.unreachable()
                     || last.state.leader() != state.leader()) {
                 Members view = build(state, more);
                 last = new Built(
-                        state, more, new Members(view.self, view.members, view.unreachable, view.leader, gone));
+                        state, more, new Members(view.self, view.members, view.unreachable, view.leader, gone, voting));
                 built = last;
             }
             return last.view;

@@ -1,6 +1,5 @@
 package io.weir.node.cluster;
 
-import io.weir.node.support.ReplicationResult;
 import io.weir.protocol.cluster.ReplicaMessage.Outcome;
 import io.weir.protocol.cluster.ReplicaMessage.Quorum;
 import java.time.Duration;
@@ -8,7 +7,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.cluster.Member;
@@ -55,7 +53,8 @@ public final class ReplicatedValue<D extends ReplicatedData> {
             Members members = Members.of(system);
             for (Member member : members.expected()) {
                 if (!Members.isCore(member)
-                        || MemberCopies.refreshes(member) && members.active().contains(member)) {
+                        || member.hasRole(Members.REFRESH_ROLE)
+                                && members.active().contains(member)) {
                     all = all.thenCombine(
                             EdgeReplica.refresh(system, member, key, QUORUM_TIMEOUT),
                             (others, found) -> found.outcome() == Outcome.CONFIRMED ? others : WriteQuorum.MAJORITY);
@@ -82,12 +81,6 @@ public final class ReplicatedValue<D extends ReplicatedData> {
     /** Like {@link #update}, but waits for a majority only. */
     public CompletionStage<Void> updateMajority(UnaryOperator<D> change) {
         return write(Quorum.MAJORITY, change).thenAccept(this::requireConfirmed);
-    }
-
-    /** Changes the value, and reports the nodes whose copy is {@code applied} and those that are missing. */
-    public CompletionStage<ReplicationResult> updateAndReport(UnaryOperator<D> change, Predicate<D> applied) {
-        return write(Quorum.ALL, change)
-                .thenCompose(outcome -> MemberCopies.having(system, key, outcome != Outcome.FAILED, applied));
     }
 
     /** This node, as the data types need it for a change. */

@@ -59,7 +59,7 @@ public final class ClusterConcurrency implements HoldService {
             step();
         });
         Members.onChange(system, () -> actor.tell(this::setMembers));
-        entries = SharedEntries.start(system, "holds", 1, texts -> texts.forEach(this::onHold));
+        entries = SharedEntries.start(system, "holds", texts -> texts.forEach(this::onHold));
     }
 
     public ConcurrencyLimits limits() {

@@ -96,14 +96,8 @@ public final class ConfigChanges {
                         .thenApplyAsync(missing -> response(call, change.options(), applied, missing), blocking));
     }
 
-    /** The writer may have removed an edge node that this node still has as a member. */
     private CompletionStage<List<String>> missing(Outcome.Accepted accepted) {
-        List<String> silent = ports.cluster().members().stream()
-                .filter(member -> !member.core() && !member.reachable())
-                .map(ClusterView.Node::name)
-                .toList();
-        return ports.cluster().cutOff().thenApply(cutOff -> Stream.of(silent, cutOff, accepted.missing())
-                .flatMap(List::stream)
+        return ports.cluster().cutOff().thenApply(cutOff -> Stream.concat(cutOff.stream(), accepted.missing().stream())
                 .distinct()
                 .sorted()
                 .toList());
@@ -261,7 +255,7 @@ public final class ConfigChanges {
         if (edited.isEmpty()) {
             return Optional.empty();
         }
-        // The writer accepts the repetition of a text that has just become live.
+        // The repetition of a text that has just become live is accepted.
         if (expected < base.revision() && !after.equals(before)) {
             throw ConfigProblems.stale(base.revision(), options.revision());
         }

@@ -8,10 +8,10 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** This node's live configuration. Readable from any thread, written only by the agent. */
+/** This node's live configuration. Readable from any thread, written only by the {@link ConfigFollower}. */
 final class LiveConfigState {
     private volatile ConfigService.Live live = new ConfigService.Live(0, "", Configuration.EMPTY);
-    private final Map<Long, String> hashes = new ConcurrentHashMap<>();
+
     private final Map<String, Configuration> proposed = new ConcurrentHashMap<>();
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     private volatile boolean caughtUp;
@@ -30,7 +30,7 @@ final class LiveConfigState {
     void activated(ConfigService.Live next) {
         live = next;
         failure = "";
-        addAncestor(next.revision(), next.hash());
+
         listeners.forEach(Runnable::run);
     }
 
@@ -51,16 +51,6 @@ final class LiveConfigState {
 
     Optional<Configuration> proposed(String hash) {
         return Optional.ofNullable(proposed.get(hash));
-    }
-
-    /** Records the live revision or one of its ancestors. */
-    void addAncestor(long revision, String hash) {
-        hashes.put(revision, hash);
-    }
-
-    /** Empty: not known. */
-    String hashOf(long revision) {
-        return hashes.getOrDefault(revision, "");
     }
 
     void caughtUp() {

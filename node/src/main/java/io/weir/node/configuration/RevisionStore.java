@@ -29,7 +29,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Revisions on disk. {@code state} names the live and candidate revisions; {@code revision-N} holds a mark and its
+ * The history of revisions on this node. {@code state} names the live one; {@code revision-N} holds a mark and its
  * configuration. A revision whose number was also used by a divergent history becomes {@code apart-N-HASH}. Each file
  * starts with the SHA-256 of the rest, and is synced and then renamed into place. Blocks; only reads and {@link #addEarlier} are thread-safe.
  */
@@ -158,16 +158,7 @@ final class RevisionStore {
         }
     }
 
-    /** Stores a staged, undecided revision, replacing any other candidate. */
-    void keepCandidate(ConfigMark mark, String text) throws IOException {
-        discard(false);
-        setApart(mark);
-        write(file(mark.number()), header(mark) + text);
-        save(new State(state.live(), mark.number(), state.highest()));
-    }
-
-    /** Makes the candidate this node's live revision. */
-    void commit(long number) throws IOException {
+    private void commit(long number) throws IOException {
         save(new State(number, 0, Math.max(state.highest(), number)));
         try {
             deleteOld();
@@ -177,9 +168,9 @@ final class RevisionStore {
         }
     }
 
-    /** Stores a decided revision in one step, replacing the live one and any candidate. */
+    /** Stores the live revision. */
     void adopt(ConfigMark mark, String text) throws IOException {
-        discard(false);
+        discardCandidate();
         setApart(mark);
         write(file(mark.number()), header(mark) + text);
         commit(mark.number());
@@ -197,20 +188,12 @@ final class RevisionStore {
         }
     }
 
-    /** @param burn whether its number must never be reused */
-    void discard(boolean burn) throws IOException {
+    /** Only an earlier release leaves one. */
+    private void discardCandidate() throws IOException {
         long candidate = state.candidate();
-        if (candidate != 0) {
-            save(new State(state.live(), 0, burn ? Math.max(state.highest(), candidate) : state.highest()));
-            if (candidate != state.live()) {
-                Files.deleteIfExists(file(candidate));
-            }
+        if (candidate != 0 && candidate != state.live()) {
+            Files.deleteIfExists(file(candidate));
         }
-    }
-
-    /** Prevents reuse of all numbers up to this one. */
-    void burn(long highest) throws IOException {
-        save(new State(state.live(), state.candidate(), Math.max(state.highest(), highest)));
     }
 
     private void save(State next) throws IOException {

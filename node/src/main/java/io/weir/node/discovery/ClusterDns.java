@@ -50,7 +50,6 @@ public final class ClusterDns implements HostResolver {
     private static final long UNUSED_NANOS = Duration.ofMinutes(1).toNanos();
 
     private static final int MAX_ADDRESSES = 500;
-    private static final int SHARDS = 32;
     private static final int THREADS = 16;
 
     private final ActorSystem<?> system;
@@ -132,7 +131,7 @@ public final class ClusterDns implements HostResolver {
                 THREADS, THREADS, 2, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), Daemons.named("weir-dns"));
         lookups.allowCoreThreadTimeOut(true);
         timer = Periodic.onDemandBlocking(system, "dns", TICK, this::tick);
-        entries = SharedEntries.start(system, "dns", SHARDS, texts -> texts.forEach(this::onEntry));
+        entries = SharedEntries.start(system, "dns", texts -> texts.forEach(this::onEntry));
     }
 
     /** Call before the node joins. */

@@ -28,7 +28,6 @@ import org.slf4j.LoggerFactory;
 /** Shares registrations between nodes. Each node lets them expire by its own clock. */
 public final class ClusterRegistrations implements RegistrationService {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterRegistrations.class);
-    private static final int SHARDS = 16;
     private static final Duration TICK = Duration.ofMillis(250);
 
     /** Expired entries are deleted late, so that a wrong clock affects only its own node. */
@@ -54,7 +53,7 @@ public final class ClusterRegistrations implements RegistrationService {
         timer = Periodic.onDemand(system, "registrations", TICK, this::tick);
 
         synchronized (this) { // the listener must not run before the field is set
-            entries = SharedEntries.start(system, "registrations", SHARDS, this::changed);
+            entries = SharedEntries.start(system, "registrations", this::changed);
         }
     }
 
@@ -132,10 +131,6 @@ public final class ClusterRegistrations implements RegistrationService {
 
     public boolean caughtUp() {
         return entries.caughtUp();
-    }
-
-    public void wasAway() {
-        entries.wasAway();
     }
 
     public CompletionStage<Void> whenCaughtUp() {

@@ -1,6 +1,6 @@
 package io.weir.node.health;
 
-import io.weir.node.cluster.ReplicatedValue;
+import io.weir.node.cluster.SharedEntries;
 import io.weir.node.cluster.SystemActors;
 import io.weir.node.discovery.HostResolver;
 import io.weir.node.health.decide.DrainMode;
@@ -10,6 +10,8 @@ import io.weir.node.state.EndpointStatus;
 import io.weir.node.state.Probes;
 import io.weir.node.state.Snapshots;
 import io.weir.node.support.ReplicationResult;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -18,14 +20,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
-import org.apache.pekko.cluster.ddata.LWWMap;
-import org.apache.pekko.cluster.ddata.LWWMapKey;
 
 /** Cluster-wide endpoint health: starts this node's monitor and exposes its results. */
 public final class ClusterHealth implements HealthService {
@@ -121,43 +120,26 @@ public final class ClusterHealth implements HealthService {
                 .thenApply(Optional::of);
     }
 
-    /** Endpoints drained by operators. Durable distributed data, written to all members before the operator gets a response. */
-    private static final class Drains {
-        private final ReplicatedValue<LWWMap<String, Boolean>> value;
-
-        private Drains(ActorSystem<?> system) {
-            value = new ReplicatedValue<>(system, LWWMapKey.create("durable-drains"), LWWMap.create());
-        }
-
+    /** Endpoints drained by operators, in the replicated log. */
+    private record Drains(SharedEntries entries) {
         /** @param listener called on every change, on any thread */
         static Drains start(ActorSystem<?> system, Consumer<Set<String>> listener) {
-            Drains drains = new Drains(system);
-            drains.value.subscribe(all -> listener.accept(all.getEntries().entrySet().stream()
-                    .filter(Map.Entry::getValue)
-                    .map(Map.Entry::getKey)
-                    .collect(Collectors.toUnmodifiableSet())));
-            return drains;
+            Set<String> drained = new HashSet<>();
+            return new Drains(SharedEntries.start(system, "drains", texts -> {
+                drained.addAll(texts.keySet());
+                drained.removeIf(key -> "".equals(texts.get(key)));
+                listener.accept(Set.copyOf(drained));
+            }));
         }
 
         /** Completes when each member has confirmed or failed to. Unreachable members catch up later. */
         CompletionStage<ReplicationResult> set(List<String> keys, DrainMode drain) {
-            boolean drains = drain != DrainMode.NO;
-            boolean moves = drain == DrainMode.SESSIONS_MOVE;
-            return value.updateAndReport(
-                    all -> {
-                        LWWMap<String, Boolean> changed = all;
-                        for (String key : keys) {
-                            changed = changed.put(value.self(), key, drains)
-                                    .put(value.self(), DrainMode.moveKey(key), moves);
-                        }
-                        return changed;
-                    },
-                    all -> keys.stream()
-                            .allMatch(key -> is(all, key, drains) && is(all, DrainMode.moveKey(key), moves)));
-        }
-
-        private static boolean is(LWWMap<String, Boolean> all, String key, boolean value) {
-            return all.getEntries().getOrDefault(key, false) == value;
+            Map<String, String> texts = new HashMap<>();
+            for (String key : keys) {
+                texts.put(key, drain == DrainMode.NO ? "" : "true");
+                texts.put(DrainMode.moveKey(key), drain == DrainMode.SESSIONS_MOVE ? "true" : "");
+            }
+            return entries.putAll(texts);
         }
     }
 

@@ -35,12 +35,11 @@ final class ChunkedEntries {
     private int writing;
 
     /** @param listener gets the values that have changed, a removed one without chunks; one thread at a time */
-    ChunkedEntries(
-            ActorSystem<?> system, String name, int shards, Consumer<Map<String, Map<Integer, String>>> listener) {
+    ChunkedEntries(ActorSystem<?> system, String name, Consumer<Map<String, Map<Integer, String>>> listener) {
         this.system = system;
         this.listener = listener;
         synchronized (this) { // the listener must not run before the field is set
-            entries = SharedEntries.start(system, name, shards, this::changed);
+            entries = SharedEntries.start(system, name, this::changed);
         }
     }
 
@@ -100,7 +99,7 @@ final class ChunkedEntries {
             return CompletableFuture.completedFuture(null);
         }
         writing++;
-        return entries.publishAll(texts).whenComplete((done, failure) -> system.scheduler()
+        return entries.store(texts).thenAccept(stored -> {}).whenComplete((done, failure) -> system.scheduler()
                 .scheduleOnce(CHECK_AFTER, this::written, system.executionContext()));
     }
 

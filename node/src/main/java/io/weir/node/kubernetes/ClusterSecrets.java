@@ -20,7 +20,6 @@ final class ClusterSecrets implements Secrets {
     static final String NOT_HERE = " is not stored on this node";
 
     private static final String PURPOSE = "kubernetes-secret";
-    private static final int SHARDS = 256;
     private static final int CHUNK_CHARACTERS = 4096;
 
     /** A revision that is being replaced still reads what the controller has removed. */
@@ -31,7 +30,7 @@ final class ClusterSecrets implements Secrets {
 
     ClusterSecrets(ActorSystem<?> system, Sealer sealing) {
         this.sealing = sealing;
-        chunks = new ChunkedEntries(system, "kubernetes-secrets", SHARDS, changed -> {});
+        chunks = new ChunkedEntries(system, "kubernetes-secrets", changed -> {});
     }
 
     ChunkedEntries chunks() {

@@ -34,7 +34,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class KubernetesWiring {
     private static final Logger LOG = LoggerFactory.getLogger(KubernetesWiring.class);
-    private static final int POD_SHARDS = 256;
     private static final Duration RETRY = Duration.ofMillis(250);
 
     /** A watch that breaks is usually open again within this time. */
@@ -56,7 +55,7 @@ public final class KubernetesWiring {
         this.system = system;
         this.settings = settings;
         secrets = new ClusterSecrets(system, sealing);
-        pods = new ChunkedEntries(system, "kubernetes-pods", POD_SHARDS, changed -> {
+        pods = new ChunkedEntries(system, "kubernetes-pods", changed -> {
             changed.forEach((name, chunks) ->
                     byService.compute(name, (same, before) -> chunks.isEmpty() ? null : PodLists.decode(chunks)));
             snapshots.refreshEndpoints(upstream -> uses(upstream, changed.keySet()));
@@ -84,11 +83,6 @@ public final class KubernetesWiring {
         return pods.entries()
                 .whenCaughtUp()
                 .thenCompose(done -> secrets.chunks().entries().whenCaughtUp());
-    }
-
-    public void wasAway() {
-        pods.entries().wasAway();
-        secrets.chunks().entries().wasAway();
     }
 
     /** Empty unless this node is elected to run the controller. */

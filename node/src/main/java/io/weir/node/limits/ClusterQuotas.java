@@ -1,13 +1,15 @@
 package io.weir.node.limits;
 
 import io.weir.config.model.Policy;
+import io.weir.node.cluster.ClusterLog;
 import io.weir.node.cluster.Members;
 import io.weir.node.cluster.Periodic;
-import io.weir.node.cluster.ReplicatedValue;
 import io.weir.node.cluster.SystemActors;
 import io.weir.node.limits.decide.QuotaCell;
 import io.weir.node.limits.decide.QuotaLedger;
 import io.weir.node.limits.decide.QuotaSheet;
+import io.weir.node.log.Change;
+import io.weir.node.log.Command;
 import io.weir.node.state.Limiter;
 import io.weir.node.state.Limiter.Admission;
 import io.weir.node.state.Limiter.LimitStatus;
@@ -24,7 +26,9 @@ import java.time.InstantSource;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -35,21 +39,18 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
-import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Props;
-import org.apache.pekko.cluster.ddata.LWWMap;
-import org.apache.pekko.cluster.ddata.LWWMapKey;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the rounds of the {@link QuotaLedger}s on durable distributed data. The ledgers are confined to one actor, which
+ * Runs the rounds of the {@link QuotaLedger}s on the replicated log. The ledgers are confined to one actor, which
  * runs tasks. Nothing is sent or stored until a quota is used. Thread-safe.
  */
 final class ClusterQuotas {
@@ -61,9 +62,11 @@ final class ClusterQuotas {
     private static final Duration TICK = Duration.ofMillis(50);
     private static final Duration SWEEP = Duration.ofSeconds(10);
     private static final long STOP_SECONDS = 3;
+    private static final Duration TIMEOUT = Duration.ofSeconds(3);
     private static final ThreadLocal<KeyBytes> LOOKUP = ThreadLocal.withInitial(KeyBytes::new);
 
     private final ActorSystem<?> system;
+    private final ClusterLog log;
     private final InstantSource clock;
     private final String self;
     private final ActorRef<Runnable> actor;
@@ -79,6 +82,7 @@ final class ClusterQuotas {
 
     ClusterQuotas(ActorSystem<?> system, InstantSource clock) {
         this.system = system;
+        this.log = ClusterLog.get(system);
         this.clock = clock;
         this.self = Members.of(system).self().address().hostPort();
         this.actor = SystemActors.tasks(system, "weir-quotas", Props.empty());
@@ -105,7 +109,7 @@ final class ClusterQuotas {
         Policy.Quota quota = policy.allowance().quota().orElseThrow();
         Instant end = quota.periodEnd(clock.instant());
         long id = id(policy.name(), quota, end, key);
-        return store(Math.floorMod(id, PARTITIONS)).read().thenApply(stored -> {
+        return log.read(set(Math.floorMod(id, PARTITIONS)), TIMEOUT).thenApply(stored -> {
             Collection<QuotaSheet> all = sheets(stored).values();
             Set<Long> running = reachable();
             long used = all.stream().mapToLong(sheet -> sheet.claimed(id)).sum();
@@ -120,9 +124,9 @@ final class ClusterQuotas {
         Policy.Quota quota = policy.allowance().quota().orElseThrow();
         Instant end = quota.periodEnd(clock.instant());
         long id = id(policy.name(), quota, end, key);
-        ReplicatedValue<LWWMap<String, String>> store = store(Math.floorMod(id, PARTITIONS));
+        String set = set(Math.floorMod(id, PARTITIONS));
         String name = "reset " + id;
-        return store.readMajority().thenCompose(stored -> {
+        return log.read(set, TIMEOUT).thenCompose(stored -> {
             Map<String, QuotaSheet> sheets = sheets(stored);
             sheets.remove(name);
             Set<Long> running = reachable();
@@ -131,8 +135,7 @@ final class ClusterQuotas {
                     .sum();
             String sheet =
                     new QuotaSheet(0, Map.of(id, new QuotaSheet.Row(credit, credit, end.toEpochMilli()))).encode();
-            return store.updateMajority(
-                    map -> map.put(store.self(), name, sheet).resetDelta());
+            return log.write(Command.of(set, Map.of(name, sheet)), TIMEOUT);
         });
     }
 
@@ -143,13 +146,14 @@ final class ClusterQuotas {
         return ByteBuffer.wrap(digest.digest(key)).getLong();
     }
 
-    private ReplicatedValue<LWWMap<String, String>> store(int partition) {
-        return new ReplicatedValue<>(system, LWWMapKey.create("durable-weir-quota-" + partition), LWWMap.create());
+    /** It has one sheet for each node. */
+    private static String set(int partition) {
+        return Change.UNFOLLOWED + "quota-" + partition;
     }
 
-    private static Map<String, QuotaSheet> sheets(Optional<LWWMap<String, String>> stored) {
+    private static Map<String, QuotaSheet> sheets(Map<String, String> stored) {
         Map<String, QuotaSheet> sheets = new HashMap<>();
-        stored.ifPresent(map -> map.getEntries().forEach((node, text) -> sheets.put(node, QuotaSheet.decode(text))));
+        stored.forEach((node, text) -> sheets.put(node, QuotaSheet.decode(text)));
         return sheets;
     }
 
@@ -210,16 +214,13 @@ final class ClusterQuotas {
     private final class Partition {
         final QuotaLedger ledger =
                 new QuotaLedger(self, Members.of(system).self().uniqueAddress().longUid());
-        final ReplicatedValue<LWWMap<String, String>> store;
+        final String set;
         final AtomicBoolean woken = new AtomicBoolean();
         boolean busy;
         boolean full;
 
-        /** Sheets that had only expired rows at the last read, by node. */
-        Map<String, QuotaSheet> expired = Map.of();
-
         Partition(int number) {
-            store = store(number);
+            set = set(number);
         }
 
         /** Any thread. */
@@ -242,7 +243,7 @@ final class ClusterQuotas {
             if (busy) {
                 return;
             }
-            // Outside of a cluster, the replicator would take this node for a majority.
+            // Whether the others are reachable is only known to a member.
             if (!Members.of(system).isServing()) {
                 return;
             }
@@ -250,46 +251,31 @@ final class ClusterQuotas {
             ticks.wake();
             Optional<QuotaSheet> sheet = ledger.plan(System.nanoTime(), clock.millis());
             CompletionStage<?> written = sheet.isPresent()
-                    ? write(sheet.get().encode())
+                    ? log.write(Command.of(set, Map.of(self, sheet.get().encode())), TIMEOUT)
                     : CompletableFuture.completedFuture(Done.getInstance());
-            written.thenCompose(done -> store.readMajority())
-                    .thenApply(ClusterQuotas::sheets)
-                    .whenComplete((sheets, failure) -> actor.tell(() -> endRound(sheets)));
+            written.thenCompose(done -> log.read(set, TIMEOUT))
+                    .whenComplete((stored, failure) -> actor.tell(() -> endRound(stored)));
         }
 
-        private CompletionStage<?> write(String sheet) {
-            Map<String, QuotaSheet> obsolete = expired;
-            UnaryOperator<LWWMap<String, String>> change = stored -> {
-                LWWMap<String, String> map = stored;
-                for (Map.Entry<String, String> entry : stored.getEntries().entrySet()) {
-                    QuotaSheet seen = obsolete.get(entry.getKey());
-                    if (seen != null && seen.equals(QuotaSheet.decode(entry.getValue()))) {
-                        map = map.remove(store.self(), entry.getKey());
-                    }
-                }
-                // Deltas of many partitions would be sent in one message, which could exceed a frame.
-                return map.put(store.self(), self, sheet).resetDelta();
-            };
-            // Any node may be the first to start again.
-            return stopping ? store.updateCores(change) : store.updateMajority(change);
-        }
-
-        /** @param sheets null if the round failed */
-        private void endRound(@Nullable Map<String, QuotaSheet> sheets) {
+        /** @param stored null if the round failed */
+        private void endRound(@Nullable Map<String, String> stored) {
             busy = false;
-            if (sheets == null) {
+            if (stored == null) {
                 failedRounds++;
                 ledger.fail();
                 return;
             }
             long now = clock.millis();
-            Set<Long> reachable = reachable();
-            Map<String, QuotaSheet> obsolete = new HashMap<>(sheets);
-            obsolete.remove(self);
-            obsolete.values().removeIf(sheet -> !sheet.isExpired(now));
-            expired = obsolete;
-            sheets.keySet().removeAll(obsolete.keySet());
-            if (ledger.confirm(sheets, reachable)) {
+            Map<String, QuotaSheet> sheets = sheets(stored);
+            stored.forEach((node, text) -> {
+                if (!node.equals(self)
+                        && Objects.requireNonNull(sheets.get(node)).isExpired(now)) {
+                    sheets.remove(node);
+                    // Its node may be writing a new one.
+                    log.publish(new Command(List.of(Change.put(set, node, text)), List.of(Change.put(set, node, ""))));
+                }
+            });
+            if (ledger.confirm(sheets, reachable())) {
                 startRoundIfDue();
             }
         }

@@ -33,7 +33,7 @@ public record Change(String set, String id, String text, int keepStart, int keep
         return new Change(set, id, after.substring(start, after.length() - end), start, end);
     }
 
-    String applyTo(String before) {
+    public String applyTo(String before) {
         if (keepStart == 0 && keepEnd == 0) {
             return text;
         }

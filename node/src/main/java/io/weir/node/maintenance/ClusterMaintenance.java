@@ -12,7 +12,7 @@ public record ClusterMaintenance(SharedEntries entries, MaintenanceService.Switc
         implements MaintenanceService {
     /** Call before the node joins. */
     public static ClusterMaintenance start(ActorSystem<?> system, Switches switches) {
-        return new ClusterMaintenance(SharedEntries.start(system, "maintenance", 1, switches::changed), switches);
+        return new ClusterMaintenance(SharedEntries.start(system, "maintenance", switches::changed), switches);
     }
 
     @Override

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.pekko.actor.typed.Behavior;
@@ -29,8 +30,11 @@ final class DnsDiscovery {
     private final HostPort self;
     private final DnsNames names;
     private final Duration formAfter;
+    private final BooleanSupplier knowsCluster;
 
-    DnsDiscovery(HostPort self, DnsNames names, Duration formAfter) {
+    /** @param knowsCluster if so, this node only joins */
+    DnsDiscovery(HostPort self, DnsNames names, Duration formAfter, BooleanSupplier knowsCluster) {
+        this.knowsCluster = knowsCluster;
         this.self = self;
         this.names = names;
         this.formAfter = formAfter;
@@ -91,7 +95,9 @@ final class DnsDiscovery {
                             .map(address -> new HostPort(text(address), self.port()))
                             .toList();
                     Duration waited = Duration.ofNanos(System.nanoTime() - sinceNanos);
-                    List<HostPort> seeds = ClusterFormation.seeds(self, nodes, waited, formAfter);
+                    List<HostPort> seeds = ClusterFormation.seeds(self, nodes, waited, formAfter).stream()
+                            .filter(seed -> !(seed.equals(self) && knowsCluster.getAsBoolean()))
+                            .toList();
                     // Contacting the same members again would restart the join attempt.
                     if (seeds.isEmpty() || seeds.equals(asked)) {
                         return Behaviors.same();

@@ -2,11 +2,15 @@ package io.weir.node.membership;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import io.weir.config.formation.NodeSettings.IsolationMode;
+import io.weir.node.cluster.CoreLog;
+import io.weir.node.cluster.Members;
 import io.weir.node.internals.pekko.IsolatedSideStays;
+import io.weir.node.log.LogStatus;
 import java.time.Duration;
 import java.util.Map;
+import java.util.stream.Collectors;
 import org.apache.pekko.actor.ExtendedActorSystem;
+import org.apache.pekko.actor.typed.ActorSystem;
 
 /**
  * Removes unreachable members using {@link IsolatedSideStays}. Pekko rejects joining nodes whose provider or strategy
@@ -19,31 +23,40 @@ final class Downing {
     private static final String STABLE_AFTER = RESOLVER + "stable-after";
     private static final Duration NEVER = Duration.ofDays(3650);
 
-    /** If membership is unstable for this long, there is no meaningful majority. */
-    private static final Duration UNSTABLE = Duration.ofSeconds(20);
-
     private final Config plain;
-    private final boolean ends;
 
     /** @param plain the unmodified Pekko settings */
-    Downing(Config plain, IsolationMode isolated) {
+    Downing(Config plain) {
         this.plain = plain;
-        this.ends = isolated == IsolationMode.STOP;
     }
 
     /** The adjusted settings for the actor system. */
     Config config() {
-        return ConfigFactory.parseMap(
-                ends ? Map.of(RESOLVER + "down-all-when-unstable", UNSTABLE) : Map.of(STABLE_AFTER, NEVER),
-                "weir membership");
+        return ConfigFactory.parseMap(Map.of(STABLE_AFTER, NEVER), "weir membership");
     }
 
     /** Call before the node joins. */
-    void start(ExtendedActorSystem system, Overload overload) {
-        if (ends || plain.getString(PROVIDER).isEmpty()) {
-            return;
+    void start(ActorSystem<?> system, Overload overload) {
+        if (!plain.getString(PROVIDER).isEmpty()) {
+            IsolatedSideStays.start(
+                    (ExtendedActorSystem) system.classicSystem(),
+                    plain.getDuration(STABLE_AFTER),
+                    overload,
+                    () -> CoreLog.get(system)
+                            .status()
+                            .filter(LogStatus::hasLog)
+                            .map(status -> hasVoters(status, Members.of(system))));
         }
-        IsolatedSideStays.start(system, plain.getDuration(STABLE_AFTER), overload);
+    }
+
+    /** Voters that have restarted count too: they cannot join until the members that are gone have been removed. */
+    private static boolean hasVoters(LogStatus status, Members members) {
+        Map<Long, Boolean> reachable = members.cores().stream()
+                .collect(Collectors.toMap(core -> core.uniqueAddress().longUid(), members::isReachable));
+        long here = status.voters().stream()
+                .filter(voter -> reachable.getOrDefault(voter.incarnation(), voter.alive() && status.hasLeader()))
+                .count();
+        return here * 2 > status.voters().size();
     }
 
     /**

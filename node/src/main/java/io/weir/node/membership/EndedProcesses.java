@@ -146,7 +146,9 @@ final class EndedProcesses {
                 .filter(core -> !ended.contains(core) && members.serving().contains(core))
                 .toList();
         for (Member member : settled) {
-            if (isActiveCore(member) && isConfirmed(member, cores.size(), witnesses, reports::misses)) {
+            if (members.seesMajority()
+                    && isActiveCore(member)
+                    && isConfirmed(member, cores.size(), witnesses, reports::misses)) {
                 cluster.down(member.address());
             }
         }

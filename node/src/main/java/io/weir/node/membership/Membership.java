@@ -9,15 +9,19 @@ import io.weir.config.model.HostPort;
 import io.weir.node.cluster.ClusterMembers;
 import io.weir.node.cluster.ClusterMembers.MembersLog;
 import io.weir.node.cluster.ClusterView;
+import io.weir.node.cluster.CoreLog;
 import io.weir.node.cluster.DurableDataAge;
 import io.weir.node.cluster.EdgeLink;
 import io.weir.node.cluster.EdgeRoster;
 import io.weir.node.cluster.Members;
-import io.weir.node.cluster.ReplicatedValue;
+import io.weir.node.cluster.Periodic;
 import io.weir.node.internals.pekko.PekkoInternals;
 import io.weir.node.internals.pekko.PrivateActors;
+import io.weir.node.log.FileDisk;
+import io.weir.node.log.LogStatus;
 import io.weir.node.membership.DnsDiscovery.DnsNames;
 import io.weir.node.plugins.Plugins;
+import io.weir.node.support.OnDemandTask;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
@@ -29,21 +33,21 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.CoordinatedShutdown;
-import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
-import org.apache.pekko.cluster.ddata.Flag;
-import org.apache.pekko.cluster.ddata.FlagKey;
 import org.apache.pekko.cluster.typed.Cluster;
+import org.apache.pekko.cluster.typed.Down;
 import org.apache.pekko.cluster.typed.Join;
 import org.apache.pekko.remote.RemoteTransportException;
 import org.slf4j.Logger;
@@ -58,24 +62,40 @@ public final class Membership {
     /** Time beyond the drain grace period for closing listeners, handing over shards and leaving. */
     private static final Duration LEAVE_TIMEOUT = Duration.ofSeconds(30);
 
+    /** With {@code weir.isolated = stop}. The core nodes get time to remove a failed one of their own, before an edge node gives up. */
+    private static final Duration EDGE_STOP_AFTER = Duration.ofSeconds(5);
+
+    private static final Duration CORE_STOP_AFTER = Duration.ofSeconds(3);
+
     /** The roles that show other nodes which messages this one reads. */
     public static final List<String> CAPABILITIES = Stream.concat(
-                    ReleaseGuard.ROLES.stream(), Stream.of(Members.REFRESH_ROLE))
+                    ReleaseGuard.ROLES.stream(), Stream.of(Members.REFRESH_ROLE, Members.LOG_ROLE))
             .toList();
 
     private final ActorSystem<Void> system;
     private final ClusterMembers members;
+    private final CoreLog log;
     private final PauseTimer pauses;
+    /** Completes when a core node has read its log. */
+    private final CompletableFuture<?> logOpened;
     /** Present if seeds are configured. */
     private final Optional<ActorRef<SeedBootstrap.Command>> forming;
 
     private Membership(ActorSystem<Void> system, NodeSettings settings) {
         this.system = system;
+        this.log = CoreLog.get(system);
         NodeSettings.Cluster wanted = settings.cluster();
         boolean isCore = settings.role() == NodeSettings.Role.CORE;
         if (isCore) {
             EdgeRoster.start(system);
         }
+
+        logOpened = isCore
+                ? log.start(
+                        settings.name(),
+                        new FileDisk(settings.dataDir()),
+                        () -> EdgeMembership.seeds(system, wanted, selfPort()))
+                : CompletableFuture.completedFuture(null);
         this.forming = !isCore
                         || settings.profile() == Profile.KUBERNETES
                         || wanted.seeds().isEmpty()
@@ -105,7 +125,7 @@ public final class Membership {
                 .map(tls -> ClusterTls.config(tls, plain.getDuration("pekko.remote.artery.ssl.weir.look-again")))
                 .orElse(ConfigFactory.empty())
                 .withFallback(plain);
-        Downing downing = new Downing(pekko, settings.isolated());
+        Downing downing = new Downing(pekko);
         ActorSystem<Void> system = create(downing.config().withFallback(withOwn(settings, durable, pekko)));
 
         if (settings.cluster().tls().isEmpty() && settings.profile() != Profile.LOCAL) {
@@ -116,7 +136,7 @@ public final class Membership {
         }
         Membership membership = new Membership(system, settings);
         if (settings.role() == NodeSettings.Role.CORE) {
-            downing.start((ExtendedActorSystem) system.classicSystem(), membership.pauses.overload);
+            downing.start(system, membership.pauses.overload);
         }
         EndedProcesses.watch(system);
         boundTransportShutdown(system);
@@ -179,25 +199,74 @@ public final class Membership {
         members.onRemoved = listener;
     }
 
-    /** Discovers other nodes according to the profile and joins them, or forms a cluster. Does not wait. */
+    /** Joins without reporting what it waits for. */
     public void join(NodeSettings settings) {
+        join(settings, false, reason -> {});
+    }
+
+    /**
+     * Discovers other nodes according to the profile and joins them, or forms a cluster. Only waits for the disk.
+     *
+     * @param forced {@code --form-cluster}
+     * @param waiting gets what the node waits for
+     * @throws java.util.concurrent.CompletionException if the log cannot be read
+     */
+    public void join(NodeSettings settings, boolean forced, Consumer<String> waiting) {
         Cluster cluster = Cluster.get(system);
         NodeSettings.Cluster wanted = settings.cluster();
+        if (settings.isolated() == NodeSettings.IsolationMode.STOP) {
+            stopWhenIsolated(settings.role());
+        }
         if (settings.role() == NodeSettings.Role.EDGE) {
             EdgeLink.onReconnect(system, pauses::reconnected);
             EdgeMembership.join(system, settings, selfPort());
+            return;
+        }
+        logOpened.join();
+
+        log.onChange(new LogJoin(system, wanted, forced, waiting)::onStatus);
+        Founding.start(system);
+        if (log.status().filter(LogStatus::hasLog).isPresent()) {
+            return;
+        }
+        if (forced) {
+            cluster.manager().tell(Join.create(cluster.selfMember().address()));
         } else if (settings.profile() == Profile.KUBERNETES) {
             String service = wanted.discoveryService().orElseThrow();
             DnsDiscovery discovery = new DnsDiscovery(
                     new HostPort(wanted.address().host(), selfPort()),
                     new DnsNames(service, system.dispatchers().lookup(DispatcherSelector.blocking())),
-                    wanted.formAfter());
+                    wanted.formAfter(),
+                    log::knowsCluster);
             system.systemActorOf(discovery.behavior(), "weir-discovery", Props.empty());
         } else if (wanted.seeds().isEmpty()) {
             cluster.manager().tell(Join.create(cluster.selfMember().address()));
         } else {
             forming.ifPresent(actor -> actor.tell(SeedBootstrap.Command.Own.BEGIN));
         }
+    }
+
+    /** A node that has just formed a cluster is alone until the other voters have joined it. */
+    private void stopWhenIsolated(NodeSettings.Role role) {
+        AtomicBoolean hadMajority = new AtomicBoolean();
+        Duration delay = role == NodeSettings.Role.CORE ? CORE_STOP_AFTER : EDGE_STOP_AFTER;
+        OnDemandTask stop = Periodic.onDemand(system, "isolation", delay, () -> {
+            if (Members.of(system).isIsolated()) {
+                if (role == NodeSettings.Role.CORE) {
+                    Cluster.get(system).manager().tell(new Down(system.address()));
+                }
+                CoordinatedShutdown.get(system.classicSystem()).runAll(CoordinatedShutdown.clusterDowningReason());
+            }
+            return false;
+        });
+        Members.onChange(system, () -> {
+            Members now = Members.of(system);
+            if (!now.isIsolated()) {
+                hadMajority.compareAndSet(false, now.isUp());
+            } else if (hadMajority.get()) {
+                stop.wake();
+            }
+        });
     }
 
     static Address addressOf(HostPort member) {
@@ -246,13 +315,6 @@ public final class Membership {
         }
     }
 
-    /** Completes with whether a majority replies now, which confirms that this node is still a member. */
-    public CompletionStage<Boolean> reachesMajority() {
-        return new ReplicatedValue<>(system, FlagKey.create("weir-contact"), Flag.create())
-                .readMajority()
-                .handle((read, failure) -> failure == null);
-    }
-
     /** Calls {@code detector} several times a second, on a thread that other work does not hold up. */
     public void watch(PauseDetector detector) {
         pauses.add(detector);
@@ -293,9 +355,21 @@ public final class Membership {
      * {@link java.util.concurrent.TimeoutException} when that takes longer than the grace and 30 s.
      */
     public CompletionStage<Done> leave() {
+        announceStop();
         CoordinatedShutdown shutdown = CoordinatedShutdown.get(system.classicSystem());
         long boundMillis = shutdown.timeout(DRAIN).toMillis() + LEAVE_TIMEOUT.toMillis();
         return shutdown.runAll(Leaving.INSTANCE).toCompletableFuture().orTimeout(boundMillis, TimeUnit.MILLISECONDS);
+    }
+
+    /** Tells the other voters that this node is about to {@link #leave}. */
+    public void announceStop() {
+        log.stopping();
+    }
+
+    /** Returns when the actor system has ended, and the log no longer uses the disk. */
+    public void awaitEnd() {
+        whenEnded().toCompletableFuture().join();
+        log.awaitEnd();
     }
 
     /** The reason that coordinated shutdown logs. */

@@ -1,6 +1,7 @@
 package io.weir.node.membership;
 
 import io.weir.config.model.HostPort;
+import io.weir.node.cluster.CoreLog;
 import io.weir.node.cluster.CutOffNodes;
 import io.weir.node.cluster.SystemActors;
 import io.weir.protocol.cluster.SeedMessage;
@@ -37,7 +38,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Joins the cluster of the configured seeds, or forms it with a majority of them ({@link ClusterFormation}, {@link Vote}). Keeps
+ * For a node without a log: joins the cluster of the configured seeds, or forms it with a majority of them ({@link ClusterFormation}, {@link Vote}). Keeps
  * running afterwards to report membership to seeds that start later.
  */
 final class SeedBootstrap extends AbstractBehavior<SeedBootstrap.Command> {
@@ -54,6 +55,7 @@ final class SeedBootstrap extends AbstractBehavior<SeedBootstrap.Command> {
     private static final Logger LOG = LoggerFactory.getLogger(SeedBootstrap.class);
 
     private final Cluster cluster;
+    private final CoreLog log;
     private final HostPort self;
     private final List<HostPort> seeds;
     private final List<HostPort> others;
@@ -112,6 +114,7 @@ final class SeedBootstrap extends AbstractBehavior<SeedBootstrap.Command> {
             Duration formAfter) {
         super(context);
         this.timers = timers;
+        this.log = CoreLog.get(context.getSystem());
         this.cluster = Cluster.get(context.getSystem());
         this.blocking = context.getSystem().dispatchers().lookup(DispatcherSelector.blocking());
         this.self = self;
@@ -170,13 +173,14 @@ final class SeedBootstrap extends AbstractBehavior<SeedBootstrap.Command> {
 
     private void onQuery(SeedMessage message) {
         if (message instanceof SeedMessage.Ask ask) {
-            boolean asksForVote = !ask.candidate().isEmpty() && !isMember();
+            boolean clusterExists = isMember() || log.knowsCluster();
+            boolean asksForVote = !ask.candidate().isEmpty() && !clusterExists;
             vote = asksForVote ? vote.ask(ask.candidate(), System.nanoTime()) : vote;
             String given = asksForVote && vote.candidate().equals(ask.candidate()) ? ask.candidate() : "";
             others.stream()
                     .filter(seed -> seed.toString().equals(given))
                     .forEach(seed -> heard.put(seed, new Heard(ClusterFormation.Seed.WAITING, System.nanoTime())));
-            ask.replyTo().tell(new SeedMessage.Reply(self.toString(), isMember(), given));
+            ask.replyTo().tell(new SeedMessage.Reply(self.toString(), clusterExists, given));
             if (!isMember()) {
                 searching.add(ask.replyTo());
             }
@@ -314,7 +318,7 @@ final class SeedBootstrap extends AbstractBehavior<SeedBootstrap.Command> {
     }
 
     private void form() {
-        if (!isMember()) {
+        if (!isMember() && (others.isEmpty() || !log.knowsCluster())) {
             formed = true;
             LOG.info("{} forms the cluster", self);
             cluster.manager().tell(Join.create(cluster.selfMember().address()));

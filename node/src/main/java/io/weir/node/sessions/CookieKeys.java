@@ -1,26 +1,25 @@
 package io.weir.node.sessions;
 
-import io.weir.node.cluster.ReplicatedValue;
+import io.weir.node.cluster.Periodic;
+import io.weir.node.cluster.SharedEntries;
 import io.weir.node.sessions.HmacCookieSigner.CookieKey;
 import io.weir.node.state.CookieSigner;
+import io.weir.node.support.OnDemandTask;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.cluster.ddata.Key;
-import org.apache.pekko.cluster.ddata.ORSet;
-import org.apache.pekko.cluster.ddata.ORSetKey;
 
 /**
- * Cookie signing keys in durable distributed data, created by the first node that finds none. If two nodes create one
+ * Cookie signing keys in the replicated log, created by the first node that finds none. If two nodes create one
  * concurrently, both are kept and the newest signs, so no cookie becomes invalid.
  */
 public final class CookieKeys {
-    /** The node settings make keys with this prefix durable. */
-    private static final Key<ORSet<String>> KEY = ORSetKey.create("durable-cookie-keys");
-
+    private static final String SET = "cookie-keys";
     private static final Duration RETRY = Duration.ofSeconds(2);
     private static final int SECRET_BYTES = 32;
 
@@ -30,25 +29,22 @@ public final class CookieKeys {
     public static CookieSigner start(ActorSystem<?> system) {
         CookieKey own = fresh();
         HmacCookieSigner signer = new HmacCookieSigner(List.of(own));
-        ReplicatedValue<ORSet<String>> keys = new ReplicatedValue<>(system, KEY, ORSet.create());
-        keys.subscribe(all -> {
-            if (!all.isEmpty()) {
-                signer.use(all.getElements().stream().map(CookieKey::parse).collect(Collectors.toSet()));
+        Map<String, String> known = new ConcurrentHashMap<>();
+        SharedEntries keys = SharedEntries.start(system, SET, texts -> {
+            known.putAll(texts);
+            known.values().removeIf(String::isEmpty);
+            if (!known.isEmpty()) {
+                signer.use(known.values().stream().map(CookieKey::parse).collect(Collectors.toSet()));
             }
         });
-        addIfNone(system, keys, own);
+        OnDemandTask adding = Periodic.onDemand(system, "cookie-key", RETRY, () -> {
+            if (known.isEmpty()) {
+                keys.store(Map.of(own.id(), own.text()));
+            }
+            return known.isEmpty();
+        });
+        keys.whenCaughtUp().thenRun(() -> adding.wakeAfter(Duration.ZERO));
         return signer;
-    }
-
-    /** Repeats until a majority has replied. A write that is not confirmed spreads by gossip. */
-    private static void addIfNone(ActorSystem<?> system, ReplicatedValue<ORSet<String>> keys, CookieKey own) {
-        keys.readMajority().whenComplete((found, failure) -> {
-            if (failure != null) {
-                system.scheduler().scheduleOnce(RETRY, () -> addIfNone(system, keys, own), system.executionContext());
-            } else if (found.isEmpty()) {
-                keys.update(all -> all.add(keys.self(), own.text()));
-            }
-        });
     }
 
     private static CookieKey fresh() {

@@ -9,7 +9,7 @@ import java.util.stream.Stream;
  * @param applied nodes that confirmed it
  * @param missing members that did not confirm in time, and removed nodes that may still be serving; they get it once
  *     reachable
- * @param stored false if a node failed to write it to disk; it is in effect all the same
+ * @param stored false if no majority of the voters has confirmed it; it may take effect all the same
  */
 public record ReplicationResult(List<String> applied, List<String> missing, boolean stored) {
     public ReplicationResult {

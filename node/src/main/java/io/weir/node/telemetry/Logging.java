@@ -65,6 +65,8 @@ public final class Logging extends ContextAwareBase implements Configurator {
         root.setLevel(Level.WARN);
         root.addAppender(appender);
         loggers.getLogger("io.weir").setLevel(Level.INFO);
+        // It warns of each election. The log reports what operators need to know.
+        loggers.getLogger("io.microraft").setLevel(Level.OFF);
         quietPekko(loggers);
         return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
     }

@@ -35,7 +35,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ClusterTokens implements AdminTokens {
     private static final String PREFIX = "weir_";
-    private static final int SHARDS = 16;
     private static final int ID_BYTES = 8;
     private static final int SECRET_BYTES = 32;
     private static final int SALT_BYTES = 16;
@@ -53,7 +52,7 @@ public final class ClusterTokens implements AdminTokens {
     private ClusterTokens(ActorSystem<?> system) {
         this.system = system;
         ofNodes = new NodeTokens(() -> Members.ids(Members.of(system).edges()));
-        entries = SharedEntries.start(system, "admin-tokens", SHARDS, this::changed);
+        entries = SharedEntries.start(system, "admin-tokens", this::changed);
     }
 
     /** Call before the node joins. */
@@ -82,11 +81,6 @@ public final class ClusterTokens implements AdminTokens {
                     entries.forget(ofNodes.ended(now));
                 },
                 system.executionContext());
-    }
-
-    /** Resynchronizes after an absence in which updates may have been missed. */
-    public void wasAway() {
-        entries.wasAway();
     }
 
     private void changed(Map<String, String> texts) {
@@ -173,7 +167,7 @@ public final class ClusterTokens implements AdminTokens {
         Instant before = used.get(id);
         if (before == null || before.plus(USE_TOLD_EVERY).isBefore(now)) {
             used.put(id, now);
-            entries.putLocal(id + USED, Long.toString(now.toEpochMilli()));
+            entries.publish(id + USED, Long.toString(now.toEpochMilli()));
         }
     }
 

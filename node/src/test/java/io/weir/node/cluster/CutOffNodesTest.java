@@ -28,7 +28,7 @@ final class CutOffNodesTest {
                         () -> "both know of " + name,
                         () -> names(cluster, 0).equals(List.of(name))
                                 && names(cluster, 1).equals(List.of(name)));
-                SharedEntries entries = SharedEntries.start(cluster.system(0), "test", 1, changed -> {});
+                SharedEntries entries = SharedEntries.start(cluster.system(0), "test", changed -> {});
                 assertThat(entries.put("id", "text")
                                 .toCompletableFuture()
                                 .get(20, TimeUnit.SECONDS)

@@ -7,9 +7,10 @@ import io.weir.node.cluster.ReplicatedValue.NotReplicatedException;
 import io.weir.node.cluster.ReplicatedValue.WriteQuorum;
 import io.weir.node.support.ReplicationResult;
 import io.weir.node.testkit.InProcessCluster;
+import io.weir.node.testkit.ScriptedFailureDetector;
 import io.weir.policy.api.testkit.Await;
-import io.weir.protocol.cluster.EntryMessage;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -26,7 +27,6 @@ import org.junit.jupiter.api.io.TempDir;
 class EdgeNodeTest {
     private final Map<Address, SharedEntries> entries = new ConcurrentHashMap<>();
     private final Map<Address, Map<String, String>> seen = new ConcurrentHashMap<>();
-    private final Set<String> removed = ConcurrentHashMap.newKeySet();
 
     @TempDir
     private Path folder;
@@ -37,7 +37,7 @@ class EdgeNodeTest {
             ActorSystem<?> core = cluster.system(0);
             // More than fits in one message.
             for (int i = 0; i < 300; i++) {
-                entries(core).putLocal("old-" + i, "x".repeat(1000));
+                entries(core).publish("old-" + i, "x".repeat(1000));
             }
             Await.until(() -> "the home has them", () -> seen(cluster.system(2)).size() == 300);
             ActorSystem<?> edge = cluster.startEdge(2);
@@ -80,12 +80,15 @@ class EdgeNodeTest {
             assertThatALostChangeIsRepaired(core, edge);
 
             cluster.grow();
-            Address silent = cluster.silence(1);
-            Await.until(() -> "it is isolated", () -> Members.of(edge).isIsolated());
-            assertThat(entries(edge).caughtUp()).isFalse();
-            join(entries(core).add("missed", "x"));
-
-            cluster.remove(silent);
+            // The failure detector is wrong, and so the log can go on.
+            Address second = cluster.system(1).address();
+            ScriptedFailureDetector.ended(second, Duration.ZERO);
+            Await.until(
+                    () -> "it is isolated",
+                    () -> Members.of(edge).isIsolated() && !entries(edge).caughtUp());
+            entries(core).publish("missed", "x");
+            Await.until(() -> "it is stored", () -> seen(core).containsKey("missed"));
+            ScriptedFailureDetector.started(second);
             Await.until(() -> "it has caught up again", entries(edge)::caughtUp);
             assertThat(seen(edge)).containsKey("missed");
 
@@ -94,16 +97,16 @@ class EdgeNodeTest {
         }
     }
 
-    /** The edge node gets an entry that its home lacks, as if the removal had been lost. */
+    /** The home's copy moves on without the edge node, as if its message had been lost. */
     private void assertThatALostChangeIsRepaired(ActorSystem<?> core, ActorSystem<?> edge) {
-        SharedEntries.EntryShards shards = new SharedEntries.EntryShards("test", 32);
-        Map<String, String> stale = Map.of("stale", "x");
-        SystemActors.on(edge, edge.address(), shards.wire())
-                .tell(new EntryMessage.Push(
-                        core.address().toString(), shards.of("stale"), stale, EntryCopies.digestOf(stale)));
-        Await.until(() -> "it is removed", () -> removed.contains("stale"));
-        assertThat(EntriesDigest.of(edge).value())
-                .isEqualTo(EntriesDigest.of(core).value());
+        ClusterLog log = ClusterLog.get(core);
+        Set<Address> followers = EdgeRoster.edgesOf(core);
+        EdgeRoster.setEdgesOf(core, Set.of());
+        assertThat(join(entries(core).store(Map.of("lost", "x")))).isTrue();
+        Await.until(() -> "the home has it", () -> seen(core).containsKey("lost"));
+        EdgeRoster.setEdgesOf(core, followers);
+        Await.until(() -> "it is fetched", () -> ClusterLog.get(edge).position().equals(log.position()));
+        assertThat(seen(edge)).containsKey("lost");
     }
 
     /** Changes in both directions are applied on the other side when they complete. */
@@ -132,9 +135,9 @@ class EdgeNodeTest {
 
     private void startEntries(ActorSystem<Void> system) {
         Map<String, String> own = seen(system);
-        entries.put(system.address(), SharedEntries.start(system, "test", 32, texts -> {
+        entries.put(system.address(), SharedEntries.start(system, "test", texts -> {
             own.putAll(texts);
-            texts.keySet().stream().filter(id -> "".equals(texts.get(id))).forEach(removed::add);
+
             own.values().removeIf(String::isEmpty);
         }));
     }

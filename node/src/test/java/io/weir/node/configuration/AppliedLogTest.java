@@ -22,7 +22,7 @@ class AppliedLogTest {
     }
 
     private static String line(long before, GatewayConfig from, GatewayConfig to) {
-        return ConfigAgentTasks.appliedLine(new ConfigService.Live(before, "a", new Configuration("", from)), MARK, to);
+        return RevisionStaging.appliedLine(new ConfigService.Live(before, "a", new Configuration("", from)), MARK, to);
     }
 
     @Test

@@ -2,7 +2,7 @@ package io.weir.node.configuration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.node.configuration.ConfigAgent.Backoff;
+import io.weir.node.configuration.ConfigFollower.Backoff;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;

@@ -94,8 +94,8 @@ class ConfigChangesTest {
         ClusterUsage usage = TestUsage.open(directory.resolve(name + "-usage"), calls, InstantSource.system());
         usage.start();
         ConfigControl config = ConfigControl.start(
-                system, name, directory.resolve(name), new FakeStager(), Optional.of(Configuration.of(MAIN)));
-        config.watch(calls, usage);
+                system, calls, directory.resolve(name), new FakeStager(), Optional.of(Configuration.of(MAIN)));
+        config.watch(usage);
         FakeNode node = new FakeNode();
         node.config = config;
         node.usage = usage;

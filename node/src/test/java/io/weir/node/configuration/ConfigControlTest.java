@@ -6,10 +6,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.config.parse.Configuration;
 import io.weir.node.admin.ConfigService.Outcome;
+import io.weir.node.cluster.ClusterCalls;
 import io.weir.node.testkit.InProcessCluster;
 import io.weir.policy.api.testkit.Await;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -33,7 +36,7 @@ class ConfigControlTest {
 
             nodes.stagers.get(2).refusal = "port 8080 is in use";
             assertThat(nodes.put(0, document("b"), OptionalLong.of(1)))
-                    .isEqualTo(new Outcome.Refused("node-3", "port 8080 is in use"));
+                    .isEqualTo(new Outcome.Refused(cluster.name(2), "port 8080 is in use"));
             nodes.assertLive(1, "a");
             nodes.stagers.get(2).refusal = "";
 
@@ -44,14 +47,28 @@ class ConfigControlTest {
                     .isInstanceOfSatisfying(Outcome.Accepted.class, it -> assertThat(it.revision())
                             .isEqualTo(2));
             nodes.assertLive(2, "b");
-            Await.until(() -> "the writer knows all revisions", () -> revisions(nodes)
-                    .equals(Map.of("node-1", 2L, "node-2", 2L, "node-3", 2L)));
-
+            assertThat(revisions(nodes))
+                    .isEqualTo(Map.of(cluster.name(0), 2L, cluster.name(1), 2L, cluster.name(2), 2L));
             Configuration large = large();
             assertThat(large.text().length()).isGreaterThan(2_000_000);
             assertThat(nodes.put(1, large, OptionalLong.of(2))).isInstanceOf(Outcome.Accepted.class);
             nodes.controls.forEach(
                     node -> assertThat(node.live().configuration()).isEqualTo(large));
+        }
+    }
+
+    @Test
+    void aNodeThatCannotStoreARevisionRunsItAndIsNamed(@TempDir Path directory) throws IOException {
+        try (InProcessCluster cluster = InProcessCluster.of(2, directory)) {
+            ConfigNodes nodes = ConfigNodes.start(cluster, 2, directory, Optional.empty());
+            Path obstacle = Files.createDirectories(directory.resolve("node-2/config/revision-1.new"));
+            assertThat(nodes.put(0, document("a"), OptionalLong.empty()))
+                    .isEqualTo(new Outcome.Accepted(1, hash("a"), List.of(cluster.name(1))));
+            nodes.assertLive(1, "a");
+            Files.delete(obstacle);
+            Await.until(() -> "it is stored later", () -> nodes.put(0, document("a"), OptionalLong.empty())
+                    .equals(new Outcome.Accepted(1, hash("a"))));
+            assertThat(nodes.onDisk("node-2").hash()).isEqualTo(hash("a"));
         }
     }
 
@@ -69,12 +86,12 @@ class ConfigControlTest {
             FakeStager busy = new FakeStager();
             busy.refusal = "port 8080 is in use";
             ActorSystem<Void> third = cluster.grow();
-            ConfigControl joiner =
-                    ConfigControl.start(third, "node-3", directory.resolve("node-3"), busy, Optional.empty());
+            ConfigControl joiner = ConfigControl.start(
+                    third, ClusterCalls.start(third), directory.resolve("node-3"), busy, Optional.empty());
             assertThat(nodes.put(0, document("kept"), OptionalLong.empty())).isInstanceOf(Outcome.Accepted.class);
             assertThat(joiner.ready()).as("it cannot stage what is live").isFalse();
             Await.until(() -> "it names the reason: " + joiner.failure(), () -> joiner.failure()
-                    .equals("revision 2 cannot be used on node-3: port 8080 is in use"));
+                    .equals("revision 2 cannot be used on " + cluster.name(2) + ": port 8080 is in use"));
             busy.refusal = "";
             Await.until(() -> "the joiner catches up", joiner::ready);
             assertThat(joiner.failure()).isEmpty();

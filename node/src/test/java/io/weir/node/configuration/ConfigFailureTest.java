@@ -8,8 +8,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.weir.node.admin.ConfigService.Outcome;
 import io.weir.node.auth.Revocations;
 import io.weir.node.auth.revocation.ClusterRevocations;
+import io.weir.node.cluster.ClusterCalls;
+import io.weir.node.cluster.Members;
 import io.weir.node.cluster.ReplicatedValue;
-import io.weir.node.cluster.SharedEntries;
 import io.weir.node.secrets.ClusterVault;
 import io.weir.node.secrets.Vault;
 import io.weir.node.testkit.InProcessCluster;
@@ -23,6 +24,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.pekko.actor.Address;
+import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.cluster.typed.Cluster;
 import org.apache.pekko.cluster.typed.Down;
 import org.junit.jupiter.api.Test;
@@ -34,7 +36,7 @@ class ConfigFailureTest {
     private Path directory;
 
     @Test
-    void theClusterGoesOnWithoutTheWritersNodeAndSaysNothingFalseOfWhatWasUnderWay() throws IOException {
+    void theClusterGoesOnWithoutTheLeaderAndSaysNothingFalseOfWhatWasUnderWay() throws IOException {
         try (InProcessCluster cluster = InProcessCluster.of(3, directory)) {
             ConfigNodes nodes = ConfigNodes.start(cluster, 3, directory, Optional.empty());
             assertThat(nodes.put(1, document("a"), OptionalLong.of(0))).isInstanceOf(Outcome.Accepted.class);
@@ -66,20 +68,15 @@ class ConfigFailureTest {
 
     @Test
     void anEdgeNodeFollowsTheClusterThatIsFormedAfterAllCoreNodesHaveEnded() throws IOException {
-        try (InProcessCluster before = InProcessCluster.of(2, directory.resolve("before"));
+        try (InProcessCluster before = InProcessCluster.of(1, directory.resolve("before"));
                 InProcessCluster after = InProcessCluster.of(1, directory.resolve("after"))) {
-            ConfigNodes nodes = ConfigNodes.start(before, 2, directory, Optional.empty());
+            ConfigNodes nodes = ConfigNodes.start(before, 1, directory, Optional.empty());
             assertThat(nodes.put(0, document("a"), OptionalLong.empty())).isInstanceOf(Outcome.Accepted.class);
-            // The second writer has a higher epoch than the first one of the next cluster.
-            before.kill(0);
             AtomicReference<Address> seed =
                     new AtomicReference<>(before.system(0).address());
+            ActorSystem<Void> system = before.startEdge(() -> List.of(seed.get()));
             ConfigControl edge = ConfigControl.start(
-                    before.startEdge(() -> List.of(seed.get())),
-                    "edge-0",
-                    directory.resolve("edge"),
-                    new FakeStager(),
-                    Optional.empty());
+                    system, ClusterCalls.start(system), directory.resolve("edge"), new FakeStager(), Optional.empty());
             Await.until(() -> "the edge node is ready", edge::ready);
 
             before.silence(0);
@@ -96,62 +93,55 @@ class ConfigFailureTest {
     }
 
     @Test
-    void aChangeNamesTheMemberThatCannotBeReachedUntilItIsRemoved() throws IOException {
+    void aChangeGoesOnWithoutAMemberThatCannotBeReachedAndNamesIt() throws IOException {
         try (InProcessCluster cluster = InProcessCluster.of(3, directory)) {
             ConfigNodes nodes = ConfigNodes.start(cluster, 3, directory, Optional.empty());
-            var silent = cluster.silence(2);
+            String name = cluster.name(2);
+            cluster.silence(2);
             nodes.controls.remove(2);
-            assertThat(nodes.put(0, document("a"), OptionalLong.of(0)))
-                    .as("not accepted while a member is missing, however that is noticed")
-                    .isInstanceOf(Outcome.Unavailable.class);
-            Await.until(() -> "node-3 is named as unreachable", () -> nodes.put(1, document("a"), OptionalLong.of(0))
-                    .equals(new Outcome.Unavailable("node node-3: cannot be reached")));
-            assertThat(nodes.controls.get(0).live().revision()).isZero();
-
-            cluster.remove(silent);
-            Await.until(
-                    () -> "a change goes through without it",
-                    () -> nodes.put(0, document("a"), OptionalLong.of(0)) instanceof Outcome.Accepted);
+            assertThat(nodes.put(1, document("a"), OptionalLong.of(0)))
+                    .isEqualTo(new Outcome.Accepted(1, hash("a"), List.of(name)));
+            nodes.assertLive(1, "a");
         }
     }
 
     @Test
-    void theSurvivorOfThreeAcknowledgesNoChangeUntilASecondNodeHasStoredIt() throws IOException {
+    void theSurvivorOfThreeAcknowledgesNothing() throws IOException {
         try (InProcessCluster cluster = InProcessCluster.of(3, directory)) {
             ConfigNodes nodes = ConfigNodes.start(cluster, 3, directory, Optional.empty());
             ClusterRevocations revocations = ClusterRevocations.start(cluster.system(0));
             Vault vault = ClusterVault.start(cluster.system(0), Secret.of(1));
-            SharedEntries entries = SharedEntries.start(cluster.system(0), "test", 1, texts -> {});
             nodes.stagers.get(1).hangs = true;
             nodes.stagers.get(2).hangs = true;
             var underWay = nodes.proposed(0, document("a"), OptionalLong.empty());
             Await.until(
                     () -> "the round has begun",
                     () -> nodes.stagers.get(0).staged.get() == 1);
-
             // The join request of a restarted node has this effect on its old incarnation.
             var failed = List.of(cluster.silence(2), cluster.silence(1));
             Cluster.get(cluster.system(0)).manager().tell(new Down(failed.get(0)));
             cluster.remove(failed.get(1));
+            ConfigNodes.outcome(underWay);
 
-            assertThat(ConfigNodes.outcome(underWay)).isNotInstanceOf(Outcome.Accepted.class);
-            var revoked = revocations.revoke(Revocations.Kind.TOKEN, "t", Optional.empty(), "test");
-            var repeated = nodes.proposed(0, document("a"), OptionalLong.empty());
+            assertThat(Members.of(cluster.system(0)).isIsolated())
+                    .as("the only member")
+                    .isTrue();
             assertThat(nodes.put(0, document("b"), OptionalLong.empty()))
-                    .isEqualTo(new Outcome.Unavailable("most nodes have failed and have not joined again yet"));
-            assertThat(ConfigNodes.outcome(repeated)).isNotInstanceOf(Outcome.Accepted.class);
-            assertThat(revoked.toCompletableFuture().join().missing()).hasSize(2);
+                    .isEqualTo(new Outcome.Unavailable("no majority of the voters has replied"));
+            assertThat(revocations
+                            .revoke(Revocations.Kind.TOKEN, "t", Optional.empty(), "test")
+                            .toCompletableFuture()
+                            .join()
+                            .stored())
+                    .isFalse();
             assertThatThrownBy(vault.put(new Vault.RecordId("test", "a"), new byte[1])
                             .toCompletableFuture()::join)
                     .hasCauseInstanceOf(ReplicatedValue.NotReplicatedException.class);
-            assertThat(entries.add("a", "text").toCompletableFuture().join()).isFalse();
-
-            ConfigControl.start(
-                    cluster.grow(), "node-2", directory.resolve("node-2"), new FakeStager(), Optional.empty());
             Await.until(
-                    () -> "a change is accepted again",
-                    () -> nodes.put(0, document("b"), OptionalLong.empty()) instanceof Outcome.Accepted);
-            assertThat(nodes.onDisk("node-2").hash()).isEqualTo(hash("b"));
+                    () -> "the candidate is given back",
+                    () -> nodes.stagers.get(0).discarded.get()
+                                    + nodes.stagers.get(0).activated.get()
+                            == 1);
         }
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.config.parse.Configuration;
 import io.weir.node.admin.ConfigService.Outcome;
+import io.weir.node.cluster.ClusterCalls;
 import io.weir.node.testkit.InProcessCluster;
 import io.weir.policy.api.testkit.Await;
 import io.weir.protocol.cluster.ConfigMark;
@@ -38,7 +39,12 @@ final class ConfigNodes {
             FakeStager stager = new FakeStager();
             String name = "node-" + (i + 1);
             nodes.stagers.add(stager);
-            nodes.controls.add(ConfigControl.start(cluster.system(i), name, directory.resolve(name), stager, initial));
+            nodes.controls.add(ConfigControl.start(
+                    cluster.system(i),
+                    ClusterCalls.start(cluster.system(i)),
+                    directory.resolve(name),
+                    stager,
+                    initial));
         }
         nodes.controls.forEach(node -> Await.until(() -> "a node is ready", node::ready));
         return nodes;

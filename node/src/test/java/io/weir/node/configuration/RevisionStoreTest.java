@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.weir.protocol.cluster.ConfigMark;
+import io.weir.protocol.hash.Sha256;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,32 +17,10 @@ class RevisionStoreTest {
     private Path directory;
 
     @Test
-    void aCandidateSurvivesARestartButIsNotLive() throws IOException {
-        RevisionStore store = RevisionStore.open(directory);
-        store.keepCandidate(mark(1), "{\"weir\":1}");
-        RevisionStore again = RevisionStore.open(directory);
-        assertThat(again.live()).isEmpty();
-        assertThat(again.state().candidate()).isEqualTo(1);
-        again.commit(1);
-        assertThat(RevisionStore.open(directory).live()).contains(new RevisionStore.Stored(mark(1), "{\"weir\":1}"));
-    }
-
-    @Test
     void documentsAreForTheNodesUserAlone() throws IOException {
-        RevisionStore.open(directory).keepCandidate(mark(1), "{}");
+        RevisionStore.open(directory).adopt(mark(1), "{}");
         assertThat(Files.getPosixFilePermissions(directory.resolve("revision-1")))
                 .containsExactlyInAnyOrder(PosixFilePermission.OWNER_READ, PosixFilePermission.OWNER_WRITE);
-    }
-
-    @Test
-    void aBurntNumberIsRememberedAndAnAbortedOneIsNot() throws IOException {
-        RevisionStore store = RevisionStore.open(directory);
-        store.keepCandidate(mark(3), "{}");
-        store.discard(false);
-        assertThat(RevisionStore.open(directory).state()).isEqualTo(new RevisionStore.State(0, 0, 0));
-        store.keepCandidate(mark(3), "{}");
-        store.discard(true);
-        assertThat(RevisionStore.open(directory).state()).isEqualTo(new RevisionStore.State(0, 0, 3));
     }
 
     /** A node was changed while it was alone, and the cluster has given the same number meanwhile. */
@@ -78,8 +57,7 @@ class RevisionStoreTest {
     void theLastHundredRevisionsAreKept() throws IOException {
         RevisionStore store = RevisionStore.open(directory);
         for (int number = 1; number <= 105; number++) {
-            store.keepCandidate(mark(number), "{}");
-            store.commit(number);
+            store.adopt(mark(number), "{}");
         }
         assertThat(Files.exists(directory.resolve("revision-5"))).isFalse();
         assertThat(Files.exists(directory.resolve("revision-6"))).isTrue();
@@ -88,8 +66,11 @@ class RevisionStoreTest {
 
     @Test
     void aRevisionThatIsAdoptedIsLiveAndLeavesNoCandidate() throws IOException {
+        // As release 0.3.0 leaves it after a crash.
+        String state = "{\"live\":0,\"candidate\":3,\"highest\":0}";
+        Files.writeString(directory.resolve("state"), Sha256.hex(state) + "\n" + state);
+        Files.writeString(directory.resolve("revision-3"), "staged");
         RevisionStore store = RevisionStore.open(directory);
-        store.keepCandidate(mark(3), "{}");
         store.adopt(mark(7), "{\"weir\":1}");
         RevisionStore again = RevisionStore.open(directory);
         assertThat(again.state()).isEqualTo(new RevisionStore.State(7, 0, 7));
@@ -102,8 +83,7 @@ class RevisionStoreTest {
         Files.createDirectories(directory.resolve("revision-1").resolve("not empty"));
         RevisionStore store = RevisionStore.open(directory);
         for (int number = 2; number <= 105; number++) {
-            store.keepCandidate(mark(number), "{}");
-            store.commit(number);
+            store.adopt(mark(number), "{}");
         }
         assertThat(RevisionStore.open(directory).state().live()).isEqualTo(105);
     }
@@ -111,8 +91,7 @@ class RevisionStoreTest {
     @Test
     void aDamagedFileIsNamed() throws IOException {
         RevisionStore store = RevisionStore.open(directory);
-        store.keepCandidate(mark(1), "{}");
-        store.commit(1);
+        store.adopt(mark(1), "{}");
         Path file = directory.resolve("revision-1");
         Files.writeString(file, Files.readString(file).replace("{}", "{ }"));
         assertThatThrownBy(() -> RevisionStore.open(directory))

@@ -3,13 +3,14 @@ package io.weir.node.limits;
 import static io.weir.policy.api.testkit.Fuzzing.allocatingAtMost;
 import static io.weir.policy.api.testkit.Fuzzing.checkEqual;
 
-import io.weir.node.configuration.TextDeltaFuzzing;
 import io.weir.node.limits.decide.HandoverState;
 import io.weir.node.limits.decide.MemberMessage;
 import io.weir.node.limits.decide.QuotaSheet;
+import io.weir.node.log.Change;
 import io.weir.node.usage.UsageTableFuzzing;
 import io.weir.policy.api.testkit.Fuzzing;
 import java.nio.BufferUnderflowException;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -35,9 +36,19 @@ public final class MessagesFuzzTest {
             case 2 ->
                 decode(bytes, () -> QuotaSheet.decode(Base64.getEncoder().encodeToString(bytes)))
                         .ifPresent(sheet -> checkEqual(sheet, QuotaSheet.decode(sheet.encode()), "written and read"));
-            case 3 -> TextDeltaFuzzing.fuzz(bytes);
+            case 3 -> checkChange(new String(bytes, StandardCharsets.UTF_8));
             default -> UsageTableFuzzing.fuzz(bytes);
         }
+    }
+
+    /** The difference between two texts survives its encoding as UTF-8. */
+    private static void checkChange(String both) {
+        int middle = both.offsetByCodePoints(0, both.codePointCount(0, both.length()) / 2);
+        String before = both.substring(0, middle);
+        Change change = Change.between("set", "id", before, both.substring(middle));
+        String sent = new String(change.text().getBytes(StandardCharsets.UTF_8), StandardCharsets.UTF_8);
+        Change received = new Change("set", "id", sent, change.keepStart(), change.keepEnd());
+        checkEqual(both.substring(middle), received.applyTo(before), "changed");
     }
 
     private static <T> Optional<T> decode(byte[] bytes, Supplier<T> decoder) {

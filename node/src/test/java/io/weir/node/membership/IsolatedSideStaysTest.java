@@ -6,6 +6,7 @@ import io.weir.node.internals.pekko.IsolatedSideStays;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.cluster.Member;
 import org.apache.pekko.cluster.MemberStatus;
@@ -18,8 +19,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class IsolatedSideStaysTest {
     private long now;
     private final Downing.Overload overload = new Downing.Overload(0);
-    private final IsolatedSideStays strategy =
-            new IsolatedSideStays("default", member(1, MemberStatus.up()).uniqueAddress(), () -> now, overload);
+    private Optional<Boolean> hasVoters = Optional.empty();
+    private final IsolatedSideStays strategy = new IsolatedSideStays(
+            "default", member(1, MemberStatus.up()).uniqueAddress(), () -> now, overload, () -> hasVoters);
 
     private static Member member(int number, MemberStatus status) {
         return new Member(

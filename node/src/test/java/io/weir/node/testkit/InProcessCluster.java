@@ -7,22 +7,30 @@ import io.weir.config.formation.NodeSettings;
 import io.weir.config.formation.NodeSettings.Profile;
 import io.weir.config.formation.NodeSettings.Transport;
 import io.weir.config.model.HostPort;
+import io.weir.node.cluster.ClusterLog;
+import io.weir.node.cluster.CoreLog;
 import io.weir.node.cluster.EdgeLink;
 import io.weir.node.cluster.EdgeRoster;
 import io.weir.node.cluster.Members;
+import io.weir.node.log.FileDisk;
+import io.weir.node.log.Removal;
+import io.weir.node.membership.Founding;
 import io.weir.node.membership.Membership;
 import io.weir.policy.api.testkit.Await;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.Address;
+import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.cluster.MemberStatus;
@@ -62,6 +70,9 @@ public final class InProcessCluster implements AutoCloseable {
 
     private final List<ActorSystem<Void>> edges = new ArrayList<>();
     private final Consumer<ActorSystem<Void>> beforeJoining;
+    private final List<CoreLog> logs = new ArrayList<>();
+    private final Map<Address, String> names = new HashMap<>();
+    private int started;
 
     private InProcessCluster(Path directory, Consumer<ActorSystem<Void>> beforeJoining) {
         this.directory = directory;
@@ -80,11 +91,26 @@ public final class InProcessCluster implements AutoCloseable {
             cluster.join(i, "");
         }
         cluster.awaitMembers(size);
+        cluster.awaitVoters();
         return cluster;
     }
 
     public ActorSystem<Void> system(int index) {
         return systems.get(index);
+    }
+
+    /** Stops a member in order. */
+    public void stop(int index) {
+        ActorSystem<Void> leaving = systems.remove(index);
+        CoreLog.get(leaving).stopping();
+        CoordinatedShutdown.get(leaving.classicSystem()).runAll(CoordinatedShutdown.unknownReason());
+        Await.until(() -> "a system ends", () -> leaving.whenTerminated().isCompleted());
+        awaitMembers(systems.size());
+    }
+
+    /** What the other members call it. */
+    public String name(int index) {
+        return Members.name(Members.of(systems.get(index)).self());
     }
 
     /** Ends a member without a farewell and has the others remove it: once they have noticed. */
@@ -122,6 +148,7 @@ public final class InProcessCluster implements AutoCloseable {
     public ActorSystem<Void> grow(String settings) {
         join(settings);
         awaitMembers(systems.size());
+        awaitVoters();
         return systems.get(systems.size() - 1);
     }
 
@@ -146,6 +173,7 @@ public final class InProcessCluster implements AutoCloseable {
                 .withFallback(config(100 + edges.size(), ""));
         ActorSystem<Void> edge = ActorSystem.create(Behaviors.empty(), ControlPlaneConfig.SYSTEM_NAME, config);
         edges.add(edge);
+        ClusterLog.get(edge);
         beforeJoining.accept(edge);
         EdgeLink.join(edge, () -> CompletableFuture.completedFuture(seeds.get()));
         return edge;
@@ -161,6 +189,16 @@ public final class InProcessCluster implements AutoCloseable {
         // As on a node: a replicator that starts later does not know at first whom else to ask.
         DistributedData.get(system);
         EdgeRoster.start(system);
+        String name = "node-" + ++started;
+        names.put(address, name);
+        CoreLog log = CoreLog.get(system);
+        logs.add(log);
+        log.start(
+                        name,
+                        new FileDisk(directory.resolve("log-of-" + name)),
+                        () -> CompletableFuture.completedFuture(List.of()))
+                .join();
+        Founding.start(system);
         beforeJoining.accept(system);
         Cluster.get(system)
                 .manager()
@@ -191,6 +229,25 @@ public final class InProcessCluster implements AutoCloseable {
         return ControlPlaneConfig.pekkoConfig(node);
     }
 
+    private void awaitVoters() {
+        for (ActorSystem<Void> system : systems) {
+            Await.until(
+                    () -> system.address() + " has caught up: "
+                            + CoreLog.get(system).status(),
+                    ClusterLog.get(system)::caughtUp);
+        }
+    }
+
+    /** As {@code weir delete node} does, so that fewer nodes are a majority. */
+    public void removeVoter(Address gone) {
+        String name = Objects.requireNonNull(names.get(gone));
+        Await.until(() -> name + " is no voter", () -> ClusterLog.get(systems.get(0))
+                .removeVoter(name)
+                .handle((removal, failure) -> removal == Removal.REMOVED || removal == Removal.UNKNOWN)
+                .toCompletableFuture()
+                .join());
+    }
+
     private void awaitMembers(int size) {
         for (ActorSystem<Void> system : systems) {
             Await.until(() -> system.address() + " sees " + size + " members up", () -> {
@@ -209,5 +266,6 @@ public final class InProcessCluster implements AutoCloseable {
         systems.forEach(ActorSystem::terminate);
         systems.forEach(system ->
                 Await.until(() -> "a system ends", () -> system.whenTerminated().isCompleted()));
+        logs.forEach(CoreLog::awaitEnd);
     }
 }

@@ -19,11 +19,11 @@ public final class ScriptedFailureDetector implements FailureDetector, FailureDe
     /** Pekko calls it. */
     public ScriptedFailureDetector(Config settings, EventStream events) {}
 
-    static void started(Address member) {
+    public static void started(Address member) {
         UNREACHABLE_FROM.remove(member.toString());
     }
 
-    static void ended(Address member, Duration unnoticed) {
+    public static void ended(Address member, Duration unnoticed) {
         UNREACHABLE_FROM.putIfAbsent(member.toString(), System.nanoTime() + unnoticed.toNanos());
     }
 

@@ -20,8 +20,6 @@ import org.slf4j.LoggerFactory;
 
 /** Cluster-wide revocations, stored in replicated entries and looked up in a local index. Thread-safe. */
 public final class ClusterRevocations implements RevocationService {
-    /** 100,000 revocations give about 100 per shard: 30 KiB, half of what a frame should carry. */
-    private static final int SHARDS = 1024;
 
     private static final Duration FORGET_EVERY = Duration.ofMinutes(5);
     private static final Logger LOG = LoggerFactory.getLogger(ClusterRevocations.class);
@@ -31,7 +29,7 @@ public final class ClusterRevocations implements RevocationService {
     private final SharedEntries entries;
 
     private ClusterRevocations(ActorSystem<?> system) {
-        entries = SharedEntries.start(system, "revocations", SHARDS, this::changed);
+        entries = SharedEntries.start(system, "revocations", this::changed);
         Periodic.start(system, "expired-revocations", FORGET_EVERY, () -> forgetExpired(system));
     }
 
@@ -52,11 +50,6 @@ public final class ClusterRevocations implements RevocationService {
     /** Completes when this node has synchronized with the other members. */
     public CompletionStage<Void> whenCaughtUp() {
         return entries.whenCaughtUp();
-    }
-
-    /** Resynchronizes after an absence in which revocations may have been missed. */
-    public void wasAway() {
-        entries.wasAway();
     }
 
     private void changed(Map<String, String> texts) {

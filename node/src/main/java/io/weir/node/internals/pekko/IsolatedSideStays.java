@@ -3,8 +3,10 @@ package io.weir.node.internals.pekko;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.cluster.Cluster;
 import org.apache.pekko.cluster.Member;
@@ -19,7 +21,7 @@ import scala.concurrent.duration.FiniteDuration;
 import scala.jdk.javaapi.CollectionConverters;
 
 /**
- * The split-brain strategy. The majority removes the others; in a tie, the side with the lowest address does. The
+ * The split-brain strategy. The side with a majority of the voters removes the others. The
  * other side removes no members and keeps serving, without changes, until it reconnects. Pekko's own strategies
  * shut that side down, although after crashes it may be all that is left.
  */
@@ -32,6 +34,7 @@ public final class IsolatedSideStays extends DowningStrategy {
 
     private final LongSupplier nanos;
     private final LocalHealth overload;
+    private final Supplier<Optional<Boolean>> hasVoters;
     private final Map<UniqueAddress, Long> silentSince = new HashMap<>();
 
     /** Whether missing heartbeats may be caused by overload. */
@@ -42,19 +45,33 @@ public final class IsolatedSideStays extends DowningStrategy {
         boolean isRecent(long nowNanos);
     }
 
-    /** Starts a split-brain resolver with this strategy. */
-    public static void start(ExtendedActorSystem system, Duration stableAfter, LocalHealth overload) {
+    /**
+     * Starts a split-brain resolver with this strategy.
+     *
+     * @param hasVoters whether most voters are on this side; empty without a log, and then most members decide, or the lowest address
+     */
+    public static void start(
+            ExtendedActorSystem system,
+            Duration stableAfter,
+            LocalHealth overload,
+            Supplier<Optional<Boolean>> hasVoters) {
         Cluster cluster = Cluster.get(system);
         IsolatedSideStays strategy = new IsolatedSideStays(
-                cluster.selfDataCenter(), cluster.selfUniqueAddress(), System::nanoTime, overload);
+                cluster.selfDataCenter(), cluster.selfUniqueAddress(), System::nanoTime, overload, hasVoters);
         FiniteDuration stable = FiniteDuration.apply(stableAfter.toMillis(), TimeUnit.MILLISECONDS);
         system.systemActorOf(SplitBrainResolver.props(stable, strategy), "weir-downing");
     }
 
-    public IsolatedSideStays(String dataCenter, UniqueAddress self, LongSupplier nanos, LocalHealth overload) {
+    public IsolatedSideStays(
+            String dataCenter,
+            UniqueAddress self,
+            LongSupplier nanos,
+            LocalHealth overload,
+            Supplier<Optional<Boolean>> hasVoters) {
         super(dataCenter, self);
         this.nanos = nanos;
         this.overload = overload;
+        this.hasVoters = hasVoters;
     }
 
     @Override
@@ -71,8 +88,15 @@ public final class IsolatedSideStays extends DowningStrategy {
 
     @Override
     public Decision decide() {
+        Optional<Boolean> voters = hasVoters.get();
+        if (voters.isPresent() && !voters.get()) {
+            return DowningStrategy.DownReachable$.MODULE$;
+        }
         if (hasIndirectlyConnected()) {
             return DowningStrategy.DownIndirectlyConnected$.MODULE$;
+        }
+        if (voters.isPresent()) {
+            return DowningStrategy.DownUnreachable$.MODULE$;
         }
         // Count joining and leaving members pessimistically: fewest on this side, most on the other.
         int returned = returned();

@@ -4,7 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.node.auth.Revocations.Kind;
 import io.weir.node.auth.revocation.RevocationService.Revocation;
-import io.weir.node.cluster.SharedEntriesLoad;
+import io.weir.node.cluster.ClusterLog;
+import io.weir.node.log.Command;
 import io.weir.node.support.ReplicationResult;
 import io.weir.node.testkit.InProcessCluster;
 import io.weir.node.testkit.Logged;
@@ -127,7 +128,7 @@ class ClusterRevocationsTest {
                 Logged log = Logged.of("org.apache.pekko.remote")) {
             ClusterRevocations first = start(cluster, 2).get(1);
             long began = System.nanoTime();
-            SharedEntriesLoad.put(cluster.system(0), "revocations", 1024, many);
+            ClusterLog.get(cluster.system(0)).publish(Command.of("revocations", many));
             Await.until(() -> "the first has all: " + first.count(), () -> first.count() == many.size());
             long held = System.nanoTime();
             cluster.grow();

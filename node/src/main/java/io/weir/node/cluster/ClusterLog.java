@@ -1,0 +1,290 @@
+package io.weir.node.cluster;
+
+import io.weir.node.cluster.ReplicatedValue.NotReplicatedException;
+import io.weir.node.log.Command;
+import io.weir.node.log.Frame;
+import io.weir.node.log.LogClient;
+import io.weir.node.log.Loop;
+import io.weir.node.log.Position;
+import io.weir.node.log.Removal;
+import io.weir.node.support.ReplicationResult;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.apache.pekko.actor.Address;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Extension;
+import org.apache.pekko.actor.typed.ExtensionId;
+import org.apache.pekko.actor.typed.Props;
+import org.apache.pekko.cluster.Member;
+
+/**
+ * How features use the replicated log: they write commands, follow sets of entries, and wait until they have caught up. The same on
+ * core and edge nodes. Thread-safe, never blocks.
+ */
+public final class ClusterLog implements Extension {
+    /** Longer than the election of a new leader. */
+    public static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+    /** For changes that nobody waits for. They outlast a short isolation. */
+    private static final Duration PATIENCE = Duration.ofMinutes(2);
+
+    private static final int NEVER = -1;
+    private static final ExtensionId<ClusterLog> ID = new ExtensionId<>() {
+        @Override
+        public ClusterLog createExtension(ActorSystem<?> system) {
+            return new ClusterLog(system);
+        }
+    };
+
+    final LogNetwork network;
+    final LogClient client;
+    private final ActorSystem<?> system;
+    private final ActorRef<Runnable> actor;
+    /** How long members may take to confirm a change. */
+    private final Duration confirmWithin;
+
+    private final CompletableFuture<Void> first = new CompletableFuture<>();
+    private final AtomicInteger absences = new AtomicInteger();
+    private volatile Consumer<Frame.ToServer> server = frame -> {};
+    /** The number of absences before the last successful catch-up. */
+    private volatile int covered = NEVER;
+
+    private volatile boolean admitted;
+    private boolean connected;
+    private int attempt;
+
+    private ClusterLog(ActorSystem<?> system) {
+        this.system = system;
+        confirmWithin = system.settings().config().getDuration("pekko.cluster.distributed-data.weir.confirm-within");
+        actor = SystemActors.tasks(system, "weir-log-client", Props.empty());
+        CompletableFuture<LogClient> created = new CompletableFuture<>();
+        network = new LogNetwork(system, frame -> {
+            if (frame instanceof Frame.ToServer toServer) {
+                server.accept(toServer);
+            } else if (frame instanceof Frame.ToClient toClient && created.isDone()) {
+                created.join().receive(toClient);
+            }
+        });
+        boolean isCore = Members.of(system).isCore();
+        client = new LogClient(isCore ? new OnCore() : new OnEdge(), new ActorLoop(), network, new SecureRandom());
+        created.complete(client);
+        Members.onChange(system, this::checkConnection);
+        if (!isCore) {
+            Home.get(system).repairs.add(client::sync);
+            Home.get(system)
+                    .onChange(() -> actor.tell(() -> {
+                        connected = false;
+                        client.repeat();
+                        client.sync();
+                        connect();
+                    }));
+        }
+    }
+
+    /** The first call starts it; make it before the node joins. */
+    public static ClusterLog get(ActorSystem<?> system) {
+        return system.registerExtension(ID);
+    }
+
+    /** The listener gets all existing entries of the set, then each change; one call at a time. Completes when it has the former. */
+    public CompletionStage<Void> subscribe(String set, LogClient.Listener listener) {
+        return client.subscribe(set, listener);
+    }
+
+    /**
+     * Completes when a majority of the voters has the command on disk: with a position that includes it, or empty if a condition did not
+     * hold. After a {@link NotReplicatedException} it may take effect all the same.
+     */
+    public CompletionStage<Optional<Position>> write(Command command, Duration timeout) {
+        return withMajority(() -> client.write(command, timeout));
+    }
+
+    /** Does not wait, and may be lost. */
+    public void publish(Command command) {
+        if (!command.changes().isEmpty()) {
+            client.write(command, PATIENCE);
+        }
+    }
+
+    /** Writes a command without conditions, and reports the nodes that have applied it. Never fails. */
+    public CompletionStage<ReplicationResult> writeAndReport(Command command) {
+        return write(command, TIMEOUT)
+                .thenCompose(position -> report(position.orElseThrow()))
+                .exceptionally(failure -> new ReplicationResult(List.of(), List.of(), false));
+    }
+
+    /** A node that joins later catches up before it serves. */
+    private CompletionStage<ReplicationResult> report(Position position) {
+        Members members = Members.of(system);
+        Map<String, CompletableFuture<Boolean>> replies = new TreeMap<>();
+        for (Member member : members.expected()) {
+            CompletableFuture<Boolean> reply = members.isReachable(member)
+                    ? client.await(member.address().toString(), position, confirmWithin)
+                            .handle((done, failure) -> failure == null)
+                    : CompletableFuture.completedFuture(false);
+            replies.merge(Members.name(member), reply, (one, other) -> one.thenCombine(other, Boolean::logicalAnd));
+        }
+        return CompletableFuture.allOf(replies.values().toArray(CompletableFuture<?>[]::new))
+                .thenCompose(done -> CutOffNodes.get(system).names())
+                .thenApply(cutOff ->
+                        new ReplicationResult(names(replies, true), names(replies, false), true).missingAlso(cutOff));
+    }
+
+    private static List<String> names(Map<String, CompletableFuture<Boolean>> replies, boolean applied) {
+        return replies.entrySet().stream()
+                .filter(reply -> reply.getValue().join() == applied)
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
+    /** The entries of a set, with all that was acknowledged before this call. */
+    public CompletionStage<Map<String, String>> read(String set, Duration timeout) {
+        return withMajority(() -> client.read(set, timeout));
+    }
+
+    /** Completes when the listeners have all that was acknowledged before this call. */
+    public CompletionStage<Void> catchUp(Duration timeout) {
+        return withMajority(() -> client.catchUp(timeout));
+    }
+
+    /** Completes when the listeners have all changes up to that position. */
+    public CompletionStage<Void> await(Position position, Duration timeout) {
+        return client.await(position, timeout);
+    }
+
+    public Position position() {
+        return client.position();
+    }
+
+    /** Removes the voter with this name, unless it runs. */
+    public CompletionStage<Removal> removeVoter(String name) {
+        return withMajority(() -> client.removeVoter(name, TIMEOUT));
+    }
+
+    private <T> CompletionStage<T> withMajority(Supplier<CompletableFuture<T>> call) {
+        return Members.of(system).isIsolated()
+                ? CompletableFuture.failedFuture(new NotReplicatedException("the log", "this node is isolated"))
+                : call.get()
+                        .exceptionallyCompose(failure ->
+                                CompletableFuture.failedFuture(new NotReplicatedException("the log", "no reply")));
+    }
+
+    /** Whether this node has all that was acknowledged before it last started, was paused or was isolated. */
+    public boolean caughtUp() {
+        return covered == absences.get();
+    }
+
+    /** Completes when this node has caught up for the first time. A core node is a voter by then. */
+    public CompletionStage<Void> whenCaughtUp() {
+        return first.minimalCompletionStage();
+    }
+
+    /** Whether this node knows of a change that it lacks. */
+    public boolean isBehind() {
+        return client.isBehind();
+    }
+
+    /** This node may have missed changes, and has not caught up until it has asked the leader again. */
+    public void wasAway() {
+        absences.incrementAndGet();
+        actor.tell(() -> {
+            connected = false;
+            connect();
+        });
+    }
+
+    void setServer(Consumer<Frame.ToServer> own) {
+        server = own;
+    }
+
+    /** This core node has become a voter. */
+    void admitted() {
+        if (!admitted) {
+            admitted = true;
+            checkConnection();
+        }
+    }
+
+    private void checkConnection() {
+        actor.tell(this::connect);
+    }
+
+    private void connect() {
+        Members members = Members.of(system);
+        boolean now = members.isCore()
+                ? admitted && members.isServing() && !members.isIsolated()
+                : Home.get(system).address().isPresent();
+        if (!now) {
+            attempt++;
+            covered = NEVER;
+        } else if (!connected) {
+            confirm(++attempt, absences.get());
+        }
+        connected = now;
+    }
+
+    private void confirm(int ofAttempt, int ofAbsences) {
+        client.catchUp(TIMEOUT)
+                .whenComplete((done, failure) -> actor.tell(() -> {
+                    if (attempt == ofAttempt && failure != null) {
+                        confirm(ofAttempt, ofAbsences);
+                    } else if (attempt == ofAttempt) {
+                        covered = ofAbsences;
+                        first.complete(null);
+                    }
+                }));
+    }
+
+    private final class OnCore implements LogClient.Host {
+        @Override
+        public Optional<String> server() {
+            return Optional.of(network.self());
+        }
+
+        @Override
+        public Collection<String> followers() {
+            return EdgeRoster.edgesOf(system).stream().map(Address::toString).toList();
+        }
+    }
+
+    private final class OnEdge implements LogClient.Host {
+        @Override
+        public Optional<String> server() {
+            return Home.get(system).address().map(Address::toString);
+        }
+
+        @Override
+        public Collection<String> followers() {
+            return List.of();
+        }
+    }
+
+    private final class ActorLoop implements Loop {
+        @Override
+        public void execute(Runnable task) {
+            actor.tell(task);
+        }
+
+        @Override
+        public void schedule(Runnable task, long delayMillis) {
+            Periodic.scheduler(system).schedule(() -> actor.tell(task), Duration.ofMillis(delayMillis));
+        }
+
+        @Override
+        public long millis() {
+            return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
+        }
+    }
+}

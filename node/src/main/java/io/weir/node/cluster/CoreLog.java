@@ -1,0 +1,243 @@
+package io.weir.node.cluster;
+
+import io.weir.node.log.Change;
+import io.weir.node.log.LogDisk;
+import io.weir.node.log.LogServer;
+import io.weir.node.log.LogStatus;
+import io.weir.node.log.Loop;
+import io.weir.node.log.Peer;
+import io.weir.node.support.Daemons;
+import java.io.IOException;
+import java.security.SecureRandom;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.apache.pekko.Done;
+import org.apache.pekko.actor.Address;
+import org.apache.pekko.actor.CoordinatedShutdown;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Extension;
+import org.apache.pekko.actor.typed.ExtensionId;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Runs the {@link LogServer} of a core node on a thread of its own, and tells {@link Members} who the voters are. Thread-safe. */
+public final class CoreLog implements Extension {
+    private static final Logger LOG = LoggerFactory.getLogger(CoreLog.class);
+    private static final int SNAPSHOT_EVERY = 2048;
+    private static final long LOOK_UP_MILLIS = 1_000;
+    private static final ExtensionId<CoreLog> ID = new ExtensionId<>() {
+        @Override
+        public CoreLog createExtension(ActorSystem<?> system) {
+            return new CoreLog(system);
+        }
+    };
+
+    private final ActorSystem<?> system;
+    private final ScheduledThreadPoolExecutor thread =
+            new ScheduledThreadPoolExecutor(1, Daemons.named("weir-log"), new ThreadPoolExecutor.DiscardPolicy());
+    private final Loop loop = new ThreadLoop();
+    private final CompletableFuture<LogServer> server = new CompletableFuture<>();
+    private final List<Consumer<LogStatus>> listeners = new CopyOnWriteArrayList<>();
+    private volatile Optional<LogStatus> status = Optional.empty();
+    private volatile boolean knowsCluster;
+
+    private CoreLog(ActorSystem<?> system) {
+        this.system = system;
+    }
+
+    public static CoreLog get(ActorSystem<?> system) {
+        return system.registerExtension(ID);
+    }
+
+    /**
+     * Call once, before the node joins.
+     *
+     * @param seeds where other core nodes may be; must not block
+     * @return completes when the disk has been read; with an {@link IOException} that names the remedy if it cannot
+     */
+    public CompletableFuture<?> start(String name, LogDisk disk, Supplier<CompletionStage<List<Address>>> seeds) {
+        ClusterLog log = ClusterLog.get(system);
+        loop.execute(() -> {
+            try {
+                LogServer opened = new LogServer(
+                        new Host(name, seeds, log), loop, log.network, disk, new SecureRandom(), SNAPSHOT_EVERY);
+                log.setServer(frame -> loop.execute(() -> opened.receive(frame)));
+                opened.start();
+                server.complete(opened);
+            } catch (IOException | RuntimeException e) {
+                server.completeExceptionally(e);
+            }
+        });
+        Members.onChange(system, () -> tell(LogServer::changed));
+        CoordinatedShutdown.get(system.classicSystem())
+                .addTask(CoordinatedShutdown.PhaseBeforeClusterShutdown(), "weir-log-leave", this::leave);
+        system.getWhenTerminated().thenRun(thread::shutdown);
+        thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+        return server.copy();
+    }
+
+    private CompletionStage<Done> leave() {
+        return server.thenComposeAsync(LogServer::leave, loop::execute).handle((left, failure) -> Done.getInstance());
+    }
+
+    /** Returns when the disk is no longer used. Call after the actor system has ended. */
+    public void awaitEnd() {
+        thread.shutdown();
+        try {
+            thread.awaitTermination(1, TimeUnit.MINUTES);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void tell(Consumer<LogServer> task) {
+        server.thenAccept(own -> loop.execute(() -> task.accept(own)));
+    }
+
+    /** Empty until the disk has been read, and on an edge node. */
+    public Optional<LogStatus> status() {
+        return status;
+    }
+
+    /** Runs the listener soon, and whenever the status may have changed; one call at a time. It must not block. */
+    public void onChange(Consumer<LogStatus> listener) {
+        listeners.add(listener);
+        tell(LogServer::changed);
+    }
+
+    /** Whether this node has a log, or has ever heard of one. It then must not found a cluster. */
+    public boolean knowsCluster() {
+        return knowsCluster;
+    }
+
+    /** Founds a cluster with these entries, unless this node {@link #knowsCluster}. */
+    public void found(List<Change> entries) {
+        tell(own -> {
+            if (!knowsCluster) {
+                own.found(entries);
+            }
+        });
+    }
+
+    /** See {@link LogServer#formAlone}. */
+    public void formAlone() {
+        tell(own -> own.formAlone(System.currentTimeMillis()));
+    }
+
+    /** Announces an orderly stop. The shutdown then waits until the other voters can do without this node. */
+    public void stopping() {
+        tell(LogServer::stopping);
+    }
+
+    private final class Host implements LogServer.Host {
+        private final String name;
+        private final Supplier<CompletionStage<List<Address>>> seeds;
+        private final ClusterLog log;
+        private volatile List<String> contacts = List.of();
+        private long lookedUpMillis = Long.MIN_VALUE / 2;
+        private List<Object> leadership = List.of();
+
+        Host(String name, Supplier<CompletionStage<List<Address>>> seeds, ClusterLog log) {
+            this.name = name;
+            this.seeds = seeds;
+            this.log = log;
+        }
+
+        @Override
+        public String name() {
+            return name;
+        }
+
+        @Override
+        public Peer.Presence presence() {
+            Members members = Members.of(system);
+            return new Peer.Presence(
+                    members.self().uniqueAddress().longUid(),
+                    members.isServing(),
+                    members.isServing() && !members.isIsolated());
+        }
+
+        @Override
+        public List<String> contacts() {
+            if (loop.millis() - lookedUpMillis >= LOOK_UP_MILLIS) {
+                lookedUpMillis = loop.millis();
+                seeds.get()
+                        .thenAccept(found ->
+                                contacts = found.stream().map(Address::toString).toList());
+            }
+            return contacts;
+        }
+
+        /** Nodes of release 0.3.0 have no log. */
+        @Override
+        public Map<Long, String> members() {
+            return Members.of(system).cores().stream()
+                    .filter(core -> core.hasRole(Members.LOG_ROLE))
+                    .collect(Collectors.toMap(core -> core.uniqueAddress().longUid(), core -> core.address()
+                            .toString()));
+        }
+
+        @Override
+        public void changed(LogStatus next) {
+            status = Optional.of(next);
+            knowsCluster = knowsCluster || next.knowsCluster();
+            Members.setVoters(
+                    system,
+                    next.voters().stream().map(LogStatus.Voting::incarnation).toList());
+            List<Object> now = List.of(
+                    next.self().role(),
+                    next.alive().stream()
+                            .filter(peer -> peer.role() == Peer.Role.LEADER)
+                            .map(Peer::id)
+                            .toList());
+            if (!now.equals(leadership)) {
+                leadership = now;
+                log.client.repeat();
+            }
+            if (!next.hasLeader() && knowsCluster) {
+                log.client.sync(); // another node may hear the leader
+            }
+            if (next.votes() && (next.hasLeader() || !next.failure().isEmpty())) {
+                log.admitted();
+            }
+            listeners.forEach(listener -> listener.accept(next));
+        }
+    }
+
+    private final class ThreadLoop implements Loop {
+        @Override
+        public void execute(Runnable task) {
+            schedule(task, 0);
+        }
+
+        @Override
+        public void schedule(Runnable task, long delayMillis) {
+            thread.schedule(() -> run(task), delayMillis, TimeUnit.MILLISECONDS);
+        }
+
+        private void run(Runnable task) {
+            try {
+                if (!thread.isShutdown()) {
+                    task.run();
+                }
+            } catch (RuntimeException | Error e) { // the executor would hide it
+                LOG.error("a task of the log failed", e);
+            }
+        }
+
+        @Override
+        public long millis() {
+            return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
+        }
+    }
+}

@@ -1,0 +1,78 @@
+package io.weir.node.configuration;
+
+import io.weir.node.cluster.NodeCalls;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+
+/**
+ * Lets one node at a time make a change, in the order of arrival, so that their candidates do not compete for ports and for the log.
+ * It is only advice: the log decides, and a node that gets no reply goes ahead. Thread-safe.
+ */
+final class ChangeTurns {
+    /** A waiting node asks again after this long. */
+    private static final Duration HOLD = Duration.ofMillis(250);
+
+    private static final Duration CALL_TIMEOUT = HOLD.multipliedBy(3);
+    private static final NodeCalls.Topic<Claim, Boolean> CLAIM =
+            new NodeCalls.Topic<>("config-turn", Claim.class, Boolean.class);
+
+    private final NodeCalls calls;
+    /** The first has the turn. */
+    private final Map<String, Place> line = new LinkedHashMap<>();
+
+    /** @param millis how long the node needs the turn from now on; 0 gives it up */
+    record Claim(String node, long millis) {}
+
+    private record Place(long endNanos, CompletableFuture<Boolean> granted) {}
+
+    ChangeTurns(NodeCalls calls) {
+        this.calls = calls;
+        calls.serve(CLAIM, this::onClaim);
+    }
+
+    /** Completes with false if others had the turn until the deadline. */
+    CompletionStage<Boolean> take(long untilNanos) {
+        long left = TimeUnit.NANOSECONDS.toMillis(untilNanos - System.nanoTime());
+        return left <= 0
+                ? CompletableFuture.completedFuture(false)
+                : claim(left)
+                        .thenCompose(granted -> granted ? CompletableFuture.completedFuture(true) : take(untilNanos));
+    }
+
+    /** Ends this node's turn after the delay, unless it is taken again. */
+    CompletionStage<?> end(Duration delay) {
+        return claim(delay.toMillis());
+    }
+
+    private CompletionStage<Boolean> claim(long millis) {
+        String keeper = calls.nodes().stream()
+                .filter(node -> node.core() && node.reachable())
+                .map(NodeCalls.Node::name)
+                .findFirst()
+                .orElseGet(calls::self);
+        return calls.call(keeper, CLAIM, new Claim(calls.self(), millis), CALL_TIMEOUT)
+                .exceptionally(failure -> true);
+    }
+
+    private synchronized CompletionStage<Boolean> onClaim(Claim claim) {
+        long now = System.nanoTime();
+        Set<String> reachable = calls.nodes().stream()
+                .filter(NodeCalls.Node::reachable)
+                .map(NodeCalls.Node::name)
+                .collect(Collectors.toSet());
+        line.entrySet().removeIf(place -> !reachable.contains(place.getKey()));
+        Place own = new Place(now + TimeUnit.MILLISECONDS.toNanos(claim.millis()), new CompletableFuture<>());
+        line.put(claim.node(), own);
+        line.values().removeIf(place -> place.endNanos() - now <= 0);
+        line.values().stream().findFirst().ifPresent(first -> first.granted().complete(true));
+        return claim.millis() == 0
+                ? CompletableFuture.completedFuture(true)
+                : own.granted().copy().completeOnTimeout(false, HOLD.toMillis(), TimeUnit.MILLISECONDS);
+    }
+}

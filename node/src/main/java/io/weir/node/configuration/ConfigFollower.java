@@ -1,0 +1,338 @@
+package io.weir.node.configuration;
+
+import io.weir.config.parse.Configuration;
+import io.weir.node.admin.ConfigService;
+import io.weir.node.cluster.ClusterLog;
+import io.weir.node.cluster.NodeCalls;
+import io.weir.node.cluster.Periodic;
+import io.weir.node.configuration.RevisionStaging.StagedRevision;
+import io.weir.node.log.Change;
+import io.weir.node.log.Position;
+import io.weir.node.support.Failures;
+import io.weir.node.support.OnDemandTask;
+import io.weir.policy.api.StagingException;
+import io.weir.protocol.cluster.ConfigMark;
+import io.weir.protocol.hash.Sha256;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.DispatcherSelector;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs the revision that the log has, and stages the candidates of proposers. It never decides on one. Its steps run one after the
+ * other, and only they use the mutable fields that are not volatile.
+ */
+final class ConfigFollower {
+    static final NodeCalls.Topic<Stage, Verdict> STAGE =
+            new NodeCalls.Topic<>("config-stage", Stage.class, Verdict.class);
+    static final NodeCalls.Topic<ConfigMark, Boolean> DISCARD =
+            new NodeCalls.Topic<>("config-discard", ConfigMark.class, Boolean.class);
+    static final NodeCalls.Topic<Confirm, Boolean> CONFIRM =
+            new NodeCalls.Topic<>("config-confirm", Confirm.class, Boolean.class);
+    static final NodeCalls.Topic<Boolean, Long> LIVE = new NodeCalls.Topic<>("config-live", Boolean.class, Long.class);
+    static final NodeCalls.Topic<Slice, String> TEXT = new NodeCalls.Topic<>("config-text", Slice.class, String.class);
+
+    private static final Logger LOG = LoggerFactory.getLogger(ConfigFollower.class);
+    /** A decision that is on its way arrives by then. */
+    private static final Duration CANDIDATE_GRACE = Duration.ofSeconds(2);
+
+    private static final Duration RETRY_INITIAL = Duration.ofMillis(300);
+    private static final int MAX_REASON = 8_000;
+
+    private final ClusterLog log;
+    private final NodeCalls calls;
+    private final RevisionStaging staging;
+    private final LiveConfigState liveState;
+    private final Executor blocking;
+    private final OnDemandTask.Scheduler scheduler;
+    private final OnDemandTask retries;
+    private final Backoff backoff = new Backoff();
+    private volatile LoggedRevision logged = LoggedRevision.NONE;
+    private volatile Runnable proposeInitial = () -> {};
+    private volatile boolean following;
+    private CompletableFuture<?> lastStep = CompletableFuture.completedFuture(null);
+    private Optional<StagedRevision> candidate = Optional.empty();
+    private ConfigMark attempted = ConfigMark.NONE;
+    private ConfigMark stored;
+
+    /**
+     * @param base a position of the log that includes the parent of the revision
+     * @param change from the text of the parent; null if it is large, and the text has to be fetched from the proposer
+     */
+    record Stage(ConfigMark mark, Position base, String proposer, @Nullable Change change, int length, long millis) {}
+
+    /** @param rejected the node cannot use the revision; otherwise a reason only says why it has not staged it */
+    record Verdict(boolean rejected, String reason) {
+        static final Verdict STAGED = new Verdict(false, "");
+    }
+
+    record Confirm(long revision, Position position, long millis) {}
+
+    /** Asks for a proposed text from a character on. The reply has a part of it. */
+    record Slice(String hash, int from) {}
+
+    /** @param stored the live revision on this node's disk */
+    ConfigFollower(
+            ActorSystem<?> system,
+            NodeCalls calls,
+            RevisionStaging staging,
+            LiveConfigState liveState,
+            ConfigMark stored) {
+        this.log = ClusterLog.get(system);
+        this.calls = calls;
+        this.staging = staging;
+        this.liveState = liveState;
+        this.stored = stored;
+        blocking = system.dispatchers().lookup(DispatcherSelector.blocking());
+        scheduler = Periodic.scheduler(system);
+        retries = Periodic.onDemand(system, "configuration-retry", RETRY_INITIAL, () -> {
+            follow();
+            return false;
+        });
+    }
+
+    /** @param initial runs for as long as the cluster has no configuration, and this node has one to propose */
+    void start(Runnable initial) {
+        proposeInitial = initial;
+        log.subscribe(LoggedRevision.SET, texts -> {
+            logged = logged.after(texts);
+            follow();
+        });
+        calls.serve(
+                LIVE, any -> CompletableFuture.completedFuture(liveState.live().revision()));
+        calls.serve(DISCARD, mark -> step(() -> discard(mark)));
+        calls.serve(CONFIRM, this::confirm);
+        calls.serve(STAGE, this::stage);
+        log.whenCaughtUp().thenRun(this::catchUp);
+    }
+
+    /** A proposer may have found that this node did not serve its calls yet. Until now the log may also replay old revisions. */
+    private void catchUp() {
+        log.catchUp(ClusterLog.TIMEOUT).whenComplete((done, failure) -> {
+            if (failure == null) {
+                following = true;
+                follow();
+            } else {
+                scheduler.schedule(this::catchUp, RETRY_INITIAL);
+            }
+        });
+    }
+
+    LoggedRevision logged() {
+        return logged;
+    }
+
+    /** Whether this node runs the revision that its copy of the log has. */
+    boolean isCurrent() {
+        ConfigMark mark = logged.mark();
+        ConfigService.Live live = liveState.live();
+        return mark.number() == 0
+                || live.revision() == mark.number() && live.hash().equals(mark.hash());
+    }
+
+    private synchronized <T> CompletableFuture<T> step(Supplier<? extends CompletionStage<T>> work) {
+        CompletableFuture<T> done =
+                lastStep.handle((result, failure) -> null).thenComposeAsync(ready -> work.get(), blocking);
+        lastStep = done;
+        return done;
+    }
+
+    private void follow() {
+        if (following) {
+            step(this::activate);
+        }
+    }
+
+    private CompletionStage<Void> activate() {
+        LoggedRevision next = logged;
+        if (!next.mark().same(attempted)) {
+            attempted = next.mark();
+            backoff.reset();
+        }
+        if (next.mark().number() == 0) {
+            liveState.caughtUp();
+            if (!liveState.ready()) {
+                proposeInitial.run();
+                retries.wake();
+            }
+            return CompletableFuture.completedFuture(null);
+        }
+        if (!backoff.isDue(System.nanoTime())) {
+            retries.wakeAfter(Backoff.FIRST);
+            return CompletableFuture.completedFuture(null);
+        }
+        ConfigService.Live live = liveState.live();
+        boolean runs = live.revision() == next.mark().number()
+                && live.hash().equals(next.mark().hash());
+        if (runs) {
+            store(next);
+            return CompletableFuture.completedFuture(null);
+        }
+        return staged(next)
+                .thenAcceptAsync(
+                        held -> {
+                            store(next); // first, so that the history has each revision that a client can see
+                            staging.activate(held, next.mark());
+                            liveState.caughtUp();
+                        },
+                        blocking)
+                .whenComplete((done, failure) -> {
+                    if (failure != null) {
+                        failed(next.mark(), failure);
+                    }
+                });
+    }
+
+    private CompletionStage<StagedRevision> staged(LoggedRevision next) {
+        Optional<StagedRevision> held = candidate.filter(own -> own.mark().same(next.mark()));
+        if (held.isPresent()) {
+            candidate = Optional.empty();
+            return CompletableFuture.completedFuture(held.get());
+        }
+        release();
+        return CompletableFuture.completedFuture(next)
+                .thenCompose(decided -> staging.stage(decided.mark(), decided.text(), true));
+    }
+
+    /** For the history. The log has the revision in any case. */
+    private void store(LoggedRevision live) {
+        try {
+            if (!stored.same(live.mark())) {
+                staging.store().adopt(live.mark(), live.text());
+                stored = live.mark();
+            }
+        } catch (IOException e) {
+            LOG.debug("{} cannot be stored", live, e);
+            retries.wakeAfter(backoff.failed(System.nanoTime()));
+        }
+    }
+
+    private void failed(ConfigMark mark, Throwable failure) {
+        retries.wakeAfter(backoff.failed(System.nanoTime()));
+        String reason = "revision " + mark.number() + " cannot be used on " + calls.self() + ": " + reason(failure);
+        if (liveState.failed(reason)) {
+            LOG.warn("{}; retrying", reason);
+        }
+    }
+
+    private CompletionStage<Verdict> stage(Stage request) {
+        Duration left = Duration.ofMillis(request.millis());
+        long endNanos = System.nanoTime() + left.plus(CANDIDATE_GRACE).toNanos();
+        return log.await(request.base(), left)
+                .thenComposeAsync(reached -> text(request), blocking)
+                .thenCompose(text -> step(() -> hold(request.mark(), text, endNanos)))
+                .handle((held, failure) -> failure == null
+                        ? Verdict.STAGED
+                        : new Verdict(Failures.unwrap(failure) instanceof StagingException, reason(failure)));
+    }
+
+    private CompletionStage<String> text(Stage request) {
+        Optional<Configuration> own = liveState.proposed(request.mark().hash());
+        if (own.isPresent()) {
+            return CompletableFuture.completedFuture(own.get().text());
+        }
+        LoggedRevision base = logged;
+        Change change = request.change();
+        CompletionStage<String> text = change != null && request.mark().follows(base.mark())
+                ? CompletableFuture.completedFuture(change.applyTo(base.text()))
+                : fetch(request, new StringBuilder());
+        return text.thenApplyAsync(
+                whole -> {
+                    if (!Sha256.hex(whole).equals(request.mark().hash())) {
+                        throw new IllegalStateException("the configuration was corrupted in transit");
+                    }
+                    return whole;
+                },
+                blocking);
+    }
+
+    private CompletionStage<String> fetch(Stage request, StringBuilder text) {
+        return text.length() >= request.length()
+                ? CompletableFuture.completedFuture(text.toString())
+                : calls.call(
+                                request.proposer(),
+                                TEXT,
+                                new Slice(request.mark().hash(), text.length()),
+                                Duration.ofMillis(request.millis()))
+                        .thenCompose(slice -> fetch(request, text.append(slice)));
+    }
+
+    private CompletionStage<Void> hold(ConfigMark mark, String text, long endNanos) {
+        if (System.nanoTime() - endNanos > 0 || logged.mark().number() >= mark.number()) {
+            throw new IllegalStateException("the change is over");
+        }
+        release();
+        return staging.stage(mark, text, false).thenAccept(held -> {
+            candidate = Optional.of(held);
+            // The proposer may die, and the candidate holds ports.
+            scheduler.schedule(
+                    () -> step(() -> discard(mark)), Duration.ofNanos(Math.max(1, endNanos - System.nanoTime())));
+        });
+    }
+
+    /** Compares the whole mark: the same text may be proposed again. */
+    private CompletionStage<Boolean> discard(ConfigMark mark) {
+        if (candidate
+                .filter(held -> held.mark().equals(mark) && !logged.mark().same(mark))
+                .isPresent()) {
+            release();
+        }
+        return CompletableFuture.completedFuture(true);
+    }
+
+    private void release() {
+        candidate.ifPresent(held -> held.staged().discard());
+        candidate = Optional.empty();
+    }
+
+    /** Whether the revision, or a later one, is live and on disk. A node that is starting gets it before it serves. */
+    private CompletionStage<Boolean> confirm(Confirm request) {
+        return log.await(request.position(), Duration.ofMillis(request.millis()))
+                .thenCompose(reached -> step(() -> CompletableFuture.completedFuture(!following
+                        || liveState.live().revision() >= request.revision() && stored.number() >= request.revision())))
+                .exceptionally(failure -> false);
+    }
+
+    private static String reason(Throwable failure) {
+        String reason = String.valueOf(Failures.unwrap(failure).getMessage());
+        // A configuration can have many errors.
+        return reason.length() <= MAX_REASON ? reason : reason.substring(0, MAX_REASON) + " ...";
+    }
+
+    /** Exponential retry backoff from 1 s to 30 s. */
+    static final class Backoff {
+        private static final Duration FIRST = Duration.ofSeconds(1);
+        private static final Duration LAST = Duration.ofSeconds(30);
+
+        private Duration wait = FIRST;
+        private boolean waiting;
+        private long notBefore;
+
+        /** Records a failure and returns the delay. */
+        Duration failed(long nowNanos) {
+            Duration now = wait;
+            waiting = true;
+            notBefore = nowNanos + now.toNanos();
+            wait = now.multipliedBy(2).compareTo(LAST) < 0 ? now.multipliedBy(2) : LAST;
+            return now;
+        }
+
+        boolean isDue(long nowNanos) {
+            return !waiting || nowNanos - notBefore >= 0;
+        }
+
+        /** Resets after a success. */
+        void reset() {
+            wait = FIRST;
+            waiting = false;
+        }
+    }
+}

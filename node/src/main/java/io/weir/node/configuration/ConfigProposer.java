@@ -1,0 +1,289 @@
+package io.weir.node.configuration;
+
+import io.weir.config.change.ConfigDiff;
+import io.weir.config.change.ConfigDiff.ResourceChange;
+import io.weir.config.parse.Configuration;
+import io.weir.node.admin.ConfigService.Origin;
+import io.weir.node.admin.ConfigService.Outcome;
+import io.weir.node.cluster.ClusterLog;
+import io.weir.node.cluster.NodeCalls;
+import io.weir.node.configuration.ConfigFollower.Verdict;
+import io.weir.node.log.Change;
+import io.weir.node.log.Command;
+import io.weir.node.log.Position;
+import io.weir.node.support.Failures;
+import io.weir.protocol.cluster.ConfigMark;
+import io.weir.protocol.hash.Sha256;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Makes this node's changes, one at a time: all reachable nodes stage the revision, the log decides, and the nodes confirm. A node that
+ * is away or slow delays a change at most for its deadline, and is named. Thread-safe.
+ */
+final class ConfigProposer {
+    static final int MAX_QUEUED = 16;
+
+    /** Time allowed to decide a change. The proposer gets a reply at most {@link #REPLY_GRACE} later. */
+    private static final Duration DECISION_TIMEOUT = Duration.ofSeconds(4);
+
+    private static final Duration TIMEOUT_PER_MEBIBYTE = Duration.ofSeconds(2);
+    private static final Duration PATIENCE_PER_CERTIFICATE = Duration.ofMillis(2);
+    private static final Duration REPLY_GRACE = Duration.ofMillis(800);
+    /** Others wait this long for a node that redoes a stale change, or a faster node could overtake it for ever. */
+    private static final Duration REDO = Duration.ofSeconds(2);
+    /** Each character takes up to 3 bytes of a request of 200 KiB, or of a reply of 16 MiB. */
+    private static final int MAX_CHANGE_CHARACTERS = 48 * 1024;
+
+    private static final int SLICE_CHARACTERS = 4 << 20;
+
+    private final ClusterLog log;
+    private final NodeCalls calls;
+    private final ConfigFollower follower;
+    private final LiveConfigState liveState;
+    private final ChangeTurns turns;
+    private final Executor blocking;
+    private CompletableFuture<?> last = CompletableFuture.completedFuture(null);
+    private int queued;
+
+    /** @param ifMatch the base revision; empty for any */
+    record Proposal(Configuration configuration, OptionalLong ifMatch, boolean dryRun, Origin origin) {}
+
+    ConfigProposer(
+            ClusterLog log, NodeCalls calls, ConfigFollower follower, LiveConfigState liveState, Executor blocking) {
+        this.log = log;
+        this.calls = calls;
+        this.follower = follower;
+        this.liveState = liveState;
+        this.blocking = blocking;
+        turns = new ChangeTurns(calls);
+        calls.serve(ConfigFollower.TEXT, slice -> CompletableFuture.completedFuture(slice(slice)));
+    }
+
+    private String slice(ConfigFollower.Slice slice) {
+        String text = liveState.proposed(slice.hash()).orElseThrow().text();
+        int end = Math.min(text.length(), slice.from() + SLICE_CHARACTERS);
+        return text.substring(
+                slice.from(), end < text.length() && Character.isLowSurrogate(text.charAt(end)) ? end - 1 : end);
+    }
+
+    CompletionStage<Outcome> put(Proposal proposal) {
+        return CompletableFuture.supplyAsync(() -> new Round(proposal), blocking)
+                .thenCompose(this::enqueue);
+    }
+
+    private synchronized CompletionStage<Outcome> enqueue(Round round) {
+        if (queued >= MAX_QUEUED) {
+            return unavailable("too many changes are waiting");
+        }
+        queued++;
+        CompletableFuture<Outcome> outcome = last.thenComposeAsync(ready -> round.run(), blocking);
+        last = outcome.handle((done, failure) -> done).thenCompose(done -> {
+            dequeue();
+            return turns.end(
+                    done instanceof Outcome.Stale && round.proposal.origin().retries() ? REDO : Duration.ZERO);
+        });
+        return outcome;
+    }
+
+    private synchronized void dequeue() {
+        queued--;
+    }
+
+    private static CompletionStage<Outcome> unavailable(String reason) {
+        return CompletableFuture.completedFuture(new Outcome.Unavailable(reason));
+    }
+
+    /** The result, if the live revision alone determines it. The repetition of a change that has just become live is accepted. */
+    static Optional<Outcome> withoutRound(String hash, OptionalLong ifMatch, ConfigMark live) {
+        long expected = ifMatch.orElse(live.number());
+        if (hash.equals(live.hash()) && (expected == live.number() || expected == live.base())) {
+            return Optional.of(new Outcome.Accepted(live.number(), hash));
+        }
+        return expected == live.number() ? Optional.empty() : Optional.of(new Outcome.Stale(live.number()));
+    }
+
+    /** One proposal, from its turn to its outcome. Its steps run one after the other. */
+    private final class Round {
+        final Proposal proposal;
+        private final String text;
+        private final String hash;
+        private final long untilNanos;
+
+        Round(Proposal proposal) {
+            this.proposal = proposal;
+            text = proposal.configuration().text();
+            hash = Sha256.hex(text);
+            // Nodes must parse, compile and store the configuration.
+            Duration timeout = DECISION_TIMEOUT
+                    .plus(TIMEOUT_PER_MEBIBYTE.multipliedBy(text.length() >> 20))
+                    .plus(PATIENCE_PER_CERTIFICATE.multipliedBy(
+                            proposal.configuration().document().certificates().size()));
+            untilNanos = System.nanoTime()
+                    + timeout.minus(proposal.origin().waited()).toNanos();
+        }
+
+        private Duration left() {
+            return Duration.ofNanos(Math.max(1_000_000, untilNanos - System.nanoTime()));
+        }
+
+        CompletionStage<Outcome> run() {
+            liveState.propose(hash, proposal.configuration());
+            return turns.take(untilNanos)
+                    .thenCompose(taken -> taken ? attempt() : unavailable("the change timed out in the queue"))
+                    .whenComplete((outcome, failure) -> liveState.withdraw(hash));
+        }
+
+        private CompletionStage<Outcome> attempt() {
+            return log.catchUp(left())
+                    .handle((done, failure) -> failure == null)
+                    .thenComposeAsync(
+                            current -> current ? decide() : unavailable("no majority of the voters has replied"),
+                            blocking);
+        }
+
+        private CompletionStage<Outcome> decide() {
+            LoggedRevision base = follower.logged();
+            Position position = log.position();
+            Optional<Outcome> known = withoutRound(hash, proposal.ifMatch(), base.mark());
+            if (known.isPresent()) {
+                return known.get() instanceof Outcome.Accepted && !proposal.dryRun()
+                        ? confirm(base.mark(), position, Set.of())
+                        : CompletableFuture.completedFuture(known.get());
+            }
+            ConfigMark mark = mark(base.mark());
+            Change change = base.textChange(text);
+            ConfigFollower.Stage request = new ConfigFollower.Stage(
+                    mark,
+                    position,
+                    calls.self(),
+                    change.text().length() <= MAX_CHANGE_CHARACTERS ? change : null,
+                    text.length(),
+                    left().toMillis());
+            Duration patience = left().multipliedBy(3).dividedBy(4);
+            return calls.gather(node -> stage(node, request, node.equals(calls.self()) ? left() : patience))
+                    .thenCompose(verdicts -> obstacle(verdicts.byNode(), mark)
+                            .map(outcome -> discard(mark, verdicts.byNode(), outcome))
+                            .orElseGet(() -> commit(base.replaceBy(mark, change), mark, verdicts.byNode())));
+        }
+
+        private ConfigMark mark(ConfigMark base) {
+            List<ResourceChange> changes = ConfigDiff.between(
+                    liveState.live().document(), proposal.configuration().document());
+            ConfigMark.Note note = new ConfigMark.Note(
+                    proposal.origin().message(),
+                    changes.stream()
+                            .limit(ConfigMark.Note.MAX_OBJECTS)
+                            .map(ResourceChange::report)
+                            .toList(),
+                    changes.size());
+            return new ConfigMark(
+                    base.number() + 1,
+                    hash,
+                    base.number(),
+                    base.hash(),
+                    System.currentTimeMillis(),
+                    proposal.origin().author(),
+                    note);
+        }
+
+        /** Fails for a node that is still starting. */
+        private CompletionStage<Verdict> stage(String node, ConfigFollower.Stage request, Duration timeout) {
+            return calls.call(node, ConfigFollower.STAGE, request, timeout)
+                    .exceptionallyCompose(failure -> isAway(node, failure)
+                            ? CompletableFuture.completedFuture(new Verdict(false, "did not stage it in time"))
+                            : CompletableFuture.failedFuture(failure));
+        }
+
+        private boolean isAway(String node, Throwable failure) {
+            return Failures.unwrap(failure) instanceof TimeoutException
+                    || calls.nodes().stream().anyMatch(one -> one.name().equals(node) && !one.reachable());
+        }
+
+        /** The outcome, unless the revision is to be written. No revision goes live that no node has tried. */
+        private Optional<Outcome> obstacle(Map<String, Verdict> verdicts, ConfigMark mark) {
+            Optional<Outcome> rejection = verdicts.entrySet().stream()
+                    .filter(verdict -> verdict.getValue().rejected())
+                    .findFirst()
+                    .map(verdict -> new Outcome.Refused(
+                            verdict.getKey(), verdict.getValue().reason()));
+            Verdict own = verdicts.getOrDefault(calls.self(), new Verdict(false, "did not stage it"));
+            long live = follower.logged().mark().number();
+            if (live != mark.base()) {
+                return Optional.of(new Outcome.Stale(live));
+            } else if (rejection.isPresent()) {
+                return rejection;
+            } else if (!own.equals(Verdict.STAGED)) {
+                return Optional.of(new Outcome.Unavailable("node " + calls.self() + ": " + own.reason()));
+            }
+            return proposal.dryRun()
+                    ? Optional.of(new Outcome.Accepted(mark.number(), hash, List.copyOf(away(verdicts))))
+                    : Optional.empty();
+        }
+
+        private Set<String> away(Map<String, Verdict> verdicts) {
+            return verdicts.entrySet().stream()
+                    .filter(verdict -> !verdict.getValue().equals(Verdict.STAGED))
+                    .map(Map.Entry::getKey)
+                    .collect(Collectors.toCollection(TreeSet::new));
+        }
+
+        /** Waits only for the nodes that have staged it. If another change was first, a proposal for any base replaces that one. */
+        private CompletionStage<Outcome> discard(ConfigMark mark, Map<String, Verdict> verdicts, Outcome outcome) {
+            Set<String> away = away(verdicts);
+            CompletionStage<?> discarded = calls.gather(node -> {
+                CompletionStage<Boolean> reply = calls.call(node, ConfigFollower.DISCARD, mark, REPLY_GRACE);
+                return away.contains(node) ? CompletableFuture.completedFuture(true) : reply;
+            });
+            boolean again = outcome instanceof Outcome.Stale
+                    && proposal.ifMatch().isEmpty()
+                    && untilNanos - System.nanoTime() > 0;
+            return discarded.thenCompose(done -> again ? attempt() : CompletableFuture.completedFuture(outcome));
+        }
+
+        private CompletionStage<Outcome> commit(Command command, ConfigMark mark, Map<String, Verdict> verdicts) {
+            return log.write(command, left().plus(REPLY_GRACE))
+                    .thenCompose(written -> written.isPresent()
+                            ? confirm(mark, written.get(), away(verdicts))
+                            : log.catchUp(left().plus(REPLY_GRACE))
+                                    .thenCompose(done -> discard(
+                                            mark,
+                                            verdicts,
+                                            new Outcome.Stale(
+                                                    follower.logged().mark().number()))))
+                    .exceptionally(failure ->
+                            new Outcome.Unknown(mark.base(), "no majority of the voters has confirmed it in time"));
+        }
+
+        private CompletionStage<Outcome> confirm(ConfigMark mark, Position position, Set<String> away) {
+            Duration timeout = left().plus(REPLY_GRACE);
+            ConfigFollower.Confirm request = new ConfigFollower.Confirm(mark.number(), position, timeout.toMillis());
+            return calls.gather(node -> away.contains(node)
+                            ? CompletableFuture.completedFuture(false)
+                            : calls.call(node, ConfigFollower.CONFIRM, request, timeout)
+                                    .exceptionally(failure -> !isAway(node, failure)))
+                    .thenApply(replies -> new Outcome.Accepted(
+                            mark.number(),
+                            hash,
+                            Stream.concat(
+                                            away.stream(),
+                                            replies.byNode().entrySet().stream()
+                                                    .filter(reply -> !reply.getValue())
+                                                    .map(Map.Entry::getKey))
+                                    .distinct()
+                                    .sorted()
+                                    .toList()));
+        }
+    }
+}

@@ -1,0 +1,69 @@
+package io.weir.node.configuration;
+
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.weir.node.log.Change;
+import io.weir.node.log.Command;
+import io.weir.protocol.cluster.ConfigMark;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** The cluster's live revision, as the log has it. */
+public record LoggedRevision(ConfigMark mark, String text) {
+    public static final String SET = "config";
+    public static final LoggedRevision NONE = new LoggedRevision(ConfigMark.NONE, "");
+
+    private static final String KEY = "key";
+    private static final String MARK = "mark";
+    private static final String TEXT = "text";
+    private static final ObjectMapper JSON =
+            new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
+
+    /** Its entries, by id. */
+    public Map<String, String> entries() {
+        try {
+            return Map.of(KEY, key(mark), MARK, mark.number() == 0 ? "" : JSON.writeValueAsString(mark), TEXT, text);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** The revision after these entries have changed. */
+    public LoggedRevision after(Map<String, String> texts) {
+        String json = texts.get(MARK);
+        try {
+            ConfigMark next =
+                    json == null ? mark : json.isEmpty() ? ConfigMark.NONE : JSON.readValue(json, ConfigMark.class);
+            return new LoggedRevision(next, texts.getOrDefault(TEXT, text));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Identifies it in a condition. Unlike the mark, it reads the same in every release. */
+    private static String key(ConfigMark mark) {
+        return mark.number() == 0 ? "" : mark.number() + " " + mark.hash();
+    }
+
+    Change textChange(String next) {
+        return Change.between(SET, TEXT, text, next);
+    }
+
+    /** Takes effect only if this revision is still live. */
+    Command replaceBy(ConfigMark next, Change textChange) {
+        Map<String, String> texts = new HashMap<>(new LoggedRevision(next, "").entries());
+        texts.remove(TEXT);
+        List<Change> changes = new ArrayList<>(Command.of(SET, texts).changes());
+        changes.add(textChange);
+        return new Command(List.of(Change.put(SET, KEY, key(mark))), changes);
+    }
+
+    @Override
+    public String toString() {
+        return "revision " + mark.number();
+    }
+}

@@ -1,0 +1,146 @@
+package io.weir.node.configuration;
+
+import io.weir.config.change.ConfigDiff;
+import io.weir.config.change.ConfigDiff.ResourceChange;
+import io.weir.config.model.GatewayConfig;
+import io.weir.config.parse.Configuration;
+import io.weir.config.parse.ParseResult;
+import io.weir.config.parse.RevisionReader;
+import io.weir.config.size.HeapGuard.HeapFullException;
+import io.weir.config.size.MemoryEstimate;
+import io.weir.node.admin.ConfigService;
+import io.weir.policy.api.StagingException;
+import io.weir.protocol.cluster.ConfigMark;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.stream.Collectors;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.DispatcherSelector;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Parses, stages and activates revisions on this node, and reads its history. */
+final class RevisionStaging {
+    private static final Logger LOG = LoggerFactory.getLogger(RevisionStaging.class);
+
+    private static final int MAX_LOGGED_CHANGES = 5;
+
+    private final Executor blocking;
+    private final RevisionStore store;
+    private final Stager stager;
+    private final LiveConfigState liveState;
+    private final long heapBytes;
+    private final RevisionReader reader = new RevisionReader();
+    private volatile MemoryEstimate liveNeed = MemoryEstimate.NONE;
+
+    /** A parsed and staged revision. */
+    record StagedRevision(ConfigMark mark, Configuration configuration, MemoryEstimate need, Stager.Staged staged) {}
+
+    RevisionStaging(ActorSystem<?> system, RevisionStore store, Stager stager, LiveConfigState liveState) {
+        this(system, store, stager, liveState, Runtime.getRuntime().maxMemory());
+    }
+
+    /** @param heapBytes the maximum heap size */
+    RevisionStaging(
+            ActorSystem<?> system, RevisionStore store, Stager stager, LiveConfigState liveState, long heapBytes) {
+        this.heapBytes = heapBytes;
+
+        this.blocking = system.dispatchers().lookup(DispatcherSelector.blocking());
+        this.store = store;
+        this.stager = stager;
+        this.liveState = liveState;
+    }
+
+    RevisionStore store() {
+        return store;
+    }
+
+    /** The stored revisions and their relation to the live one. */
+    CompletionStage<List<ConfigService.Revision>> history() {
+        return CompletableFuture.supplyAsync(
+                () -> {
+                    try {
+                        ConfigMark live =
+                                store.live().map(RevisionStore.Stored::mark).orElse(ConfigMark.NONE);
+                        return RevisionStore.ancestors(store.kept(), live);
+                    } catch (IOException e) {
+                        throw new UncheckedIOException(e);
+                    }
+                },
+                blocking);
+    }
+
+    CompletionStage<Optional<String>> revision(String id) {
+        return CompletableFuture.supplyAsync(
+                () -> {
+                    try {
+                        return store.read(id).map(RevisionStore.Stored::text);
+                    } catch (IOException e) {
+                        throw new UncheckedIOException(e);
+                    }
+                },
+                blocking);
+    }
+
+    /** Parses configurations one at a time, across all proposers. */
+    ParseResult read(String text, String fileName) {
+        return reader.read(text, fileName, liveState.live().document());
+    }
+
+    /** Blocks. See {@link Stager#stage}. */
+    CompletionStage<StagedRevision> stage(ConfigMark mark, String text, boolean decided) {
+        GatewayConfig document = read(mark, text);
+        MemoryEstimate need = MemoryEstimate.of(document, text.length());
+        need.rejectionReason(liveNeed, heapBytes).ifPresent(reason -> {
+            throw new StagingException(reason);
+        });
+        return stager.stage(mark.number(), mark.hash(), document, decided)
+                .thenApply(staged -> new StagedRevision(mark, new Configuration(text, document), need, staged));
+    }
+
+    private GatewayConfig read(ConfigMark mark, String text) {
+        try {
+            return liveState.proposed(mark.hash()).map(Configuration::document).orElseGet(() -> read(
+                            text, "revision " + mark.number())
+                    .orThrow());
+        } catch (HeapFullException e) {
+            throw new StagingException(e.reason());
+        }
+    }
+
+    /** @param mark as the log has it */
+    void activate(StagedRevision held, ConfigMark mark) {
+        ConfigService.Live before = liveState.live();
+        held.staged().activate();
+        liveNeed = held.need();
+        liveState.activated(
+                new ConfigService.Live(held.mark().number(), held.mark().hash(), held.configuration()));
+        // Diffing large configurations is slow, and the cluster is waiting for this node.
+        blocking.execute(
+                () -> LOG.info(appliedLine(before, mark, held.configuration().document())));
+    }
+
+    /**
+     * Formats the log line for an activated revision.
+     *
+     * @param before the previous live revision; none after startup, when the changes are unknown
+     */
+    static String appliedLine(ConfigService.Live before, ConfigMark mark, GatewayConfig document) {
+        String applied = "revision " + mark.number() + " is live (by " + mark.author() + ")";
+        if (before.revision() == 0) {
+            return applied;
+        }
+        List<ResourceChange> changes = ConfigDiff.between(before.document(), document);
+        String shown = changes.stream()
+                .limit(MAX_LOGGED_CHANGES)
+                .map(ResourceChange::toString)
+                .collect(Collectors.joining("; "));
+        int more = changes.size() - MAX_LOGGED_CHANGES;
+        return applied + ": " + (shown.isEmpty() ? "no change" : shown) + (more > 0 ? "; and " + more + " more" : "");
+    }
+}

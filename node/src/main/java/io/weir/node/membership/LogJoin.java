@@ -1,0 +1,175 @@
+package io.weir.node.membership;
+
+import io.weir.config.formation.NodeSettings;
+import io.weir.node.cluster.CoreLog;
+import io.weir.node.cluster.Members;
+import io.weir.node.log.LogStatus;
+import io.weir.node.log.Peer;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.apache.pekko.actor.Address;
+import org.apache.pekko.actor.AddressFromURIString;
+import org.apache.pekko.actor.CoordinatedShutdown;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.cluster.MemberStatus;
+import org.apache.pekko.cluster.typed.Cluster;
+import org.apache.pekko.cluster.typed.Down;
+import org.apache.pekko.cluster.typed.Join;
+import org.apache.pekko.cluster.typed.JoinSeedNodes;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Lets the log decide which cluster a core node belongs to. A node that has a log forms a cluster only as the leader of the voters, and
+ * starts over if it finds itself in another cluster than they are. Confined to the thread of the {@link CoreLog}.
+ */
+final class LogJoin {
+    private static final Logger LOG = LoggerFactory.getLogger(LogJoin.class);
+    /** Time for seeds that run to say so. */
+    private static final long LISTEN_NANOS = Duration.ofMillis(1500).toNanos();
+    /** With {@code --form-cluster}: time for a majority that runs to say so. */
+    private static final long FORCE_NANOS = Duration.ofSeconds(3).toNanos();
+
+    private final ActorSystem<?> system;
+    private final NodeSettings.Cluster settings;
+    private final Consumer<String> waiting;
+    private final long begunNanos = System.nanoTime();
+    private boolean forced;
+    private String joining = "";
+    private boolean warned;
+    private boolean ending;
+
+    /** @param waiting gets what the node waits for, until it has joined */
+    LogJoin(ActorSystem<?> system, NodeSettings.Cluster settings, boolean forced, Consumer<String> waiting) {
+        this.system = system;
+        this.settings = settings;
+        this.forced = forced;
+        this.waiting = waiting;
+    }
+
+    void onStatus(LogStatus status) {
+        Members members = Members.of(system);
+        if (members.isUp()) {
+            rival(status, members).ifPresent(this::startOver);
+        } else if (status.hasLog()
+                && members.self().status().equals(MemberStatus.removed())
+                && status.self().phase() == Peer.Phase.RUNNING) {
+            search(status);
+        }
+    }
+
+    private void search(LogStatus status) {
+        long waited = System.nanoTime() - begunNanos;
+        Optional<Peer> member = memberToJoin(status);
+        boolean led = status.hasLeader() || status.fellows().stream().anyMatch(peer -> peer.role() != Peer.Role.APART);
+        if (forced && led && !status.fellows().isEmpty()) {
+            forced = false;
+            LOG.warn("--form-cluster is ignored, because a majority of the voters runs");
+        }
+        Optional<String> obstacle = obstacle(status);
+        if (obstacle.isPresent() && !forced) {
+            report(obstacle.get(), true);
+        } else if (member.isPresent()) {
+            join(member.get().address());
+        } else if (status.self().role() == Peer.Role.LEADER && (waited > LISTEN_NANOS || hasHeardAllSeeds(status))) {
+            join(status.self().address());
+        } else if (forced && !led && waited > FORCE_NANOS) {
+            forced = false;
+            CoreLog.get(system).formAlone();
+        } else if (!led) {
+            report(awaited(status), waited > settings.formAfter().toNanos());
+        }
+    }
+
+    /** A member without a majority is only joined by voters that make one together with it. */
+    static Optional<Peer> memberToJoin(LogStatus status) {
+        return status.fellows().stream()
+                .filter(peer -> peer.presence().member() && peer.phase() == Peer.Phase.RUNNING)
+                .filter(peer -> peer.presence().majority() || peer.role() != Peer.Role.APART)
+                .max(Comparator.comparing((Peer peer) -> peer.presence().majority())
+                        .thenComparing(Peer::role));
+    }
+
+    /** Of two clusters among the seeds, the larger or running one goes on. */
+    static Optional<String> obstacle(LogStatus status) {
+        List<String> others = status.strangers().stream()
+                .filter(peer -> peer.presence().member())
+                .map(Peer::name)
+                .sorted()
+                .toList();
+        return others.size() <= status.fellows().size()
+                ? Optional.empty()
+                : Optional.of("data of this cluster: the data directory belongs to another cluster than "
+                        + String.join(", ", others) + "; empty it to join them, or correct weir.cluster.seeds");
+    }
+
+    static String awaited(LogStatus status) {
+        List<String> away = status.voters().stream()
+                .filter(voter -> !voter.alive())
+                .map(LogStatus.Voting::name)
+                .sorted()
+                .toList();
+        if (!status.failure().isEmpty()) {
+            return "the disk: the log cannot be written (" + status.failure() + ")";
+        }
+        return "a majority of the voters" + (away.isEmpty() ? "" : ": no reply from " + String.join(", ", away))
+                + ". If they are lost for good, start this node with --form-cluster";
+    }
+
+    private void report(String reason, boolean logs) {
+        waiting.accept(reason);
+        if (logs && !warned) {
+            warned = true;
+            LOG.warn("this node waits for {}", reason);
+        }
+    }
+
+    private boolean hasHeardAllSeeds(LogStatus status) {
+        return settings.discoveryService().isEmpty()
+                && settings.seeds().stream()
+                        .map(seed -> Membership.addressOf(seed).toString())
+                        .allMatch(seed -> seed.equals(status.self().address())
+                                || status.alive().stream()
+                                        .anyMatch(peer -> peer.address().equals(seed)));
+    }
+
+    private void join(String address) {
+        if (!address.equals(joining)) {
+            joining = address;
+            Address there = AddressFromURIString.parse(address);
+            Cluster.get(system)
+                    .manager()
+                    .tell(there.equals(system.address()) ? Join.create(there) : new JoinSeedNodes(List.of(there)));
+        }
+    }
+
+    /** A member of another cluster that has the voters on its side, while this node has not. */
+    private Optional<Peer> rival(LogStatus status, Members members) {
+        boolean weak = members.isIsolated() || !status.votes();
+        if (!weak || !members.all().stream().allMatch(member -> member.hasRole(Members.LOG_ROLE))) {
+            return Optional.empty();
+        }
+        return (status.hasLog() ? status.fellows() : status.alive())
+                .stream()
+                        .filter(peer -> peer.history().exists()
+                                && peer.presence().member()
+                                && peer.phase() == Peer.Phase.RUNNING)
+                        .filter(peer -> peer.presence().majority() || peer.role() == Peer.Role.LEADER)
+                        .filter(peer -> members.cores().stream()
+                                .noneMatch(core -> core.uniqueAddress().longUid()
+                                        == peer.presence().incarnation()))
+                        .findFirst();
+    }
+
+    private void startOver(Peer rival) {
+        if (!ending) {
+            ending = true;
+            LOG.warn("the voters have formed a cluster around {} while they could not reach this node", rival.name());
+            Cluster.get(system).manager().tell(new Down(system.address()));
+            CoordinatedShutdown.get(system.classicSystem()).runAll(CoordinatedShutdown.clusterDowningReason());
+        }
+    }
+}

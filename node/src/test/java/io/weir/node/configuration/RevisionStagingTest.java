@@ -1,0 +1,64 @@
+package io.weir.node.configuration;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.weir.protocol.cluster.ConfigMark;
+import io.weir.protocol.hash.Sha256;
+import java.io.IOException;
+import java.nio.file.Path;
+import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class RevisionStagingTest {
+    private static ActorTestKit kit;
+    private static final String TEXT = "weir: 1 # no more\n";
+    private static final ConfigMark MARK = new ConfigMark(5, Sha256.hex(TEXT), 4, "d", 0, "test");
+
+    @TempDir
+    private Path directory;
+
+    private final FakeStager stager = new FakeStager();
+    private final LiveConfigState liveState = new LiveConfigState(false);
+    private RevisionStaging work;
+
+    @BeforeAll
+    static void start() {
+        kit = ActorTestKit.create();
+    }
+
+    @AfterAll
+    static void stop() {
+        kit.shutdownTestKit();
+    }
+
+    @BeforeEach
+    void open() throws IOException {
+        work = new RevisionStaging(kit.system(), RevisionStore.open(directory), stager, liveState);
+    }
+
+    @Test
+    void aStagedRevisionIsNotInUseUntilItIsActivated() {
+        RevisionStaging.StagedRevision held =
+                work.stage(MARK, TEXT, false).toCompletableFuture().join();
+        assertThat(liveState.live().revision()).isZero();
+        work.activate(held, MARK);
+        assertThat(liveState.live().revision()).isEqualTo(5);
+        assertThat(stager.activated).hasValue(1);
+        assertThat(stager.discarded).hasValue(0);
+    }
+
+    @Test
+    void aConfigurationThatNeedsMoreThanTheHeapIsRefusedBeforeItIsStaged() throws IOException {
+        RevisionStaging small =
+                new RevisionStaging(kit.system(), RevisionStore.open(directory), stager, liveState, 1 << 20);
+        assertThatThrownBy(() -> small.stage(MARK, TEXT, false))
+                .hasMessageContaining("this node has 1 MiB")
+                .hasMessageContaining("-Xmx");
+        assertThat(stager.staged).hasValue(0);
+    }
+}
