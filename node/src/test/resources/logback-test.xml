@@ -3,4 +3,5 @@
     <encoder><pattern>%d{HH:mm:ss.SSS} %-5level %logger{20} %msg%n%ex{5}</pattern></encoder>
   </appender>
   <root level="WARN"><appender-ref ref="out"/></root>
+  <logger name="io.microraft" level="OFF"/>
 </configuration>

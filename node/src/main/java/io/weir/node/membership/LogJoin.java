@@ -7,8 +7,10 @@ import io.weir.node.log.LogStatus;
 import io.weir.node.log.Peer;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.AddressFromURIString;
@@ -37,6 +39,9 @@ final class LogJoin {
     private final NodeSettings.Cluster settings;
     private final Consumer<String> waiting;
     private final long begunNanos = System.nanoTime();
+    /** The incarnations of the core nodes that are or were in this node's cluster. */
+    private final Set<Long> fellowMembers = new HashSet<>();
+
     private boolean forced;
     private String joining = "";
     private boolean warned;
@@ -52,6 +57,7 @@ final class LogJoin {
 
     void onStatus(LogStatus status) {
         Members members = Members.of(system);
+        members.cores().forEach(core -> fellowMembers.add(core.uniqueAddress().longUid()));
         if (members.isUp()) {
             rival(status, members).ifPresent(this::startOver);
         } else if (status.hasLog()
@@ -158,9 +164,7 @@ final class LogJoin {
                                 && peer.presence().member()
                                 && peer.phase() == Peer.Phase.RUNNING)
                         .filter(peer -> peer.presence().majority() || peer.role() == Peer.Role.LEADER)
-                        .filter(peer -> members.cores().stream()
-                                .noneMatch(core -> core.uniqueAddress().longUid()
-                                        == peer.presence().incarnation()))
+                        .filter(peer -> !fellowMembers.contains(peer.presence().incarnation()))
                         .findFirst();
     }
 

@@ -11,6 +11,7 @@ import io.weir.node.testkit.ScriptedFailureDetector;
 import io.weir.policy.api.testkit.Await;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -80,15 +81,15 @@ class EdgeNodeTest {
             assertThatALostChangeIsRepaired(core, edge);
 
             cluster.grow();
-            // The failure detector is wrong, and so the log can go on.
-            Address second = cluster.system(1).address();
-            ScriptedFailureDetector.ended(second, Duration.ZERO);
+            // The failure detectors are wrong, and so the log can go on.
+            List<Address> cores = List.of(core.address(), cluster.system(1).address());
+            cores.forEach(suspect -> ScriptedFailureDetector.ended(suspect, Duration.ZERO));
             Await.until(
                     () -> "it is isolated",
                     () -> Members.of(edge).isIsolated() && !entries(edge).caughtUp());
             entries(core).publish("missed", "x");
             Await.until(() -> "it is stored", () -> seen(core).containsKey("missed"));
-            ScriptedFailureDetector.started(second);
+            cores.forEach(ScriptedFailureDetector::started);
             Await.until(() -> "it has caught up again", entries(edge)::caughtUp);
             assertThat(seen(edge)).containsKey("missed");
 

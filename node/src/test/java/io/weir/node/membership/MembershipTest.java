@@ -10,6 +10,7 @@ import io.weir.config.formation.NodeSettings.Transport;
 import io.weir.config.model.HostPort;
 import io.weir.config.model.Policy;
 import io.weir.config.model.RequestKey;
+import io.weir.node.cluster.ClusterLog;
 import io.weir.node.cluster.ClusterView;
 import io.weir.node.cluster.DurableDataAge;
 import io.weir.node.cluster.Members;
@@ -395,6 +396,7 @@ class MembershipTest {
     private static void awaitEverywhere(List<Membership> nodes, String... names) {
         Await.until(() -> "every node sees " + List.of(names), () -> nodes.stream()
                 .allMatch(node -> names(node).equals(List.of(names))));
+        nodes.forEach(node -> Await.until(() -> "it votes", ClusterLog.get(node.system())::caughtUp));
     }
 
     @Test
