@@ -90,7 +90,9 @@ final class DataDirectory implements AutoCloseable {
     /** The state of this node's persisted copy of the replicated data. */
     static DurableDataAge durable(Path folder, Instant now) throws IOException {
         Path database = folder.resolve(DATABASE);
-        if (Files.notExists(database) || Files.size(database) == 0) {
+        if (Files.notExists(database)
+                || Files.size(database) == 0
+                || Files.exists(DurableDataAge.mergedMarker(folder))) {
             return new DurableDataAge(now, Optional.empty());
         }
         Path contact = folder.resolve(LAST_CONTACT);

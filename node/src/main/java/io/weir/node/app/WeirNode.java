@@ -56,6 +56,7 @@ import io.weir.node.support.OnDemandTask;
 import io.weir.node.support.ReplicationResult;
 import io.weir.node.support.WatchedFiles;
 import io.weir.node.telemetry.Telemetry;
+import io.weir.node.upgrade.Upgrade;
 import io.weir.policy.api.ConfigFiles;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -244,6 +245,17 @@ final class WeirNode implements RejoinLoop.Node {
         }
         preloadDataPlane(); // waits for the other thread: classes that initialize each other could deadlock
         ControlWiring control = new ControlWiring(settings, own, calls, snapshots, telemetry, sealing);
+        Upgrade.start(
+                own.system(),
+                calls,
+                new Upgrade.Node(
+                        settings.dataDir(),
+                        () -> forced ? CompletableFuture.completedFuture(0) : own.countSeeds(settings.cluster()),
+                        reason -> {
+                            if (!lifecycle.isServing()) {
+                                lifecycle.starting(reason);
+                            }
+                        }));
         if (!joinsFirst) {
             join(own, ended);
         }

@@ -62,6 +62,8 @@ public final class ClusterLog implements Extension {
     private volatile int covered = NEVER;
 
     private volatile boolean admitted;
+    private volatile Optional<Predecessor> predecessor = Optional.empty();
+    private volatile CompletableFuture<Void> writable = CompletableFuture.completedFuture(null);
     private boolean connected;
     private int attempt;
 
@@ -82,7 +84,7 @@ public final class ClusterLog implements Extension {
         created.complete(client);
         Members.onChange(system, this::checkConnection);
         if (!isCore) {
-            Home.get(system).repairs.add(client::sync);
+            Home.get(system).onRepair(client::sync);
             Home.get(system)
                     .onChange(() -> actor.tell(() -> {
                         connected = false;
@@ -108,20 +110,39 @@ public final class ClusterLog implements Extension {
      * hold. After a {@link NotReplicatedException} it may take effect all the same.
      */
     public CompletionStage<Optional<Position>> write(Command command, Duration timeout) {
-        return withMajority(() -> client.write(command, timeout));
+        return predecessor
+                .flatMap(old -> old.write(command, false))
+                .map(done -> done.thenApply(result -> {
+                    if (!result.stored()) {
+                        throw new NotReplicatedException("the change", "it was not stored");
+                    }
+                    return Optional.of(position());
+                }))
+                .orElseGet(() -> withMajority(() -> propose(command, timeout)));
+    }
+
+    private CompletableFuture<Optional<Position>> propose(Command command, Duration timeout) {
+        return writable.isDone()
+                ? client.write(command, timeout)
+                : writable.copy()
+                        .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
+                        .thenCompose(open -> client.write(command, timeout));
     }
 
     /** Does not wait, and may be lost. */
     public void publish(Command command) {
-        if (!command.changes().isEmpty()) {
-            client.write(command, PATIENCE);
+        if (!command.changes().isEmpty()
+                && predecessor.flatMap(old -> old.write(command, false)).isEmpty()) {
+            propose(command, PATIENCE);
         }
     }
 
     /** Writes a command without conditions, and reports the nodes that have applied it. Never fails. */
     public CompletionStage<ReplicationResult> writeAndReport(Command command) {
-        return write(command, TIMEOUT)
-                .thenCompose(position -> report(position.orElseThrow()))
+        return predecessor
+                .flatMap(old -> old.write(command, true))
+                .orElseGet(() -> withMajority(() -> propose(command, TIMEOUT))
+                        .thenCompose(position -> report(position.orElseThrow())))
                 .exceptionally(failure -> new ReplicationResult(List.of(), List.of(), false));
     }
 
@@ -151,12 +172,12 @@ public final class ClusterLog implements Extension {
 
     /** The entries of a set, with all that was acknowledged before this call. */
     public CompletionStage<Map<String, String>> read(String set, Duration timeout) {
-        return withMajority(() -> client.read(set, timeout));
+        return inCharge().map(old -> old.read(set)).orElseGet(() -> withMajority(() -> client.read(set, timeout)));
     }
 
     /** Completes when the listeners have all that was acknowledged before this call. */
     public CompletionStage<Void> catchUp(Duration timeout) {
-        return withMajority(() -> client.catchUp(timeout));
+        return inCharge().map(Predecessor::whenCaughtUp).orElseGet(() -> withMajority(() -> client.catchUp(timeout)));
     }
 
     /** Completes when the listeners have all changes up to that position. */
@@ -183,7 +204,8 @@ public final class ClusterLog implements Extension {
 
     /** Whether this node has all that was acknowledged before it last started, was paused or was isolated. */
     public boolean caughtUp() {
-        return covered == absences.get();
+        return covered == absences.get()
+                || predecessor.filter(Predecessor::caughtUp).isPresent();
     }
 
     /** Completes when this node has caught up for the first time. A core node is a voter by then. */
@@ -199,10 +221,40 @@ public final class ClusterLog implements Extension {
     /** This node may have missed changes, and has not caught up until it has asked the leader again. */
     public void wasAway() {
         absences.incrementAndGet();
+        predecessor.ifPresent(Predecessor::wasAway);
         actor.tell(() -> {
             connected = false;
             connect();
         });
+    }
+
+    /** Equal on nodes with equal copies. */
+    long digest() {
+        return inCharge().map(Predecessor::digest).orElseGet(() -> position().digest());
+    }
+
+    /** Whether a member of release 0.3.0 keeps the cluster from using a log. */
+    public boolean hasPredecessor() {
+        return predecessor.isPresent() && !position().history().exists();
+    }
+
+    public void setPredecessor(Predecessor old) {
+        predecessor = Optional.of(old);
+        old.whenCaughtUp().thenRun(() -> first.complete(null));
+    }
+
+    private Optional<Predecessor> inCharge() {
+        return predecessor.filter(Predecessor::isInCharge);
+    }
+
+    /** See {@link LogClient#preload}. */
+    public CompletionStage<Void> preload(String set, Map<String, String> texts) {
+        return client.preload(set, texts);
+    }
+
+    /** Call before anything is written. */
+    public void holdWritesUntil(CompletableFuture<Void> open) {
+        writable = open;
     }
 
     void setServer(Consumer<Frame.ToServer> own) {
@@ -242,6 +294,7 @@ public final class ClusterLog implements Extension {
                         confirm(ofAttempt, ofAbsences);
                     } else if (attempt == ofAttempt) {
                         covered = ofAbsences;
+                        predecessor = Optional.empty();
                         first.complete(null);
                     }
                 }));

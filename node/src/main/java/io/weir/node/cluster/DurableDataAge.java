@@ -1,11 +1,13 @@
 package io.weir.node.cluster;
 
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.apache.pekko.cluster.Member;
 
 /**
  * The age of the durable distributed data a node starts with, published as a member role. Members prune deletion
@@ -45,6 +47,18 @@ public record DurableDataAge(Instant started, Optional<Instant> lastContact) {
 
     private static Duration between(Instant from, Instant to) {
         return to.isAfter(from) ? Duration.between(from, to) : Duration.ZERO;
+    }
+
+    /** Whether the member has started with durable data that may not be in the log yet. */
+    public static boolean hasData(Member member) {
+        return member.getRoles().stream()
+                .flatMap(role -> ofRole(role).stream())
+                .anyMatch(age -> age.lastContact.isPresent());
+    }
+
+    /** The file that exists once the log has all durable data of this node. */
+    public static Path mergedMarker(Path dataDir) {
+        return dataDir.resolve("log").resolve("merged");
     }
 
     public String role() {

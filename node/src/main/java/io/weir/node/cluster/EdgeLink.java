@@ -210,7 +210,7 @@ public final class EdgeLink {
 
         @Override
         public long entriesDigest() {
-            return ClusterLog.get(system).position().digest();
+            return ClusterLog.get(system).digest();
         }
 
         @Override

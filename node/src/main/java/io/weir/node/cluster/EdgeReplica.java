@@ -32,7 +32,7 @@ import org.apache.pekko.cluster.ddata.ReplicatedData;
 import org.jspecify.annotations.Nullable;
 
 /** Distributed data on an edge node, which has no replicator: its {@link Home} reads and writes for it. */
-final class EdgeReplica implements Replica, Extension {
+public final class EdgeReplica implements Replica, Extension {
     /** Added to the timeout of a quorum, for the way to the home and back. */
     private static final Duration HOP = Duration.ofSeconds(1);
 
@@ -132,7 +132,7 @@ final class EdgeReplica implements Replica, Extension {
     }
 
     /** From any node: has a member apply its value, which an edge node first reads from its home. Never completes exceptionally. */
-    static <D extends ReplicatedData> CompletionStage<Found<D>> refresh(
+    public static <D extends ReplicatedData> CompletionStage<Found<D>> refresh(
             ActorSystem<?> system, Member member, Key<D> key, Duration timeout) {
         return ask(
                         system,

@@ -72,10 +72,23 @@ public final class EdgeRoster implements Extension {
         EdgeRoster roster = system.registerExtension(ID);
         ActorRef<Runnable> actor = roster.actor;
         ReplicaServer.start(system);
-        SystemActors.receive(
-                system, WIRE, actor, (EdgeMessage message) -> roster.state.onMessage(message, System.nanoTime()));
+        SystemActors.receive(system, WIRE, actor, roster::onMessage);
         roster.replica.subscribe(KEY, all -> actor.tell(roster::reload));
         Members.onChange(system, () -> actor.tell(() -> roster.state.setCores(roster.cores(), System.nanoTime())));
+    }
+
+    private void onMessage(EdgeMessage message) {
+        if (message instanceof EdgeMessage.Heartbeat beat
+                && !beat.edge().roles().contains(Members.LOG_ROLE)
+                && ClusterLog.get(system).position().history().exists()) {
+            new Effects()
+                    .send(
+                            beat.edge().address(),
+                            new EdgeMessage.Rejected(
+                                    system.address().toString(), "the cluster has been updated; update this node too"));
+        } else {
+            state.onMessage(message, System.nanoTime());
+        }
     }
 
     /** Sets the live revision, by which a returning edge node finds that it is behind. Core nodes only. */
@@ -84,7 +97,7 @@ public final class EdgeRoster implements Extension {
     }
 
     /** The edge nodes whose home is this node. Any thread. */
-    static Set<Address> edgesOf(ActorSystem<?> system) {
+    public static Set<Address> edgesOf(ActorSystem<?> system) {
         return system.registerExtension(ID).own;
     }
 
@@ -251,7 +264,7 @@ public final class EdgeRoster implements Extension {
 
         @Override
         public long entriesDigest() {
-            return ClusterLog.get(system).position().digest();
+            return ClusterLog.get(system).digest();
         }
     }
 }

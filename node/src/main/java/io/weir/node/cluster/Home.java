@@ -11,7 +11,7 @@ import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
 
 /** The core node through which this edge node takes part in the cluster. Thread-safe. */
-final class Home implements Extension {
+public final class Home implements Extension {
     private static final ExtensionId<Home> ID = new ExtensionId<>() {
         @Override
         public Home createExtension(ActorSystem<?> system) {
@@ -34,23 +34,28 @@ final class Home implements Extension {
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     private volatile Optional<Address> address = Optional.empty();
 
-    static Home get(ActorSystem<?> system) {
+    public static Home get(ActorSystem<?> system) {
         return system.registerExtension(ID);
     }
 
     /** Empty while no core node with a majority replies. */
-    Optional<Address> address() {
+    public Optional<Address> address() {
         return address;
     }
 
-    boolean is(String core) {
+    public boolean is(String core) {
         return address.filter(home -> home.toString().equals(core)).isPresent();
     }
 
     /** Runs the listener now, when the home changes, and when messages from it may have been lost. It must not block. */
-    void onChange(Runnable listener) {
+    public void onChange(Runnable listener) {
         listeners.add(listener);
         listener.run();
+    }
+
+    /** Runs the task when the home has entries that this node lacks. It must not block. */
+    public void onRepair(Runnable task) {
+        repairs.add(task);
     }
 
     void set(Optional<Address> core) {

@@ -12,7 +12,7 @@ import org.apache.pekko.cluster.ddata.Key;
 import org.apache.pekko.cluster.ddata.ReplicatedData;
 
 /** This node's access to distributed data: its own replicator, or on an edge node that of its {@link Home}. Thread-safe. */
-interface Replica {
+public interface Replica {
 
     /** @param value empty if there is none, or if the outcome is not {@link Outcome#CONFIRMED} */
     record Found<D>(Outcome outcome, Optional<D> value) {}

@@ -107,6 +107,14 @@ public final class ConfigControl implements ConfigService {
                         system, "start-file", WatchedFiles.INTERVAL, new StartFile(file, settings, this)::poll));
     }
 
+    /** The revision that was last live on this node. Blocks. */
+    public static LoggedRevision storedRevision(Path dataDir) throws IOException {
+        return RevisionStore.open(dataDir.resolve("config"))
+                .live()
+                .map(live -> new LoggedRevision(live.mark(), live.text()))
+                .orElse(LoggedRevision.NONE);
+    }
+
     /** Whether the data directory has a live revision. Blocks. */
     public static boolean hasStoredRevision(Path dataDir) throws IOException {
         Path folder = dataDir.resolve("config");

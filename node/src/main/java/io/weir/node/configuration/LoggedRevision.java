@@ -53,6 +53,10 @@ public record LoggedRevision(ConfigMark mark, String text) {
         return Change.between(SET, TEXT, text, next);
     }
 
+    public Command replaceBy(LoggedRevision next) {
+        return replaceBy(next.mark, textChange(next.text));
+    }
+
     /** Takes effect only if this revision is still live. */
     Command replaceBy(ConfigMark next, Change textChange) {
         Map<String, String> texts = new HashMap<>(new LoggedRevision(next, "").entries());

@@ -1,13 +1,15 @@
 package io.weir.node.membership;
 
+import io.weir.node.cluster.ClusterLog;
 import io.weir.node.cluster.CoreLog;
+import io.weir.node.cluster.DurableDataAge;
 import io.weir.node.cluster.Members;
 import io.weir.node.log.LogStatus;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.pekko.actor.typed.ActorSystem;
 
-/** Gives a cluster that has no log yet its first voter: the oldest core node, once all others have said that they have none. */
+/** Gives a cluster that has no log yet its first voter: the oldest core node, once all others have said that they have none. Not with old data. */
 public final class Founding {
     private Founding() {}
 
@@ -16,7 +18,10 @@ public final class Founding {
         CoreLog log = CoreLog.get(system);
         AtomicBoolean asked = new AtomicBoolean();
         log.onChange(status -> {
-            if (!log.knowsCluster() && isFounder(status, Members.of(system)) && !asked.getAndSet(true)) {
+            if (!log.knowsCluster()
+                    && !ClusterLog.get(system).hasPredecessor()
+                    && isFounder(status, Members.of(system))
+                    && !asked.getAndSet(true)) {
                 log.found(List.of());
             }
         });
@@ -24,6 +29,8 @@ public final class Founding {
 
     private static boolean isFounder(LogStatus status, Members members) {
         return members.isUp()
+                && members.all().stream()
+                        .allMatch(member -> member.hasRole(Members.LOG_ROLE) && !DurableDataAge.hasData(member))
                 && members.oldestActiveCore().filter(members::isSelf).isPresent()
                 && members.cores().stream()
                         .allMatch(core -> members.isSelf(core)

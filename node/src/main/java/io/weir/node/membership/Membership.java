@@ -24,12 +24,14 @@ import io.weir.node.plugins.Plugins;
 import io.weir.node.support.OnDemandTask;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.nio.file.Files;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -192,6 +194,10 @@ public final class Membership {
                                 "pekko.coordinated-shutdown.phases." + DRAIN + ".timeout",
                                 drainBound),
                         "weir membership")
+                .withFallback(ConfigFactory.parseMap(
+                        Files.exists(DurableDataAge.mergedMarker(settings.dataDir()))
+                                ? Map.of("pekko.cluster.distributed-data.durable.keys", List.of())
+                                : Map.of()))
                 .withFallback(pekko);
     }
 
@@ -267,6 +273,12 @@ public final class Membership {
                 stop.wake();
             }
         });
+    }
+
+    /** The number of seeds, or of the nodes behind the discovery service. */
+    public CompletionStage<Integer> countSeeds(NodeSettings.Cluster cluster) {
+        return EdgeMembership.seeds(system, cluster, selfPort())
+                .thenApply(seeds -> Set.copyOf(seeds).size());
     }
 
     static Address addressOf(HostPort member) {

@@ -1,5 +1,6 @@
 package io.weir.node.membership;
 
+import io.weir.node.cluster.CoreLog;
 import io.weir.node.cluster.Members;
 import java.util.List;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -32,6 +33,14 @@ public final class ReleaseGuard {
                 LOG.error("{}. It is removed from the cluster", problem(member));
                 Cluster.get(system).manager().tell(new Down(member.address()));
             }));
+            CoreLog.get(system).onChange(status -> Members.of(system).expected().stream()
+                    .filter(member -> status.hasLog() && Members.isCore(member) && !member.hasRole(Members.LOG_ROLE))
+                    .forEach(member -> {
+                        LOG.error(
+                                "the member {} runs release 0.3.0, and the cluster has been updated. It is removed; update it too",
+                                Members.name(member));
+                        Cluster.get(system).manager().tell(new Down(member.address()));
+                    }));
         }
     }
 

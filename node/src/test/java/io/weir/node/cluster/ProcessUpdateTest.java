@@ -11,6 +11,7 @@ import io.weir.node.testkit.WireClient;
 import io.weir.node.testkit.WireMessage;
 import io.weir.policy.api.testkit.Await;
 import java.net.InetSocketAddress;
+import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,10 +33,13 @@ class ProcessUpdateTest {
             weir: 1
             listeners: [{ name: public, address: "127.0.0.1:@PORT@" }]
             upstreams: [{ name: app, endpoints: ["%s", "%s"], sticky: { key: "header:X-Session" } }]
-            policies: [{ name: once, rate-limit: { key: "header:X-Session", rate: 1/d, burst: 1 } }]
+            policies:
+              - { name: once, rate-limit: { key: "header:X-Session", rate: 1/d, burst: 1 } }
+              - { name: month, rate-limit: { key: "header:X-Session", quota: { requests: 100, per: month } } }
             routes:
               - { name: change, match: { path: /change }, respond: { status: 200, body: "@CHANGE@" } }
               - { name: once, match: { path: /once }, policies: [once], respond: { status: 200 } }
+              - { name: quota, match: { path: /quota }, policies: [month], respond: { status: 200 } }
               - { name: app, match: { path: /app }, to: app }
             """;
 
@@ -77,6 +81,7 @@ class ProcessUpdateTest {
                                         / 100
                                 == 2);
 
+                int counted = 0;
                 for (int step = 0; step < NODES * (between.size() + 1); step++) {
                     int node = step % NODES;
                     if (step / NODES < between.size()) {
@@ -84,7 +89,15 @@ class ProcessUpdateTest {
                     } else {
                         cluster.update(node);
                     }
-                    change(cluster, (node + 1) % NODES, configuration, "after " + step);
+                    if (step / NODES < between.size() || node == NODES - 1) {
+                        change(cluster, (node + 1) % NODES, configuration, "after " + step);
+                    } else {
+                        whileMixed(cluster, configuration, node);
+                    }
+                    assertThat(get(cluster, node, "/quota", 0).status())
+                            .as("the quota counts on")
+                            .isEqualTo(200);
+                    counted++;
                     for (int asked = 0; asked < NODES; asked++) {
                         int through = asked;
                         Await.until(
@@ -100,6 +113,10 @@ class ProcessUpdateTest {
                     }
                     assertThat(cluster.get(node, "/v1/revocations")).contains("leaked");
                 }
+                assertThat(cluster.get(0, "/v1/limits?policy=month&key=s0"))
+                        .containsPattern("\"spent\" ?: ?" + counted + "\\b");
+                assertThat(cluster.get(NODES - 1, "/v1/revocations"))
+                        .contains("mixed-0-0", "mixed-0-2", "mixed-1-1", "mixed-1-2");
                 // Requests that find no owner get 429 as well.
                 Await.until(
                         () -> "an unused key is admitted",
@@ -107,6 +124,26 @@ class ProcessUpdateTest {
                 assertThat(clients.lost()).isEmpty();
                 assertThat(clients.answered()).isPositive();
             }
+        }
+    }
+
+    /** Through an updated node and an old one: changes wait, and revocations reach the other release. */
+    private static void whileMixed(ProcessCluster cluster, String configuration, int updated) {
+        for (int through : List.of(updated, NODES - 1)) {
+            Await.until(() -> "node " + through + " names the update", () -> {
+                HttpResponse<String> response = cluster.tryPut(through, configuration.replace("@CHANGE@", "mixed"));
+                assertThat(response.statusCode()).as(response.body()).isEqualTo(503);
+                return response.body().contains("updated from release 0.3.0");
+            });
+            String value = "mixed-" + updated + "-" + through;
+            String revocation = "{\"kind\":\"consumer\",\"value\":\"" + value + "\"}";
+            Await.until(
+                    () -> "all confirm " + value,
+                    () -> cluster.post(through, "/v1/revocations", revocation, cluster.token())
+                                    .statusCode()
+                            == 200);
+            IntStream.range(0, NODES).forEach(node -> assertThat(cluster.get(node, "/v1/revocations"))
+                    .contains(value));
         }
     }
 

@@ -1,0 +1,134 @@
+package io.weir.node.upgrade;
+
+import io.weir.config.formation.ControlPlaneConfig;
+import io.weir.node.cluster.Replica;
+import io.weir.node.cluster.ReplicatedValue.NotReplicatedException;
+import io.weir.node.internals.pekko.PrivateActors;
+import io.weir.node.log.Change;
+import io.weir.node.log.Command;
+import io.weir.protocol.cluster.ReplicaMessage.Outcome;
+import io.weir.protocol.cluster.ReplicaMessage.Quorum;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
+import org.apache.pekko.cluster.ddata.DistributedData;
+import org.apache.pekko.cluster.ddata.Key;
+import org.apache.pekko.cluster.ddata.LWWMap;
+import org.apache.pekko.cluster.ddata.LWWMapKey;
+import org.apache.pekko.cluster.ddata.LWWRegister;
+import org.apache.pekko.cluster.ddata.LWWRegisterKey;
+import org.apache.pekko.cluster.ddata.ORSet;
+import org.apache.pekko.cluster.ddata.ORSetKey;
+import org.apache.pekko.cluster.ddata.ReplicatedData;
+
+/** Where release 0.3.0 keeps the sets of the log in distributed data. */
+final class OldKeys {
+    /** The sets that are spread over maps, with the number of those. */
+    static final Map<String, Integer> SHARDS = Map.ofEntries(
+            Map.entry("revocations", 1024),
+            Map.entry("purges", 64),
+            Map.entry("dns", 32),
+            Map.entry("registrations", 16),
+            Map.entry("audit", 512),
+            Map.entry("admin-tokens", 16),
+            Map.entry("holds", 1),
+            Map.entry("maintenance", 1),
+            Map.entry("cut-off", 1),
+            Map.entry("kubernetes-secrets", 256),
+            Map.entry("kubernetes-pods", 256));
+
+    static final String VAULT = "vault";
+    static final String DRAINS = "drains";
+    static final String COOKIE_KEYS = "cookie-keys";
+    static final String QUOTAS = Change.UNFOLLOWED + "quota-";
+    static final String PREFIX = ControlPlaneConfig.DURABLE_PREFIX;
+    static final Key<ORSet<String>> VAULT_INDEX = ORSetKey.create(PREFIX + "vault-index");
+    static final Key<ORSet<String>> COOKIES = ORSetKey.create(PREFIX + COOKIE_KEYS);
+    static final Key<LWWMap<String, Boolean>> DRAINED = LWWMapKey.create(PREFIX + DRAINS);
+
+    private static final String RECORD = PREFIX + VAULT + "-";
+    private static final String SHEETS = PREFIX + "weir-quota-";
+    private static final int READS = 64;
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+    private OldKeys() {}
+
+    static Key<LWWRegister<String>> record(String id) {
+        return LWWRegisterKey.create(RECORD + id);
+    }
+
+    static Key<LWWMap<String, String>> sheets(String set) {
+        return LWWMapKey.create(SHEETS + set.substring(QUOTAS.length()));
+    }
+
+    static Map<String, String> drains(LWWMap<String, Boolean> all) {
+        return all.getEntries().entrySet().stream()
+                .collect(Collectors.toMap(Map.Entry::getKey, one -> one.getValue() ? "true" : ""));
+    }
+
+    static Map<String, String> cookies(ORSet<String> all) {
+        return all.getElements().stream()
+                .collect(Collectors.toMap(text -> text.substring(0, text.indexOf(':')), text -> text));
+    }
+
+    /** The durable keys of this core node. */
+    static CompletionStage<List<String>> ids(ActorSystem<?> system) {
+        return PrivateActors.keyIds(
+                        DistributedData.get(Adapter.toClassic(system)).replicator(), TIMEOUT)
+                .thenApply(
+                        ids -> ids.stream().filter(id -> id.startsWith(PREFIX)).toList());
+    }
+
+    /** The entries under these keys. Fails unless each read has its quorum. */
+    static CompletionStage<List<Change>> read(ActorSystem<?> system, List<String> ids, Quorum quorum) {
+        CompletionStage<List<Change>> all = CompletableFuture.completedFuture(new ArrayList<>());
+        for (int from = 0; from < ids.size(); from += READS) {
+            List<String> some = ids.subList(from, Math.min(ids.size(), from + READS));
+            all = all.thenCompose(found -> {
+                List<CompletableFuture<Command>> reads = some.stream()
+                        .map(id -> read(system, id, quorum).toCompletableFuture())
+                        .toList();
+                return CompletableFuture.allOf(reads.toArray(CompletableFuture<?>[]::new))
+                        .thenApply(done -> {
+                            reads.forEach(read -> found.addAll(read.join().changes()));
+                            return found;
+                        });
+            });
+        }
+        return all;
+    }
+
+    private static CompletionStage<Command> read(ActorSystem<?> system, String id, Quorum quorum) {
+        if (id.equals(VAULT_INDEX.id())) {
+            return CompletableFuture.completedFuture(Command.of(List.of()));
+        } else if (id.equals(COOKIES.id())) {
+            return read(system, COOKIES, quorum, COOKIE_KEYS, OldKeys::cookies);
+        } else if (id.equals(DRAINED.id())) {
+            return read(system, DRAINED, quorum, DRAINS, OldKeys::drains);
+        } else if (id.startsWith(RECORD)) {
+            String name = id.substring(RECORD.length());
+            return read(system, record(name), quorum, VAULT, value -> Map.of(name, value.getValue()));
+        }
+        String set = id.startsWith(SHEETS)
+                ? QUOTAS + id.substring(SHEETS.length())
+                : id.substring(PREFIX.length(), id.lastIndexOf('-'));
+        return read(system, LWWMapKey.<String, String>create(id), quorum, set, LWWMap::getEntries);
+    }
+
+    private static <D extends ReplicatedData> CompletionStage<Command> read(
+            ActorSystem<?> system, Key<D> key, Quorum quorum, String set, Function<D, Map<String, String>> texts) {
+        return Replica.of(system).read(key, quorum, TIMEOUT).thenApply(found -> {
+            if (found.outcome() != Outcome.CONFIRMED) {
+                throw new NotReplicatedException(key.id(), found.outcome());
+            }
+            return Command.of(set, found.value().map(texts).orElse(Map.of()));
+        });
+    }
+}

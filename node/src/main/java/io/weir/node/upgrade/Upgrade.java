@@ -1,0 +1,249 @@
+package io.weir.node.upgrade;
+
+import io.weir.node.cluster.ClusterLog;
+import io.weir.node.cluster.CoreLog;
+import io.weir.node.cluster.DurableDataAge;
+import io.weir.node.cluster.Members;
+import io.weir.node.cluster.NodeCalls;
+import io.weir.node.cluster.Periodic;
+import io.weir.node.cluster.SystemActors;
+import io.weir.node.configuration.ConfigControl;
+import io.weir.node.configuration.LoggedRevision;
+import io.weir.node.log.Change;
+import io.weir.node.log.Command;
+import io.weir.node.support.Failures;
+import io.weir.node.support.OnDemandTask;
+import io.weir.node.support.PrivateFiles;
+import io.weir.protocol.cluster.ReplicaMessage.Quorum;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.DispatcherSelector;
+import org.apache.pekko.actor.typed.Props;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Takes a node from the stores of release 0.3.0 to the log. While a member is old, {@link OldStores} stand in for the log. When none is,
+ * the oldest core node stops all writes to them, merges them, and founds the log with the result in one step. Until then they are
+ * unchanged, so a crash loses nothing. Confined to one actor.
+ */
+public final class Upgrade {
+    private static final Logger LOG = LoggerFactory.getLogger(Upgrade.class);
+    private static final Duration TICK = Duration.ofMillis(500);
+    private static final Duration CALL_TIMEOUT = Duration.ofSeconds(20);
+    private static final NodeCalls.Topic<Boolean, Frozen> FREEZE =
+            new NodeCalls.Topic<>("upgrade-freeze", Boolean.class, Frozen.class);
+    private static final NodeCalls.Topic<Boolean, LoggedRevision> REVISION =
+            new NodeCalls.Topic<>("upgrade-revision", Boolean.class, LoggedRevision.class);
+
+    private final ActorSystem<?> system;
+    private final NodeCalls calls;
+    private final Node node;
+    private final ClusterLog log;
+    private final CoreLog core;
+    private final LoggedRevision stored;
+    private final ActorRef<Runnable> actor;
+    private final OnDemandTask timer;
+    private final CompletableFuture<Void> majorityVotes = new CompletableFuture<>();
+    private volatile @Nullable OldConfigAgent agent;
+    private @Nullable OldStores stores;
+    private int seeds = -1;
+    private long frozenNanos;
+    /** This node's stores are part of the first snapshot. */
+    private boolean frozen;
+
+    private boolean busy;
+    private boolean done;
+
+    /**
+     * @param seeds the number of seeds or discovered nodes
+     * @param waiting gets what a node waits for that has not started yet
+     */
+    public record Node(Path dataDir, Supplier<CompletionStage<Integer>> seeds, Consumer<String> waiting) {}
+
+    /** @param keys the durable ones of a core node */
+    record Frozen(long revision, List<String> keys) {}
+
+    private Upgrade(ActorSystem<?> system, NodeCalls calls, Node node) throws IOException {
+        this.system = system;
+        this.calls = calls;
+        this.node = node;
+        log = ClusterLog.get(system);
+        core = CoreLog.get(system);
+        stored = ConfigControl.storedRevision(node.dataDir());
+        actor = SystemActors.tasks(system, "weir-upgrade", Props.empty());
+        timer = Periodic.onDemand(system, "upgrade", TICK, () -> {
+            actor.tell(this::check);
+            return false;
+        });
+    }
+
+    /** Call before the node joins. Blocks on the disk. */
+    public static void start(ActorSystem<?> system, NodeCalls calls, Node node) throws IOException {
+        if (Members.of(system).isCore() && Files.exists(DurableDataAge.mergedMarker(node.dataDir()))) {
+            return;
+        }
+        Upgrade upgrade = new Upgrade(system, calls, node);
+        if (DurableDataAge.hasData(Members.of(system).self())) {
+            upgrade.log.holdWritesUntil(upgrade.majorityVotes);
+        }
+        calls.serve(FREEZE, any -> CompletableFuture.supplyAsync(upgrade::freeze, upgrade.actor::tell)
+                .thenCompose(reply -> reply));
+        calls.serve(REVISION, any -> CompletableFuture.completedFuture(upgrade.revision()));
+        Members.onChange(system, () -> upgrade.actor.tell(upgrade::check));
+    }
+
+    private LoggedRevision revision() {
+        OldConfigAgent own = agent;
+        return own == null ? stored : own.live();
+    }
+
+    private CompletionStage<Frozen> freeze() {
+        frozen = true;
+        frozenNanos = System.nanoTime();
+        CompletionStage<?> quiet = stores == null ? CompletableFuture.completedFuture(null) : stores.freeze();
+        return quiet.thenCompose(ended -> Members.of(system).isCore()
+                        ? OldKeys.ids(system)
+                        : CompletableFuture.completedFuture(List.<String>of()))
+                .thenApply(keys -> new Frozen(revision().mark().number(), keys));
+    }
+
+    private void check() {
+        Members members = Members.of(system);
+        if (done || !members.isUp()) {
+            return;
+        }
+        timer.wake();
+        if (busy) {
+            return;
+        }
+        if (log.position().history().exists() || core.knowsCluster()) {
+            finish(members);
+        } else if (members.expected().stream().anyMatch(member -> !member.hasRole(Members.LOG_ROLE))) {
+            useOldStores();
+        } else if (members.oldestActiveCore().filter(members::isSelf).isPresent()
+                && (stores != null || members.cores().stream().anyMatch(DurableDataAge::hasData))) {
+            run(countSeeds().thenCompose(counted -> migrate()));
+        }
+    }
+
+    private void useOldStores() {
+        // An old node has returned before the log was founded.
+        frozen = frozen && System.nanoTime() - frozenNanos < CALL_TIMEOUT.toNanos();
+        if (!frozen && stores != null) {
+            stores.thaw();
+        } else if (!frozen) {
+            LOG.info("a member runs release 0.3.0: the configuration cannot be changed until all nodes are updated");
+            OldConfigAgent started = new OldConfigAgent(system, stored);
+            agent = started;
+            stores = new OldStores(system, started.whenCurrent());
+            log.setPredecessor(stores);
+        }
+    }
+
+    private void run(CompletionStage<?> step) {
+        busy = true;
+        step.whenComplete((result, failure) -> actor.tell(() -> {
+            busy = false;
+            timer.wake();
+            if (failure != null) {
+                LOG.info(
+                        "the state of release 0.3.0 is not in the log yet, trying again: {}",
+                        Failures.unwrap(failure).getMessage());
+            }
+        }));
+    }
+
+    private CompletionStage<?> countSeeds() {
+        return node.seeds().get().thenAcceptAsync(count -> seeds = count, actor::tell);
+    }
+
+    private CompletionStage<?> migrate() {
+        Members members = Members.of(system);
+        if (members.cores().size() * 2 <= seeds) {
+            node.waiting()
+                    .accept(
+                            "a majority of the seeds, to move their data into the log. If they are lost for good, start this node with --form-cluster");
+            return CompletableFuture.completedFuture(null);
+        }
+        if (members.active().size() < members.count()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        // The replicator learns of a new member a moment later than this class.
+        Executor settled = CompletableFuture.delayedExecutor(
+                members.cores().size() > 1 ? TICK.toMillis() : 0, TimeUnit.MILLISECONDS, actor::tell);
+        return calls.callAll(FREEZE, true, CALL_TIMEOUT)
+                .thenComposeAsync(this::merged, settled)
+                .thenAccept(entries -> {
+                    if (!Members.ids(Members.of(system).all()).equals(Members.ids(members.all()))) {
+                        throw new IllegalStateException("the members have changed");
+                    }
+                    LOG.info(
+                            "the state of {} core nodes is moved into the log: {} entries",
+                            members.cores().size(),
+                            entries.size());
+                    core.found(entries);
+                });
+    }
+
+    private CompletionStage<List<Change>> merged(NodeCalls.Replies<Frozen> replies) {
+        if (!replies.missing().isEmpty()) {
+            throw new IllegalStateException("no reply from " + String.join(", ", replies.missing()));
+        }
+        String newest = replies.byNode().entrySet().stream()
+                .max(Comparator.comparingLong(reply -> reply.getValue().revision()))
+                .orElseThrow()
+                .getKey();
+        List<String> keys = replies.byNode().values().stream()
+                .flatMap(reply -> reply.keys().stream())
+                .distinct()
+                .toList();
+        CompletionStage<LoggedRevision> revision =
+                replies.byNode().get(newest).revision() == revision().mark().number()
+                        ? CompletableFuture.completedFuture(revision())
+                        : calls.call(newest, REVISION, true, CALL_TIMEOUT);
+        return OldKeys.read(system, keys, Quorum.ALL).thenCombine(revision, (entries, live) -> Stream.concat(
+                        entries.stream(), Command.of(LoggedRevision.SET, live.entries()).changes().stream())
+                .toList());
+    }
+
+    /** A founder that crashes before others vote may be replaced by a second one, so it must have acknowledged nothing. */
+    private void finish(Members members) {
+        boolean hasData = DurableDataAge.hasData(members.self());
+        int voters = core.status().map(status -> status.voters().size()).orElse(0);
+        if (!members.isCore()) {
+            done = log.position().history().exists();
+        } else if (hasData && seeds < 0) {
+            run(countSeeds());
+        } else if (voters > 0 && (!hasData || voters * 2 > seeds || !frozen && voters > 1)) {
+            majorityVotes.complete(null);
+            CompletionStage<?> merged =
+                    hasData && !frozen ? Latecomer.merge(system, stored) : CompletableFuture.completedFuture(null);
+            run(merged.thenRunAsync(this::mark, system.dispatchers().lookup(DispatcherSelector.blocking())));
+        }
+    }
+
+    private void mark() {
+        try {
+            PrivateFiles.replace(DurableDataAge.mergedMarker(node.dataDir()));
+            actor.tell(() -> done = true);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}
