@@ -265,6 +265,18 @@ enum Kind {
         for (JsonNode node : report.path("lost")) {
             ((ArrayNode) items).add(((ObjectNode) node).put("status", "lost").put("reachable", false));
         }
+        for (JsonNode voter : report.path("voters")) {
+            String name = Json.text(voter, "name");
+            if (Json.list(items).stream()
+                    .noneMatch(node -> Json.text(node, "name").equals(name))) {
+                ((ArrayNode) items)
+                        .addObject()
+                        .put("name", name)
+                        .put("role", "core")
+                        .put("status", "away")
+                        .put("reachable", false);
+            }
+        }
         return items;
     }
 

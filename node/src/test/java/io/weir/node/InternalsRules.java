@@ -54,7 +54,7 @@ final class InternalsRules {
     private static final Pattern MAY_OPEN = Pattern.compile(".*\\.(SlabAllocator|CostMeter)(\\$.*)?");
 
     /** They select Weir's own actors, and the replicator by its documented name. */
-    private static final Pattern MAY_SELECT = Pattern.compile(".*\\.(EdgeLink|SeedBootstrap|MemberCopies)(\\$.*)?");
+    private static final Pattern MAY_SELECT = Pattern.compile(".*\\.(EdgeLink|SeedBootstrap|LogNetwork)(\\$.*)?");
 
     private InternalsRules() {}
 

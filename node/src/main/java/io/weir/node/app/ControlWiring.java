@@ -24,6 +24,7 @@ import io.weir.node.cluster.EdgeLink;
 import io.weir.node.cluster.EdgeRoster;
 import io.weir.node.cluster.Members;
 import io.weir.node.cluster.SentMessages;
+import io.weir.node.cluster.Voters;
 import io.weir.node.concurrency.ClusterConcurrency;
 import io.weir.node.configuration.ConfigControl;
 import io.weir.node.configuration.Stager;
@@ -138,6 +139,8 @@ final class ControlWiring {
         telemetry.onClose(usage::close);
         alerts = new AlertWiring(settings, membership, snapshots, calls, new OutboundCalls(), telemetry);
 
+        Voters.get(system).serve(calls);
+        Voters.get(system).registerMetrics(telemetry);
         SentMessages.of(system).registerMetrics(telemetry);
         PeriodicWork.registerMetrics(telemetry);
         Plugins.registerMetrics(telemetry);

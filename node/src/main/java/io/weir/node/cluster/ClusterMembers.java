@@ -1,5 +1,7 @@
 package io.weir.node.cluster;
 
+import io.weir.node.log.Removal;
+import io.weir.protocol.admin.ClusterReport;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Comparator;
@@ -74,6 +76,16 @@ public final class ClusterMembers implements ClusterView {
     }
 
     @Override
+    public CompletionStage<List<ClusterReport.Voter>> voters() {
+        return Voters.get(system).report();
+    }
+
+    @Override
+    public CompletionStage<Removal> removeVoter(String name) {
+        return ClusterLog.get(system).removeVoter(name);
+    }
+
+    @Override
     public Map<String, Instant> lost() {
         return Map.copyOf(lost);
     }
@@ -141,7 +153,7 @@ public final class ClusterMembers implements ClusterView {
             if (before == null) {
                 info.accept(describe(member) + " has joined the cluster");
                 if (member.core() && !lost.containsKey(member.name())) {
-                    // A replacement may have another name.
+                    // A replacement may have another name. The lost node then is listed as a voter that is away.
                     lost.entrySet().stream()
                             .min(Map.Entry.comparingByValue())
                             .ifPresent(oldest -> lost.remove(oldest.getKey()));

@@ -1,5 +1,7 @@
 package io.weir.node.cluster;
 
+import io.weir.node.log.Removal;
+import io.weir.protocol.admin.ClusterReport;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -31,6 +33,16 @@ public interface ClusterView {
      */
     default boolean forget(String name) {
         return false;
+    }
+
+    /** See {@link Voters#report}. */
+    default CompletionStage<List<ClusterReport.Voter>> voters() {
+        return CompletableFuture.completedFuture(List.of());
+    }
+
+    /** See {@link ClusterLog#removeVoter}. */
+    default CompletionStage<Removal> removeVoter(String name) {
+        return CompletableFuture.completedFuture(Removal.UNKNOWN);
     }
 
     /** Whether this node is up and not leaving. */

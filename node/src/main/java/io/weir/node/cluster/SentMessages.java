@@ -41,6 +41,9 @@ public final class SentMessages implements Extension {
     }
 
     private static String name(Class<?> type) {
+        if (type == byte[].class) {
+            return "LogMessage";
+        }
         String name = type.getName().replaceAll("^.*\\.|\\$$", "").replace('$', '.');
         return type.getName().startsWith("org.apache.pekko.") ? "pekko." + name : name;
     }

@@ -35,6 +35,7 @@ public final class ReleaseGuard {
             }));
             CoreLog.get(system).onChange(status -> Members.of(system).expected().stream()
                     .filter(member -> status.hasLog() && Members.isCore(member) && !member.hasRole(Members.LOG_ROLE))
+                    .filter(member -> member.getRoles().containsAll(ROLES))
                     .forEach(member -> {
                         LOG.error(
                                 "the member {} runs release 0.3.0, and the cluster has been updated. It is removed; update it too",

@@ -9,12 +9,14 @@ import io.weir.node.admin.AdminRoutes;
 import io.weir.node.admin.AdminServices;
 import io.weir.node.cluster.ClusterView;
 import io.weir.node.health.HealthService;
+import io.weir.node.log.Removal;
 import io.weir.protocol.admin.ClusterReport;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -40,7 +42,7 @@ public final class ClusterResource implements AdminExtension {
                         "DELETE",
                         "/v1/cluster/cut-off/{name}",
                         AdminRole.OPERATOR,
-                        "confirms that a cut-off node has stopped",
+                        "confirms that a node has stopped, and removes its vote",
                         this::forget);
     }
 
@@ -50,6 +52,8 @@ public final class ClusterResource implements AdminExtension {
     }
 
     CompletionStage<ClusterReport> report() {
+        CompletionStage<List<ClusterReport.Voter>> voters = ports.cluster().voters();
+        CompletionStage<List<String>> cutOff = ports.cluster().cutOff();
         // Members that do not reply in time are listed without a revision.
         return ports.config()
                 .revisions()
@@ -57,22 +61,37 @@ public final class ClusterResource implements AdminExtension {
                 .toCompletableFuture()
                 .completeOnTimeout(Map.of(), REVISIONS_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
                 .exceptionally(failure -> Map.of())
-                .thenCombine(ports.cluster().cutOff(), this::report);
+                .thenCompose(
+                        revisions -> cutOff.thenCombine(voters, (names, voting) -> report(revisions, names, voting)));
     }
 
     /** A permanently lost machine never replies, so an operator must confirm that no node runs there. */
     CompletionStage<HttpResponse> forget(AdminRequest call) {
         call.allowQuery();
         String name = call.segment("name");
-        if (!ports.cluster().forget(name)) {
-            throw AdminException.notFound(
-                    "name", "No node of that name is cut off.", "one of cutOff in GET /v1/cluster");
-        }
-        call.attempt().changed(List.of("node " + name + ": has ended"));
-        return get(call);
+        return ports.cluster()
+                .voters()
+                .thenCompose(
+                        voters -> voters.stream().anyMatch(voter -> voter.name().equals(name) && !voter.present())
+                                ? ports.cluster().removeVoter(name)
+                                : CompletableFuture.completedFuture(Removal.UNKNOWN))
+                .thenCompose(removal -> {
+                    if (removal == Removal.RUNNING) {
+                        throw AdminException.of(
+                                409, "node-running", "The node is running", "Stop the node " + name + " first.");
+                    }
+                    if (!ports.cluster().forget(name) && removal != Removal.REMOVED) {
+                        throw AdminException.notFound(
+                                "name",
+                                "No node of that name is cut off, lost or away. Stop a running node first.",
+                                "one of cutOff or lost in GET /v1/cluster, or a voter that is not present");
+                    }
+                    call.attempt().changed(List.of("node " + name + ": has ended"));
+                    return get(call);
+                });
     }
 
-    ClusterReport report(Map<String, Long> reported, List<String> cutOff) {
+    ClusterReport report(Map<String, Long> reported, List<String> cutOff, List<ClusterReport.Voter> voters) {
         List<ClusterView.Node> members = ports.cluster().members();
         Map<String, Long> revisions = new HashMap<>(reported);
         Map<String, String> views = new HashMap<>(health.viewHashes());
@@ -102,7 +121,8 @@ public final class ClusterResource implements AdminExtension {
                         .sorted(Map.Entry.comparingByKey())
                         .map(node -> new ClusterReport.Lost(
                                 node.getKey(), node.getValue().toString()))
-                        .toList());
+                        .toList(),
+                voters);
     }
 
     private static boolean agreed(Set<@Nullable Object> known) {

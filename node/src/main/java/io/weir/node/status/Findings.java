@@ -110,7 +110,7 @@ final class Findings {
                 .orElse(0);
         for (ClusterReport.Member member : cluster.members()) {
             String name = member.name().isEmpty() ? member.address() : member.name();
-            // Unknown for healthy members too while the coordinator of the configuration is missing.
+
             Long revision = member.revision();
             if (member.self() && cluster.isolated()) {
                 found.add(ofNode(CRITICAL, name, "isolated: it cannot reach a majority and rejects changes"));
@@ -131,6 +131,16 @@ final class Findings {
                         WARNING, "node", name, "lost: it stopped replying and was removed", since.toString(), ""));
             }
         });
+        for (ClusterReport.Voter voter : cluster.voters()) {
+            String name = voter.name();
+            if (!voter.problem().isEmpty()) {
+                found.add(ofNode(WARNING, name, voter.problem()));
+            } else if (!voter.present()
+                    && found.stream().noneMatch(other -> other.name().equals(name))) {
+                found.add(ofNode(
+                        WARNING, name, "away: it still counts as a voter. Start it, or run weir delete node " + name));
+            }
+        }
         return found;
     }
 

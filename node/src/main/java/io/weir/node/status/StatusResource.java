@@ -186,8 +186,8 @@ public final class StatusResource implements AdminExtension {
     private StatusReport report(AdminServices ports, Part<ClusterReport> cluster) {
         String self = ports.node().name();
         long revision = ports.config().live().revision();
-        ClusterReport members =
-                cluster.latest.orElseGet(() -> new ClusterResource(ports, health).report(Map.of(), List.of()));
+        ClusterReport members = cluster.latest.orElseGet(
+                () -> new ClusterResource(ports, health).report(Map.of(), List.of(), List.of()));
         List<Finding> problems =
                 new ArrayList<>(Findings.ofCluster(members, ports.cluster().lost()));
         if (!ports.config().failure().isEmpty()) {

@@ -177,7 +177,7 @@ enum Metric {
     ENDPOINT_DRAINING("weir.endpoint.draining", "1: the endpoint is draining"),
     ENDPOINT_IN_FLIGHT("weir.endpoint.in.flight", "Requests in flight at the endpoint, from the whole cluster"),
     CLUSTER_MEMBERS("weir.cluster.members", "Members as this node sees them, by status and reachability"),
-    CLUSTER_ISOLATED("weir.cluster.isolated", "1: this node cannot reach a majority of the members"),
+    CLUSTER_ISOLATED("weir.cluster.isolated", "1: this node cannot reach a majority of the voters"),
     CONFIG_REVISION("weir.config.revision", "The configuration revision that is live on this node"),
     CONFIG_READY("weir.config.ready", "1: this node has caught up with the cluster"),
     CACHE_REQUESTS("weir.cache.requests", "Requests to routes with a cache, by result"),

@@ -65,6 +65,7 @@ class OpenApiTest {
             Map.entry("Cluster", ClusterReport.class),
             Map.entry("Member", ClusterReport.Member.class),
             Map.entry("LostNode", ClusterReport.Lost.class),
+            Map.entry("Voter", ClusterReport.Voter.class),
             Map.entry("Load", LoadReport.class),
             Map.entry("NodeLoad", LoadReport.Node.class),
             Map.entry("Node", NodeReport.class),

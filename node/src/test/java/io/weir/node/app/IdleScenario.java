@@ -43,9 +43,8 @@ final class IdleScenario {
             entry("replicated-changes", 4),
             entry("health-digest", 2),
             entry("HealthMessage.Digest", 2),
-            entry("configuration-report", 2),
-            entry("ConfigWriterMessage.Report", 1),
-            entry("ConfigAgentMessage.Current", 2),
+            // The heartbeats of the leader, and the replies
+            entry("LogMessage", 44),
             entry("session-expiry", 4),
             entry("alerts", 10),
             // The register of alerts, and the callers of API versions after the start

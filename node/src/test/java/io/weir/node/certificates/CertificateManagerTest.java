@@ -129,7 +129,7 @@ final class CertificateManagerTest {
                     .filter(one -> one.problem().contains("cannot be decrypted"))
                     .isPresent());
         }
-        try (InProcessCluster cluster = InProcessCluster.of(1, folder)) {
+        try (InProcessCluster cluster = InProcessCluster.of(3, folder)) {
             Node a = Node.start(cluster.system(0), folder, Secret.of(1));
             a.certificates.stage(document, true).activate();
             a.awaitCurrent("up", second);

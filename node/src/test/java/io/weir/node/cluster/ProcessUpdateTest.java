@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -127,6 +128,61 @@ class ProcessUpdateTest {
         }
     }
 
+    @Test
+    void aCrashDuringTheMoveLosesNothingAndALatecomerAddsItsOwn(@TempDir Path folder) throws Exception {
+        String configuration = CONFIGURATION.formatted("127.0.0.1:1", "127.0.0.1:2");
+        try (ProcessCluster cluster =
+                ProcessCluster.startRelease(folder, NODES, configuration, PreviousRelease.V0_3_0.classPath())) {
+            revoke(cluster, 0, "early");
+            cluster.node(0).terminate();
+            cluster.node(1).terminate();
+            revoke(cluster, 2, "late");
+            Await.until(() -> "a count", () -> get(cluster, 2, "/quota", 0).status() == 200);
+            cluster.node(2).terminate();
+            IntStream.range(0, NODES).forEach(cluster::install);
+
+            cluster.startUnready(0);
+            cluster.startUnready(1);
+            Await.until(
+                    () -> "the move begins",
+                    () -> (cluster.node(0).output() + cluster.node(1).output()).contains("is moved into the log"));
+            for (int node : List.of(0, 1)) {
+                cluster.node(node).kill();
+            }
+            cluster.startUnready(1);
+            cluster.startAgain(0);
+            cluster.awaitReady(1);
+            assertThat(cluster.get(1, "/v1/revocations")).contains("early").doesNotContain("late");
+            change(cluster, 1, configuration, "moved");
+
+            cluster.startAgain(2);
+            Await.until(() -> "the latecomer's revocation", () -> cluster.get(0, "/v1/revocations")
+                    .contains("late"));
+            Await.until(() -> "the latecomer's count", () -> cluster.get(0, "/v1/limits?policy=month&key=s0")
+                    .matches("(?s).*\"spent\" ?: ?1\\b.*"));
+            assertThat(get(cluster, 2, "/change", 0).body()).isEqualTo("moved");
+
+            assertThat(cluster.delete(0, "/v1/cluster/cut-off/node-2").statusCode())
+                    .isEqualTo(404);
+            cluster.node(2).terminate();
+            Await.until(() -> "it is away", () -> cluster.get(0, "/v1/status").contains("weir delete node node-2"));
+            Await.until(
+                    () -> "it is deleted",
+                    () -> cluster.delete(0, "/v1/cluster/cut-off/node-2").statusCode() == 200);
+            Await.until(
+                    () -> "it is no voter", () -> !cluster.get(0, "/v1/cluster").contains("node-2"));
+        }
+    }
+
+    private static void revoke(ProcessCluster cluster, int through, String consumer) {
+        String revocation = "{\"kind\":\"consumer\",\"value\":\"" + consumer + "\"}";
+        Await.until(
+                () -> "all confirm " + consumer,
+                () -> cluster.post(through, "/v1/revocations", revocation, cluster.token())
+                                .statusCode()
+                        == 200);
+    }
+
     /** Through an updated node and an old one: changes wait, and revocations reach the other release. */
     private static void whileMixed(ProcessCluster cluster, String configuration, int updated) {
         for (int through : List.of(updated, NODES - 1)) {
@@ -136,12 +192,7 @@ class ProcessUpdateTest {
                 return response.body().contains("updated from release 0.3.0");
             });
             String value = "mixed-" + updated + "-" + through;
-            String revocation = "{\"kind\":\"consumer\",\"value\":\"" + value + "\"}";
-            Await.until(
-                    () -> "all confirm " + value,
-                    () -> cluster.post(through, "/v1/revocations", revocation, cluster.token())
-                                    .statusCode()
-                            == 200);
+            revoke(cluster, through, value);
             IntStream.range(0, NODES).forEach(node -> assertThat(cluster.get(node, "/v1/revocations"))
                     .contains(value));
         }

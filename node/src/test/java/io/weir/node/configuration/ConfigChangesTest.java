@@ -486,7 +486,7 @@ class ConfigChangesTest {
                 .findFirst()
                 .orElseThrow();
         members.remove(deciding).close();
-        cluster.kill(deciding);
+        cluster.killForGood(deciding);
         rolloutMillis.addAndGet(3_600_000);
 
         awaitRollout("completed", "100%");

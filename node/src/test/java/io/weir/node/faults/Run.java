@@ -31,6 +31,8 @@ final class Run implements AutoCloseable {
     /** A longer wait for a step of a scenario is not an error: the checker judges what happens then. */
     private static final long PATIENCE_MILLIS = 45_000;
 
+    private static final long ALONE_MILLIS = 18_000;
+
     final History history = new History();
     final Machines machines;
     final Clients clients;
@@ -95,6 +97,13 @@ final class Run implements AutoCloseable {
     void start(Host... hosts) {
         machines.apply(Kind.START.of(hosts));
         patiently(() -> List.of(hosts).stream().allMatch(machines::hasStarted));
+    }
+
+    /** Starts a node, and waits for longer than a seed does before it founds a cluster. */
+    void startWithoutMajority(Host host) {
+        machines.apply(Kind.START.of(host));
+        long end = history.now() + ALONE_MILLIS;
+        patiently(() -> machines.hasStarted(host) || history.now() > end);
     }
 
     void awaitStatus(Host host, Predicate<Status> condition) {

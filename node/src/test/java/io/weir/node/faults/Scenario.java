@@ -49,7 +49,7 @@ enum Scenario {
             run.useQuota(C2, "monthly");
             // An edge node that went on running could bring c1 up to date.
             run.machines.apply(KILL.of(C2, C3, E1, E2));
-            run.start(C1);
+            run.startWithoutMajority(C1);
             run.clients.request(C1, Route.KEY, "leaked");
             run.useQuota(C1, "monthly");
             run.clients.change(C1, ADD, "alone");
@@ -57,7 +57,7 @@ enum Scenario {
         }
     },
 
-    /** The cluster shrinks to one node, and the other two start while they cannot reach it. */
+    /** One node is left, and the other two start while they cannot reach it. */
     TWO_CLUSTERS {
         @Override
         void play(Run run) {
@@ -65,12 +65,12 @@ enum Scenario {
             run.machines.apply(KILL.of(C3));
             awaitRemoval(run, C1, C3);
             run.machines.apply(Fault.isolate(List.of(C1, E1)));
-            awaitRemoval(run, C1, C2);
+            run.awaitStatus(C1, status -> status.problems().toString().contains("isolated"));
             run.machines.apply(KILL.of(C2));
             run.machines.discardUnsent(C2);
             run.start(C2, C3);
             run.change(C2, ADD, "right");
-            run.change(C1, ADD, "left");
+            run.clients.change(C1, ADD, "left");
             run.useQuota(C1, "monthly");
             run.useQuota(C2, "monthly");
             run.machines.apply(HEAL.of());

@@ -183,17 +183,17 @@ class ClusterHealthTest {
 
     @Test
     void drainingNamesTheMembersThatDoNotHearOfIt(@TempDir Path directory) {
-        try (InProcessCluster cluster = InProcessCluster.of(2, directory)) {
+        try (InProcessCluster cluster = InProcessCluster.of(3, directory)) {
             Node node = new Node(cluster, 0);
             Await.until(() -> "endpoints", () -> !node.health.endpoints().isEmpty());
             ReplicationResult all = drain(node);
-            assertThat(all.applied()).hasSize(2);
+            assertThat(all.applied()).hasSize(3);
             assertThat(all.missing()).isEmpty();
 
             cluster.silence(1);
             ReplicationResult one = drain(node);
             assertThat(one.stored()).isTrue();
-            assertThat(one.applied()).hasSize(1);
+            assertThat(one.applied()).hasSize(2);
             assertThat(one.missing())
                     .hasSize(1)
                     .doesNotContainAnyElementsOf(one.applied())

@@ -118,7 +118,7 @@ class ClusterLimitsTest {
             Await.until(
                     () -> "the second node knows the owner",
                     () -> records.read(group).toCompletableFuture().join().incarnation() > 0);
-            before.kill(0); // the next owner has a higher number than the first one of the next cluster
+            before.stop(0); // the next owner has a higher number than the first one of the next cluster
             AtomicReference<Address> seed =
                     new AtomicReference<>(before.system(0).address());
             ActorSystem<Void> edgeSystem = before.startEdge(() -> List.of(seed.get()));

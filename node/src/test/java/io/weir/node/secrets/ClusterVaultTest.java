@@ -69,7 +69,7 @@ final class ClusterVaultTest {
             assertArrayEquals(TWO, a.get(SHOP).orElseThrow());
         }
         // All have ended, and begin again.
-        try (InProcessCluster cluster = InProcessCluster.of(2, folder)) {
+        try (InProcessCluster cluster = InProcessCluster.of(4, folder)) {
             Vault a = ClusterVault.start(cluster.system(0), Secret.of(1));
             Vault b = ClusterVault.start(cluster.system(1), Secret.of(1));
             awaitContent(a, SHOP, TWO);

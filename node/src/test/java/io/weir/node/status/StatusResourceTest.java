@@ -202,7 +202,13 @@ class StatusResourceTest {
                         new ClusterReport.Member("d", "", "core", "up", true, false, false, 2L, null),
                         new ClusterReport.Member("g", "", "core", "up", true, false, false, null, null)),
                 List.of("e"),
-                List.of());
+                List.of(),
+                List.of(
+                        new ClusterReport.Voter("a", true, true, ""),
+                        new ClusterReport.Voter("b", false, false, ""),
+                        new ClusterReport.Voter("d", true, false, "cannot write the log: No space left on device"),
+                        new ClusterReport.Voter("f", false, false, ""),
+                        new ClusterReport.Voter("h", false, false, "")));
         assertThat(Findings.ofCluster(cluster, Map.of("e", NOW, "f", NOW)))
                 .map(finding -> finding.name() + " " + finding.text().split(":", 2)[0])
                 .containsExactly(
@@ -210,7 +216,9 @@ class StatusResourceTest {
                         "b unreachable",
                         "c runs revision 1 instead of 2",
                         "e removed as unreachable",
-                        "f lost");
+                        "f lost",
+                        "d cannot write the log",
+                        "h away");
     }
 
     @ParameterizedTest

@@ -11,6 +11,7 @@ import io.weir.node.auth.token.IdentityProviders;
 import io.weir.node.certificates.CertificateWiring;
 import io.weir.node.cluster.ClusterCalls;
 import io.weir.node.cluster.SentMessages;
+import io.weir.node.cluster.Voters;
 import io.weir.node.concurrency.ClusterConcurrency;
 import io.weir.node.discovery.ClusterDns;
 import io.weir.node.kubernetes.KubernetesWiring;
@@ -72,6 +73,7 @@ class MetricsDocumentTest {
             Snapshots snapshots = new Snapshots();
             usage.registerMetrics(metrics);
             SentMessages.of(system).registerMetrics(metrics);
+            Voters.get(system).registerMetrics(metrics);
             PeriodicWork.registerMetrics(metrics);
             ClusterLimits.start(system).registerMetrics(metrics);
             new ClusterConcurrency(system).registerMetrics(metrics);

@@ -234,13 +234,15 @@ public final class InProcessCluster implements AutoCloseable {
             Await.until(
                     () -> system.address() + " has caught up: "
                             + CoreLog.get(system).status(),
-                    ClusterLog.get(system)::caughtUp);
+                    () -> ClusterLog.get(system).caughtUp()
+                            || !Members.of(system).self().hasRole(Members.LOG_ROLE));
         }
     }
 
-    /** As {@code weir delete node} does, so that fewer nodes are a majority. */
-    public void removeVoter(Address gone) {
-        String name = Objects.requireNonNull(names.get(gone));
+    /** Kills a member, and removes its vote as {@code weir delete node} does. */
+    public void killForGood(int index) {
+        String name = Objects.requireNonNull(names.get(systems.get(index).address()));
+        kill(index);
         Await.until(() -> name + " is no voter", () -> ClusterLog.get(systems.get(0))
                 .removeVoter(name)
                 .handle((removal, failure) -> removal == Removal.REMOVED || removal == Removal.UNKNOWN)

@@ -89,8 +89,13 @@ public final class ProcessCluster implements AutoCloseable {
     /** Stops a node in order, starts it with the classes under test, and waits until it is ready. */
     public void update(int node) {
         nodes.get(node).terminate();
-        releases.remove(node);
+        install(node);
         startAgain(node);
+    }
+
+    /** The node's next start uses the classes under test. */
+    public void install(int node) {
+        releases.remove(node);
     }
 
     /** The same, to another release. */

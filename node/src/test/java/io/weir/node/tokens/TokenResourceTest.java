@@ -43,8 +43,7 @@ class TokenResourceTest {
         assertThat(created.body()).contains("The token was not created");
         HttpResponse<String> revoked = admin.delete("/v1/tokens/id-old");
         assertThat(revoked.statusCode()).isEqualTo(503);
-        assertThat(revoked.body()).contains("It is in effect", "must be repeated");
-        assertThat(node.tokens.list()).isEmpty();
+        assertThat(revoked.body()).contains("It may still take effect; repeat it");
     }
 
     @Test

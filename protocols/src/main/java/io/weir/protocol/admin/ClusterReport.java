@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param cutOff nodes removed as unreachable, which may still be serving
  * @param healthAgreed all members report the same endpoint health
  * @param lost nodes that stopped replying and were removed, unless they are in {@code cutOff}
+ * @param voters those of the replicated log; empty if no voter replies, or while a member runs release 0.3.0
  */
 public record ClusterReport(
         String leader,
@@ -21,11 +22,19 @@ public record ClusterReport(
         boolean healthAgreed,
         List<Member> members,
         List<String> cutOff,
-        List<Lost> lost) {
+        List<Lost> lost,
+        List<Voter> voters) {
     public ClusterReport {
         cutOff = List.copyOf(cutOff);
         members = List.copyOf(members);
     }
+
+    /**
+     * @param present it is a reachable member
+     * @param leader it orders the entries of the log
+     * @param problem empty if there is none
+     */
+    public record Voter(String name, boolean present, boolean leader, String problem) {}
 
     /** @param since RFC 3339 */
     public record Lost(String name, String since) {}

@@ -57,10 +57,12 @@ function View({ status, user }) {
   const forget = (name) => action.run(() => send('DELETE', path`cluster/cut-off/${name}`).then(cluster.reload));
   const checks = diagnostics.data?.checks ?? [];
   const failed = checks.filter((check) => check.status !== 'ok');
-  const nodesOf = ({ members, cutOff, lost }) => [
+  const nodesOf = ({ members, cutOff, lost, voters = [] }) => [
     ...members.map((member) => ({ ...member, name: member.name || member.address, load: load?.get(member.name) })),
     ...cutOff.map((name) => ({ name, status: 'cut off', gone: 'may still serve with old state' })),
     ...lost.map(({ name, since }) => ({ name, role: 'core', status: 'lost', gone: `since ${format.time(since)}` })),
+    ...voters.filter(({ name }) => !cutOff.includes(name) && ![...members, ...lost].some((node) => node.name === name))
+      .map(({ name }) => ({ name, role: 'core', status: 'away', gone: 'still counts as a voter' })),
   ];
   const result = (node, name) => {
     const own = checks.filter((check) => check.node === node.name && check.check === name);

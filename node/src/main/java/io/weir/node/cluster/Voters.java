@@ -1,0 +1,121 @@
+package io.weir.node.cluster;
+
+import io.weir.node.log.LogStatus;
+import io.weir.node.log.Peer;
+import io.weir.node.support.Metrics;
+import io.weir.protocol.admin.ClusterReport;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Extension;
+import org.apache.pekko.actor.typed.ExtensionId;
+
+/** The voters of the log, for operators. Thread-safe, never blocks. */
+public final class Voters implements Extension {
+    private static final NodeCalls.Topic<Boolean, View> VIEW =
+            new NodeCalls.Topic<>("voters", Boolean.class, View.class);
+    private static final Duration TIMEOUT = Duration.ofSeconds(1);
+    private static final ExtensionId<Voters> ID = new ExtensionId<>() {
+        @Override
+        public Voters createExtension(ActorSystem<?> system) {
+            return new Voters(system);
+        }
+    };
+
+    private final ActorSystem<?> system;
+    private volatile Optional<NodeCalls> calls = Optional.empty();
+
+    /**
+     * What one core node knows.
+     *
+     * @param present by the name of each voter
+     */
+    record View(boolean leads, Map<String, Boolean> present, String problem) {}
+
+    private Voters(ActorSystem<?> system) {
+        this.system = system;
+    }
+
+    public static Voters get(ActorSystem<?> system) {
+        return system.registerExtension(ID);
+    }
+
+    public void serve(NodeCalls nodes) {
+        nodes.serve(VIEW, any -> CompletableFuture.completedFuture(view()));
+        calls = Optional.of(nodes);
+    }
+
+    /** By name, as the leader sees them, or else another voter. Asks the core nodes, and never fails. */
+    CompletionStage<List<ClusterReport.Voter>> report() {
+        return calls.filter(any -> !ClusterLog.get(system).hasPredecessor())
+                .map(nodes -> nodes.gather(nodes.cores(), core -> nodes.call(core, VIEW, true, TIMEOUT))
+                        .thenApply(replies -> merge(replies.byNode())))
+                .orElseGet(() -> CompletableFuture.completedFuture(List.of()));
+    }
+
+    static List<ClusterReport.Voter> merge(Map<String, View> views) {
+        Map<String, Boolean> present = views.values().stream()
+                .max(Comparator.comparing(View::leads)
+                        .thenComparing(view -> view.present().size()))
+                .map(View::present)
+                .orElse(Map.of());
+        View silent = new View(false, Map.of(), "");
+        return new TreeMap<>(present)
+                .entrySet().stream()
+                        .map(voter -> {
+                            View own = views.getOrDefault(voter.getKey(), silent);
+                            return new ClusterReport.Voter(
+                                    voter.getKey(), voter.getValue(), own.leads(), own.problem());
+                        })
+                        .toList();
+    }
+
+    private View view() {
+        Optional<LogStatus> status =
+                Members.of(system).isCore() ? CoreLog.get(system).status() : Optional.empty();
+        return status.map(log -> new View(log.self().role() == Peer.Role.LEADER, present(log), problem(log)))
+                .orElseGet(() -> new View(false, Map.of(), ""));
+    }
+
+    private Map<String, Boolean> present(LogStatus log) {
+        Set<Long> running = Members.of(system).voters().stream()
+                .map(member -> member.uniqueAddress().longUid())
+                .collect(Collectors.toSet());
+        return log.voters().stream()
+                .collect(Collectors.toMap(
+                        LogStatus.Voting::name, voter -> running.contains(voter.incarnation()), Boolean::logicalOr));
+    }
+
+    private static String problem(LogStatus log) {
+        if (!log.failure().isEmpty()) {
+            return "cannot write the log: " + log.failure();
+        }
+        List<String> others = log.strangers().stream().map(Peer::name).sorted().toList();
+        return others.isEmpty()
+                ? ""
+                : "hears another cluster: the data of " + String.join(", ", others) + " does not belong to this one";
+    }
+
+    public void registerMetrics(Metrics metrics) {
+        metrics.gauges("weir.cluster.voters", "Voters of the log, as a core node sees them", "state", () -> {
+            Collection<Boolean> all = view().present().values();
+            double away = Collections.frequency(all, false);
+            return all.isEmpty() ? Map.of() : Map.of("present", all.size() - away, "away", away);
+        });
+        metrics.gauge(
+                "weir.log.index",
+                "The last change of the log that this node has applied",
+                () -> ClusterLog.get(system).position().index());
+        metrics.gauge("weir.log.leader", "1: this node is the leader of the log", () -> view().leads() ? 1 : 0);
+    }
+}
