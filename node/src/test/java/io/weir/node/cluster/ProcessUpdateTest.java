@@ -153,7 +153,8 @@ class ProcessUpdateTest {
             cluster.startAgain(0);
             cluster.awaitReady(1);
             assertThat(cluster.get(1, "/v1/revocations")).contains("early").doesNotContain("late");
-            change(cluster, 1, configuration, "moved");
+            String moved = configuration.replace("@CHANGE@", "moved");
+            Await.until(() -> "a change", () -> cluster.tryPut(1, moved).statusCode() == 200);
 
             cluster.startAgain(2);
             Await.until(() -> "the latecomer's revocation", () -> cluster.get(0, "/v1/revocations")
