@@ -6,15 +6,21 @@ import io.weir.config.model.GatewayConfig;
 import io.weir.node.admin.ConfigService;
 import io.weir.node.certificates.CertificateWiring;
 import io.weir.node.certificates.NodeCertificates;
+import io.weir.node.cluster.ClusterLog;
+import io.weir.node.cluster.ConditionalEntries;
 import io.weir.node.cluster.NodeCalls;
 import io.weir.node.configuration.Stager;
 import io.weir.node.errors.ClusterErrors;
 import io.weir.node.health.HealthService;
+import io.weir.node.log.Change;
+import io.weir.node.log.Command;
 import io.weir.node.membership.Membership;
 import io.weir.node.secrets.LocalSecrets;
 import io.weir.node.state.HttpCalls;
 import io.weir.node.state.Snapshots;
 import io.weir.node.telemetry.Telemetry;
+import io.weir.node.upgrade.OldAlerts;
+import io.weir.node.upgrade.OldErrorNotes;
 import io.weir.node.usage.ClusterUsage;
 import io.weir.policy.api.StagingException;
 import java.io.IOException;
@@ -22,9 +28,12 @@ import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.apache.pekko.Done;
+import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,7 +42,10 @@ import org.slf4j.LoggerFactory;
 public final class AlertWiring {
     private static final Logger LOG = LoggerFactory.getLogger(AlertWiring.class);
 
-    private final Path folder;
+    private static final String STATES = "alerts";
+    private static final String NOTES = "error-notes";
+
+    private final OldAlerts states;
     private final Membership membership;
     private final NodeCalls calls;
     private final Snapshots snapshots;
@@ -57,13 +69,23 @@ public final class AlertWiring {
         this.calls = calls;
         this.snapshots = snapshots;
         this.telemetry = telemetry;
-        folder = settings.dataDir().resolve("errors");
+        Path folder = settings.dataDir().resolve("errors");
+        ActorSystem<?> system = membership.system();
+        ClusterLog log = ClusterLog.get(system);
+        states = new OldAlerts(
+                folder.resolve("alerts"),
+                calls,
+                ConditionalEntries.start(system, STATES),
+                log::hasPredecessor,
+                log::isPredecessorInCharge);
+        ConditionalEntries notes = new OldErrorNotes(ConditionalEntries.start(system, NOTES), log::hasPredecessor);
         sender = new AlertSender(
                 outbound,
                 new LocalSecrets(CertificateWiring.documentFolder(settings), System.getenv()),
                 settings.admin().url());
-        errors = new ClusterErrors(
-                folder, calls, InstantSource.system(), () -> snapshots.current().revision());
+        errors = new ClusterErrors(folder, calls, notes, InstantSource.system(), () -> snapshots
+                .current()
+                .revision());
         errors.start();
         telemetry.observe(errors::forLoop);
         telemetry.onClose(errors::close);
@@ -90,6 +112,14 @@ public final class AlertWiring {
         }
     }
 
+    /** What release 0.3.0 has stored on all core nodes, as entries of the log. */
+    public CompletionStage<List<Change>> oldEntries() {
+        return states.last().thenCombine(errors.copiedNotes(), (alerts, notes) -> Stream.of(
+                        Command.of(STATES, alerts), Command.of(NOTES, notes))
+                .flatMap(command -> command.changes().stream())
+                .toList());
+    }
+
     public ClusterErrors errors() {
         return errors;
     }
@@ -100,11 +130,12 @@ public final class AlertWiring {
         InstantSource clock = InstantSource.system();
         AlertSignals signals =
                 new AlertSignals(usage, errors::limited, health::endpoints, certificates::daysLeft, clock);
-        ClusterAlerts alerts =
-                new ClusterAlerts(folder.resolve("alerts"), calls, () -> rules(config), signals::read, sender, clock);
+        ClusterAlerts alerts = new ClusterAlerts(states, calls, () -> rules(config), signals::read, sender, clock);
+        states.serve(alerts::candidate);
         Runnable rulesChanged = alerts.start();
         snapshots.onActivate(snapshot -> rulesChanged.run());
         telemetry.onClose(alerts::close);
+        telemetry.onClose(states::close);
         membership.afterDraining("errors", () -> errors.handOver()
                 .thenCombine(alerts.handOver(), (missing, done) -> Done.getInstance())
                 .toCompletableFuture()

@@ -1,17 +1,16 @@
 package io.weir.node.alerts;
 
 import io.weir.config.model.Alert;
-import io.weir.node.alerts.AlertRegister.Candidate;
-import io.weir.node.alerts.AlertRegister.View;
 import io.weir.node.alerts.AlertSignals.Reading;
 import io.weir.node.alerts.AlertState.Delivery;
 import io.weir.node.alerts.AlertState.Notice;
+import io.weir.node.cluster.ConditionalEntries;
 import io.weir.node.cluster.Election;
 import io.weir.node.cluster.NodeCalls;
 import io.weir.node.support.OnDemandTask;
+import io.weir.node.support.RecordTexts;
 import io.weir.node.support.Worker;
 import io.weir.protocol.admin.AlertsReport;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Comparator;
@@ -31,18 +30,23 @@ import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Evaluates the rules while this node decides. Each attempt to notify is stored on a majority before it begins, and its result afterwards, so that the next deciding node continues where this one stopped. */
+/** Evaluates the rules while this node decides. Each attempt to notify is stored in the log before it begins, and its result afterwards, so that the next deciding node continues where this one stopped. */
 public final class ClusterAlerts implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterAlerts.class);
     private static final Duration INTERVAL = Duration.ofSeconds(2);
 
-    /** The register is also read when the members or the rules change, and before each write. */
+    /** The election is also repeated when the members or the rules change, and before each write. */
     private static final Duration READ_AGAIN = Duration.ofSeconds(30);
 
     /** A new node has not probed its endpoints yet, so it resolves nothing that fired before its start. */
     private static final Duration WARM_UP = Duration.ofMinutes(1);
 
     private static final Duration TEST_TIMEOUT = Duration.ofSeconds(12);
+    private static final Duration CALL_TIMEOUT = Duration.ofSeconds(2);
+
+    /** Release 0.3.0 adds its states to the reply if their version is higher than the request. */
+    private static final NodeCalls.Topic<Long, Reply> ELECT =
+            new NodeCalls.Topic<>("alerts-read", Long.class, Reply.class);
 
     /** Of the nodes with the latest configuration and its secrets, the one that has run longest decides: it has the most complete figures. */
     private static final Comparator<Candidate> RANK = Comparator.comparingLong(
@@ -54,6 +58,13 @@ public final class ClusterAlerts implements AutoCloseable {
     /** @param revision 0 while this node is not ready or is isolated */
     public record Rules(long revision, boolean hasSecrets, List<Alert> alerts) {}
 
+    /**
+     * @param revision of the node's configuration; 0 if the node must not decide
+     * @param values its last measurements, by rule */
+    record Candidate(String node, long revision, boolean hasSecrets, long startedMillis, Map<String, String> values) {}
+
+    record Reply(Candidate candidate) {}
+
     private final Worker worker = new Worker("weir-alerts");
     private final String self;
     private final Supplier<Rules> rules;
@@ -62,7 +73,9 @@ public final class ClusterAlerts implements AutoCloseable {
     private final InstantSource clock;
     private final long startedMillis;
     private final Election<Candidate> election;
-    private final AlertRegister register;
+    /** An {@link AlertState} for each rule, by its name. */
+    private final ConditionalEntries states;
+
     private final Map<String, String> values = new ConcurrentHashMap<>();
 
     /** Attempts whose results are not stored yet, by id. */
@@ -73,7 +86,7 @@ public final class ClusterAlerts implements AutoCloseable {
     private final NodeCalls calls;
     private final OnDemandTask timer = new OnDemandTask("alerts", INTERVAL, worker.scheduler(), this::evaluate);
 
-    /** What the last complete read of the register was based on. Confined to the worker, like {@link #decides}. */
+    /** What the last complete election was based on. Confined to the worker, like {@link #decides}. */
     private Optional<Election.Term> term = Optional.empty();
 
     private boolean decides;
@@ -81,7 +94,7 @@ public final class ClusterAlerts implements AutoCloseable {
 
     /** Replies to other nodes at once; periodic work begins with {@link #start}. */
     public ClusterAlerts(
-            Path file,
+            ConditionalEntries states,
             NodeCalls calls,
             Supplier<Rules> rules,
             Function<Alert, Reading> signals,
@@ -95,10 +108,11 @@ public final class ClusterAlerts implements AutoCloseable {
         self = calls.self();
         startedMillis = clock.millis();
         election = new Election<>(calls, candidate -> candidate.revision() > 0, RANK);
-        register = new AlertRegister(file, calls, election, this::candidate);
+        this.states = states;
+        calls.serve(ELECT, any -> CompletableFuture.completedFuture(new Reply(candidate())));
     }
 
-    private Candidate candidate() {
+    Candidate candidate() {
         Rules live = rules.get();
         return new Candidate(self, leaving ? 0 : live.revision(), live.hasSecrets(), startedMillis, Map.copyOf(values));
     }
@@ -130,19 +144,20 @@ public final class ClusterAlerts implements AutoCloseable {
     private boolean evaluate() {
         storeResults();
         Rules live = rules.get();
-        if (leaving || !calls.isCore() || (live.alerts().isEmpty() && register.isEmpty())) {
+        if (leaving
+                || !calls.isCore()
+                || (live.alerts().isEmpty() && states.local().isEmpty())) {
             return !attempts.isEmpty();
         }
         Election.Term now = election.term(live, clock, READ_AGAIN);
-        if (!term.equals(Optional.of(now)) || decides && !decide(register.ledger(), live.alerts(), false)) {
-            View view = register.read().toCompletableFuture().join();
-            Election.Result<Candidate> result = view.election();
+        if (!term.equals(Optional.of(now)) || decides && !decide(live.alerts(), false)) {
+            Election.Result<Candidate> result = elect().toCompletableFuture().join();
             term = result.complete() && result.majority() ? Optional.of(now) : Optional.empty();
             decides = result.winner()
                     .filter(decider -> decider.node().equals(self))
                     .isPresent();
             if (decides) {
-                decide(view.ledger(), live.alerts(), true);
+                decide(live.alerts(), true);
             } else {
                 values.clear();
             }
@@ -153,16 +168,54 @@ public final class ClusterAlerts implements AutoCloseable {
         return decides || term.isEmpty() || !attempts.isEmpty();
     }
 
+    /** Also brings this node's copy of the states up to date. Nobody wins if that fails. */
+    private CompletionStage<Election.Result<Candidate>> elect() {
+        return calls.gather(calls.cores(), node -> calls.call(node, ELECT, Long.MAX_VALUE, CALL_TIMEOUT))
+                .thenCombine(
+                        states.catchUp(),
+                        (replies, caughtUp) -> election.count(
+                                replies.byNode().values().stream()
+                                        .map(Reply::candidate)
+                                        .toList(),
+                                replies.missing().size()))
+                .exceptionally(failure -> new Election.Result<>(false, false, Optional.empty()));
+    }
+
+    private static Map<String, AlertState> decode(Map<String, String> texts) {
+        Map<String, AlertState> all = new HashMap<>();
+        texts.forEach((name, text) -> all.put(name, RecordTexts.decode(text, AlertState.class)));
+        return all;
+    }
+
+    /** Whether the states are stored. They are not if another node has changed one of them since {@code before}. Blocks. */
+    private boolean store(Map<String, String> before, Map<String, AlertState> next) {
+        Map<String, AlertState> known = decode(before);
+        Map<String, String> changes = new HashMap<>();
+        known.keySet().stream().filter(name -> !next.containsKey(name)).forEach(name -> changes.put(name, ""));
+        next.forEach((name, state) -> {
+            if (!state.equals(known.get(name))) {
+                changes.put(name, RecordTexts.encode(state));
+            }
+        });
+        return changes.isEmpty()
+                || states.replace(before, changes)
+                        .exceptionally(failure -> false)
+                        .toCompletableFuture()
+                        .join();
+    }
+
     /**
-     * Returns whether the ledger stays as it is.
+     * Returns whether the states stay as they are.
      *
-     * @param writes the ledger has just been read from a majority
+     * @param writes this node has just been elected
      */
-    private boolean decide(AlertRegister.Ledger ledger, List<Alert> alerts, boolean writes) {
+    private boolean decide(List<Alert> alerts, boolean writes) {
+        Map<String, String> before = states.local();
+        Map<String, AlertState> known = decode(before);
         Map<Alert, AlertState> observed = new LinkedHashMap<>();
         alerts.forEach(rule -> observed.put(
                 rule,
-                observe(rule, ledger.rules().getOrDefault(rule.name(), AlertState.initial(clock.millis())))
+                observe(rule, known.getOrDefault(rule.name(), AlertState.initial(clock.millis())))
                         .withReceiversOf(rule)));
         long now = clock.millis();
         Map<String, AlertState> next = new HashMap<>();
@@ -175,10 +228,8 @@ public final class ClusterAlerts implements AutoCloseable {
             next.put(rule.name(), state.claimed(due, now));
         });
         values.keySet().retainAll(next.keySet());
-        boolean unchanged = next.equals(ledger.rules());
-        if (!unchanged
-                && writes
-                && register.write(ledger, next).toCompletableFuture().join()) {
+        boolean unchanged = next.equals(known);
+        if (!unchanged && writes && store(before, next)) {
             claimed.forEach(this::send);
         }
         return unchanged;
@@ -232,27 +283,29 @@ public final class ClusterAlerts implements AutoCloseable {
                 results.put(id, attempt.join());
             }
         });
-        if (results.isEmpty()) {
+        if (results.isEmpty()
+                || !states.catchUp()
+                        .handle((done, failure) -> failure == null)
+                        .toCompletableFuture()
+                        .join()) {
             return;
         }
-        View view = register.read().toCompletableFuture().join();
-        Map<String, AlertState> next = new HashMap<>(view.ledger().rules());
+        Map<String, String> before = states.local();
+        Map<String, AlertState> next = decode(before);
         next.replaceAll((name, state) -> state.finished(results, clock.millis()));
-        if (view.election().majority()
-                && register.write(view.ledger(), next).toCompletableFuture().join()) {
+        if (store(before, next)) {
             attempts.keySet().removeAll(results.keySet());
         }
     }
 
     public CompletionStage<AlertsReport> report() {
-        return register.read().thenApply(view -> {
-            Optional<Candidate> decider = view.election().winner();
+        return elect().thenApply(result -> {
+            Map<String, AlertState> known = decode(states.local());
+            Optional<Candidate> decider = result.winner();
             Map<String, String> measured = decider.map(Candidate::values).orElse(Map.of());
             return new AlertsReport(
                     rules.get().alerts().stream()
-                            .map(rule -> view.ledger()
-                                    .rules()
-                                    .getOrDefault(rule.name(), AlertState.initial(0))
+                            .map(rule -> known.getOrDefault(rule.name(), AlertState.initial(0))
                                     .report(rule, measured.getOrDefault(rule.name(), "")))
                             .toList(),
                     decider.map(Candidate::node).orElse(""));
@@ -294,6 +347,5 @@ public final class ClusterAlerts implements AutoCloseable {
     @Override
     public void close() {
         worker.stop();
-        register.close();
     }
 }

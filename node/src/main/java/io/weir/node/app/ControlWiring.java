@@ -87,7 +87,7 @@ final class ControlWiring {
     private final ClusterMaintenance maintenance;
     private final ClusterTraffic traffic;
     private final ClusterDns dns;
-    private final AlertWiring alerts;
+    final AlertWiring alerts;
     private final RolloutCounters rolloutCounters = new RolloutCounters(this::unanswered);
     final ClusterLimits limits;
     final ClusterConcurrency concurrency;

@@ -255,7 +255,8 @@ final class WeirNode implements RejoinLoop.Node {
                             if (!lifecycle.isServing()) {
                                 lifecycle.starting(reason);
                             }
-                        }));
+                        },
+                        control.alerts::oldEntries));
         if (!joinsFirst) {
             join(own, ended);
         }

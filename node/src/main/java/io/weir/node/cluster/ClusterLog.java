@@ -238,6 +238,11 @@ public final class ClusterLog implements Extension {
         return predecessor.isPresent() && !position().history().exists();
     }
 
+    /** As {@link #hasPredecessor}, but false as soon as the move to the log has begun. */
+    public boolean isPredecessorInCharge() {
+        return inCharge().isPresent();
+    }
+
     public void setPredecessor(Predecessor old) {
         predecessor = Optional.of(old);
         old.whenCaughtUp().thenRun(() -> first.complete(null));

@@ -1,5 +1,6 @@
 package io.weir.node.errors;
 
+import io.weir.node.cluster.ConditionalEntries;
 import io.weir.node.cluster.CursorPull;
 import io.weir.node.cluster.NodeCalls;
 import io.weir.node.errors.ErrorStore.Changes;
@@ -7,6 +8,7 @@ import io.weir.node.errors.ErrorStore.Cursor;
 import io.weir.node.state.ExchangeRecord;
 import io.weir.node.support.OnDemandTask;
 import io.weir.node.support.PrivateFiles;
+import io.weir.node.support.RecordTexts;
 import io.weir.node.support.Worker;
 import io.weir.protocol.admin.ErrorsReport;
 import io.weir.protocol.admin.ErrorsReport.Detail;
@@ -16,17 +18,21 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
 
-/** Keeps all error groups on each core node, which fetches the changes of the others when they have some and before each report. Thread-safe, never blocks. */
+/** Keeps all error groups on each core node, which fetches the changes of the others when they have some and before each report. The notes of operators, which set the state of a group, are in the log. Thread-safe, never blocks. */
 public final class ClusterErrors implements AutoCloseable {
     public enum Action {
         RESOLVE,
@@ -81,11 +87,15 @@ public final class ClusterErrors implements AutoCloseable {
     private final Function<Change, CompletionStage<Found>> changing;
     private final ErrorStore store;
     private final NodeCalls calls;
+    private final ConditionalEntries notes;
     private final InstantSource clock;
     private final LongSupplier revision;
 
     /** Replies to other nodes at once; periodic work begins with {@link #start}. */
-    public ClusterErrors(Path folder, NodeCalls calls, InstantSource clock, LongSupplier revision) throws IOException {
+    public ClusterErrors(
+            Path folder, NodeCalls calls, ConditionalEntries notes, InstantSource clock, LongSupplier revision)
+            throws IOException {
+        this.notes = notes;
         this.calls = calls;
         this.clock = clock;
         this.revision = revision;
@@ -121,6 +131,7 @@ public final class ClusterErrors implements AutoCloseable {
     }
 
     private ErrorStore collect() {
+        store.follow(notes.local());
         for (int left = changed.size(); left > 0; left--) {
             store.add(changed.remove().take());
             copies.changed();
@@ -141,6 +152,7 @@ public final class ClusterErrors implements AutoCloseable {
         public CompletionStage<CursorPull.Page<Cursor>> pull(String node, Cursor cursor, int page) {
             return calls.call(node, CHANGES, new Fetch(cursor, page == 0), TIMEOUT)
                     .thenCompose(changes -> worker.call(() -> {
+                        store.follow(notes.local());
                         changes.groups().forEach(store::merge);
                         return new CursorPull.Page<>(changes.next(), changes.more());
                     }));
@@ -198,25 +210,66 @@ public final class ClusterErrors implements AutoCloseable {
         return worker.call(() -> new Found(collect().find(id).map(group -> group.detail(clock.millis(), missing))));
     }
 
-    /** Completes when all core nodes that are not missing have stored the change. Empty for an unknown group.
+    /** Completes when the log has the change, and all core nodes that are not missing have the group. Fails without a majority. Empty for an unknown group.
      *
      * @param length of a mute; zero for no end */
     public CompletionStage<Optional<Detail>> change(String id, Action action, String by, String text, Duration length) {
-        return changing.apply(new Change(id, clock.millis(), action, by, text, length))
-                .thenApply(Found::detail);
+        Change change = new Change(id, clock.millis(), action, by, text, length);
+        // An edge node cannot tell why a core node has failed, so it tries the log itself first.
+        return notes.catchUp().thenCompose(done -> changing.apply(change)).thenApply(Found::detail);
     }
 
     private CompletionStage<Found> changeHere(Change change) {
         return copies.pullAll(false)
-                .thenRunAsync(
-                        () -> collect().find(change.id()).ifPresent(group -> {
-                            store.merge(group.noted(
-                                    change.millis(), change.by(), change.action(), change.text(), change.length()));
-                            copies.changed();
-                        }),
-                        worker.executor())
+                .thenCompose(missing -> write(change))
                 .thenCompose(done -> handOver())
                 .thenCompose(missing -> detail(change.id(), missing));
+    }
+
+    /** Starts again if another change of the same entries comes first. */
+    private CompletionStage<Void> write(Change change) {
+        return notes.catchUp()
+                .thenComposeAsync(done -> tryWrite(change), worker.executor())
+                .thenCompose(written -> written ? CompletableFuture.completedFuture(null) : write(change));
+    }
+
+    /** Also removes expired notes, so the entries need no timer. */
+    private CompletionStage<Boolean> tryWrite(Change change) {
+        Map<String, String> before = notes.local();
+        Optional<ErrorGroup> noted = collect()
+                .find(change.id())
+                .map(group ->
+                        group.noted(change.millis(), change.by(), change.action(), change.text(), change.length()));
+        if (noted.isEmpty()) {
+            return CompletableFuture.completedFuture(true);
+        }
+        Map<String, String> changes = new HashMap<>(Map.of(change.id(), notesOf(noted.get())));
+        store.expiredNotes(clock.millis()).forEach(id -> changes.put(id, ""));
+        return notes.replace(before, changes)
+                .thenApplyAsync(
+                        written -> {
+                            if (written) { // the copy of the log may get it later than the reply
+                                store.merge(noted.get());
+                            }
+                            return written;
+                        },
+                        worker.executor());
+    }
+
+    private static String notesOf(ErrorGroup group) {
+        return RecordTexts.encode(new ErrorGroup.Notes(group.notes()));
+    }
+
+    /** The notes in the copies of all nodes, as entries of the log. Fails if a core node does not reply. */
+    public CompletionStage<Map<String, String>> copiedNotes() {
+        return copies.pullAll(false).thenCompose(missing -> {
+            if (missing.stream().anyMatch(calls.cores()::contains)) {
+                throw new IllegalStateException("no error groups from " + String.join(", ", missing));
+            }
+            return worker.call(() -> store.groups()
+                    .filter(group -> !group.notes().isEmpty())
+                    .collect(Collectors.toMap(group -> group.key().id(), ClusterErrors::notesOf)));
+        });
     }
 
     /** @param consumers those that were denied, the most affected first */

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * @param returned the first error after the group was last resolved
  * @param tallies by the id of the data directory that counted, or by {@link #edgeOrigin}
  * @param samples the latest first
- * @param notes the oldest first
+ * @param notes the oldest first; a copy of those in the log
  */
 record ErrorGroup(
         Key key,
@@ -79,6 +79,13 @@ record ErrorGroup(
 
     /** @param until the end of a mute, or 0 */
     record Note(long time, String by, Action action, String text, long until) {}
+
+    /** The notes of a group in the log, the oldest first. Not empty. */
+    record Notes(List<Note> notes) {
+        long latest() {
+            return notes.get(notes.size() - 1).time();
+        }
+    }
 
     /** Counts for consecutive intervals, the last of which contains {@code end}. */
     record Trend(long stepMillis, long end, List<Long> counts) {
@@ -277,7 +284,11 @@ record ErrorGroup(
         }
         Note note =
                 new Note(Math.max(now, touched() + 1), by, action, text, length.isZero() ? 0 : now + length.toMillis());
-        return merge(new ErrorGroup(key, first, last, null, Map.of(), List.of(), List.of(note)));
+        return with(List.of(note));
+    }
+
+    ErrorGroup with(List<Note> more) {
+        return merge(new ErrorGroup(key, first, last, null, Map.of(), List.of(), more));
     }
 
     long touched() {

@@ -1,7 +1,9 @@
 package io.weir.node.errors;
 
+import io.weir.node.errors.ErrorGroup.Notes;
 import io.weir.node.errors.ErrorGroup.Tally;
 import io.weir.node.support.RecordFiles;
+import io.weir.node.support.RecordTexts;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -47,6 +49,11 @@ final class ErrorStore {
     private String origin = run;
 
     private long sequence;
+
+    /** The entries of the log, and their content. Both by the id of the group. */
+    private Map<String, String> loggedTexts = Map.of();
+
+    private final Map<String, Notes> logged = new HashMap<>();
 
     ErrorStore(Path folder, String node, boolean isCore) {
         this.isCore = isCore;
@@ -102,13 +109,42 @@ final class ErrorStore {
         if (known != null && known.group().equals(group)) {
             return;
         }
-        ErrorGroup merged = (known == null ? group : known.group()).merge(group);
         String id = known == null ? group.key().id() : known.id();
+        ErrorGroup merged = withLogged(id, (known == null ? group : known.group()).merge(group));
         // The second case sends the whole group to a node that has dropped it and begun again.
         if (known == null || !merged.first().equals(group.first()) || !merged.equals(known.group())) {
             entries.put(group.key(), new Entry(id, ++sequence, merged));
             unsaved.add(id.charAt(0));
         }
+    }
+
+    /** Adds the notes in the log to their groups, also to those that appear later. */
+    void follow(Map<String, String> texts) {
+        if (!texts.equals(loggedTexts)) {
+            loggedTexts = texts;
+            logged.clear();
+            texts.forEach((id, text) -> logged.put(id, RecordTexts.decode(text, Notes.class)));
+            List.copyOf(entries.values()).forEach(entry -> merge(withLogged(entry.id(), entry.group())));
+        }
+    }
+
+    /** A group that has expired and begun again has none of its former notes. */
+    private ErrorGroup withLogged(String id, ErrorGroup group) {
+        Notes notes = logged.get(id);
+        return notes == null || hasExpired(notes, group.first().time()) ? group : group.with(notes.notes());
+    }
+
+    private static boolean hasExpired(Notes notes, long now) {
+        return now - notes.latest() > KEEP.toMillis();
+    }
+
+    /** The entries of the log that no group can use any more. */
+    List<String> expiredNotes(long now) {
+        return logged.entrySet().stream()
+                .filter(notes -> hasExpired(notes.getValue(), now)
+                        && find(notes.getKey()).isEmpty())
+                .map(Map.Entry::getKey)
+                .toList();
     }
 
     /** Drops the groups that have been quiet for longest. All nodes choose the same. */

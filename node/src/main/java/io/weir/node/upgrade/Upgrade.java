@@ -73,8 +73,13 @@ public final class Upgrade {
     /**
      * @param seeds the number of seeds or discovered nodes
      * @param waiting gets what a node waits for that has not started yet
+     * @param files reads the entries that core nodes have outside of distributed data
      */
-    public record Node(Path dataDir, Supplier<CompletionStage<Integer>> seeds, Consumer<String> waiting) {}
+    public record Node(
+            Path dataDir,
+            Supplier<CompletionStage<Integer>> seeds,
+            Consumer<String> waiting,
+            Supplier<CompletionStage<List<Change>>> files) {}
 
     /** @param keys the durable ones of a core node */
     record Frozen(long revision, List<String> keys) {}
@@ -189,6 +194,9 @@ public final class Upgrade {
                 members.cores().size() > 1 ? TICK.toMillis() : 0, TimeUnit.MILLISECONDS, actor::tell);
         return calls.callAll(FREEZE, true, CALL_TIMEOUT)
                 .thenComposeAsync(this::merged, settled)
+                .thenCompose(
+                        entries -> node.files().get().thenApply(more -> Stream.concat(entries.stream(), more.stream())
+                                .toList()))
                 .thenAccept(entries -> {
                     if (!Members.ids(Members.of(system).all()).equals(Members.ids(members.all()))) {
                         throw new IllegalStateException("the members have changed");

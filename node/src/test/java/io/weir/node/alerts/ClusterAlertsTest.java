@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.weir.config.model.Alert;
 import io.weir.node.state.HttpCalls;
 import io.weir.node.testkit.LocalCalls;
+import io.weir.node.testkit.MemoryEntries;
 import io.weir.node.testkit.TestErrors;
 import io.weir.protocol.admin.AlertsReport;
 import io.weir.protocol.http.Octets;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
@@ -26,11 +26,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 class ClusterAlertsTest {
-    @TempDir
-    Path folder;
+    private final MemoryEntries log = new MemoryEntries();
 
     private final Alert rule = TestErrors.rule("errors(orders) > 5% for 2m", "{ webhook: env:URL }");
     private final AtomicLong now = new AtomicLong(1_800_000_000L);
@@ -52,7 +50,7 @@ class ClusterAlertsTest {
             nodes.put(
                     name,
                     new ClusterAlerts(
-                            folder.resolve(name),
+                            log.on(Objects.requireNonNull(calls.get(name))),
                             calls.get(name),
                             () -> new ClusterAlerts.Rules(1, true, List.of(rule)),
                             any -> new AlertSignals.Reading(met, "7%"),
@@ -134,7 +132,6 @@ class ClusterAlertsTest {
         assertThat(node("edge").report().toCompletableFuture().join().alerts())
                 .extracting("state")
                 .containsExactly("firing");
-        assertThat(folder.resolve("edge")).doesNotExist();
     }
 
     @Test
@@ -173,6 +170,25 @@ class ClusterAlertsTest {
         after(10);
         after(600);
         assertThat(received).containsExactly("a firing 200");
+    }
+
+    @Test
+    void onlyOneOfTwoNodesThatDecideAtOnceSends() {
+        log.beforeNextWrite(() -> {
+            reachable("a", false);
+            node("b").round().toCompletableFuture().join();
+            reachable("a", true);
+        });
+        after(120);
+        after(600);
+        assertThat(received).containsExactly("b firing 200");
+    }
+
+    @Test
+    void sendsNothingThatItCannotStore() {
+        log.beforeNextWrite(() -> reachable("a", false));
+        after(120);
+        assertThat(received).containsExactly("b firing 200");
     }
 
     @Test

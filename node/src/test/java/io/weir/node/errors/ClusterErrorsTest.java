@@ -1,14 +1,17 @@
 package io.weir.node.errors;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.weir.node.errors.ClusterErrors.Action;
 import io.weir.node.state.EndpointStatus.EndpointStatuses;
 import io.weir.node.state.ExchangeRecord;
 import io.weir.node.state.NodeResources;
+import io.weir.node.support.RecordTexts;
 import io.weir.node.telemetry.SampleExchange;
 import io.weir.node.testkit.Allocations;
 import io.weir.node.testkit.LocalCalls;
+import io.weir.node.testkit.MemoryEntries;
 import io.weir.node.testkit.TestErrors;
 import io.weir.node.testkit.TestUsage;
 import io.weir.protocol.admin.ErrorsReport;
@@ -23,6 +26,7 @@ import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
@@ -40,6 +44,7 @@ class ClusterErrorsTest {
     private final AtomicLong now = new AtomicLong(1_800_000_000_000L);
     private final AtomicLong revision = new AtomicLong(3);
     private final LocalCalls callsOfA = new LocalCalls("a");
+    private final MemoryEntries log = new MemoryEntries();
     private final List<ClusterErrors> opened = new ArrayList<>();
     private ClusterErrors a;
     private ClusterErrors b;
@@ -57,7 +62,7 @@ class ClusterErrorsTest {
 
     private ClusterErrors open(LocalCalls calls) {
         ClusterErrors node = TestErrors.open(
-                folder.resolve(calls.self()), calls, () -> Instant.ofEpochMilli(now.get()), revision::get);
+                folder.resolve(calls.self()), calls, log, () -> Instant.ofEpochMilli(now.get()), revision::get);
         opened.add(node);
         return node;
     }
@@ -162,6 +167,7 @@ class ClusterErrorsTest {
 
     @Test
     void regressionNamesTheRevisionEvenIfTheNodeMissedTheResolve() {
+        open(callsOfA.join("c"));
         fail(b, "", 1);
         callsOfA.reachable(false);
         assertThat(change(b, Action.RESOLVE, Duration.ZERO).missing()).containsExactly("a");
@@ -192,6 +198,46 @@ class ClusterErrorsTest {
         assertThat(groups(a).get(0).state()).isEqualTo("open");
         now.addAndGet(Duration.ofDays(30).toMillis());
         assertThat(groups(a)).isEmpty();
+    }
+
+    @Test
+    void aChangeWithoutAMajorityFailsAndLeavesNoTrace() {
+        fail(a, "", 1);
+        log.beforeNextWrite(() -> callsOfA.reachable(false));
+        assertThatThrownBy(() -> change(a, Action.RESOLVE, Duration.ZERO)).hasMessageContaining("no majority");
+        callsOfA.reachable(true);
+        assertThat(groups(b)).map(Group::state).containsExactly("open");
+    }
+
+    @Test
+    void concurrentChangesOutliveAllCopiesOfTheirGroup() {
+        fail(a, "", 1);
+        String id = groups(b).get(0).id();
+        ErrorGroup.Note other = new ErrorGroup.Note(now.get(), "bob", Action.MUTE, "", 0);
+        log.beforeNextWrite(() -> log.on(callsOfA)
+                .replace(Map.of(), Map.of(id, RecordTexts.encode(new ErrorGroup.Notes(List.of(other))))));
+        change(b, Action.COMMENT, Duration.ZERO);
+
+        ClusterErrors empty = open(new LocalCalls("empty"));
+        fail(empty, "", 1);
+        ErrorsReport.Detail detail = empty.find(id).toCompletableFuture().join().orElseThrow();
+        assertThat(detail.group()).extracting("count", "state").containsExactly(1L, "muted");
+        assertThat(detail.activity()).extracting("by").containsExactly("bob", "ann");
+    }
+
+    @Test
+    void notesExpireWithTheirGroup() {
+        fail(a, "", 1);
+        change(a, Action.MUTE, Duration.ZERO);
+        now.addAndGet(Duration.ofDays(31).toMillis());
+        assertThat(List.of(groups(a), groups(b))).allMatch(List::isEmpty);
+        fail(a, "", 1);
+        assertThat(groups(a)).map(Group::state).containsExactly("open");
+
+        now.addAndGet(Duration.ofDays(31).toMillis());
+        a.forLoop().accept(TestUsage.request("other", "", 502, 1));
+        String id = change(a, Action.RESOLVE, Duration.ZERO).group().id();
+        assertThat(log.texts()).containsOnlyKeys(id);
     }
 
     @Test

@@ -28,7 +28,7 @@ public final class TestErrors {
             InstantSource.system(),
             () -> 1);
     public static final ClusterAlerts NO_ALERTS = new ClusterAlerts(
-            Path.of("target", "no-alerts", Long.toString(ProcessHandle.current().pid())),
+            new MemoryEntries().on(new LocalCalls("node-1")),
             new LocalCalls("node-1"),
             () -> new ClusterAlerts.Rules(1, true, List.of()),
             rule -> new AlertSignals.Reading(false, ""),
@@ -38,8 +38,13 @@ public final class TestErrors {
     private TestErrors() {}
 
     public static ClusterErrors open(Path folder, NodeCalls calls, InstantSource clock, LongSupplier revision) {
+        return open(folder, calls, new MemoryEntries(), clock, revision);
+    }
+
+    public static ClusterErrors open(
+            Path folder, NodeCalls calls, MemoryEntries notes, InstantSource clock, LongSupplier revision) {
         try {
-            return new ClusterErrors(folder, calls, clock, revision);
+            return new ClusterErrors(folder, calls, notes.on(calls), clock, revision);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
