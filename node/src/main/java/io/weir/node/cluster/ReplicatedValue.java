@@ -96,14 +96,6 @@ public final class ReplicatedValue<D extends ReplicatedData> {
         return replica.write(key, initial, quorum, QUORUM_TIMEOUT, change);
     }
 
-    /** Reads from a majority, falling back to the local replica. */
-    public CompletionStage<Optional<D>> read() {
-        return replica.read(key, Quorum.MAJORITY, QUORUM_TIMEOUT)
-                .thenCompose(most -> most.outcome() == Outcome.CONFIRMED
-                        ? CompletableFuture.completedFuture(most.value())
-                        : local());
-    }
-
     /** Reads from a majority and updates the local replica. Fails if no majority replies. */
     public CompletionStage<Optional<D>> readMajority() {
         return replica.read(key, Quorum.MAJORITY, QUORUM_TIMEOUT).thenApply(this::confirmed);

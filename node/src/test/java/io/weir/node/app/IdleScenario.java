@@ -47,7 +47,7 @@ final class IdleScenario {
             entry("LogMessage", 44),
             entry("session-expiry", 4),
             entry("alerts", 10),
-            // The register of alerts, and the callers of API versions after the start
+            // The election for alerts, and the callers of API versions after the start
             entry("CallMessage.Call", 2),
             entry("CallMessage.Part", 2),
             // Liveness of the nodes

@@ -67,7 +67,7 @@ class EdgeNodeTest {
                     .isFalse();
             assertThatThrownBy(() -> join(put(edge, "third"))).hasCauseInstanceOf(NotReplicatedException.class);
             assertThat(join(entries(edge).put("third", "x")).stored()).isFalse();
-            assertThat(join(value(edge).read()).orElseThrow().getEntries()).isEqualTo(followed.get());
+            assertThat(join(value(edge).local()).orElseThrow().getEntries()).isEqualTo(followed.get());
         }
     }
 
