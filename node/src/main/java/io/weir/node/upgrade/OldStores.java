@@ -40,7 +40,7 @@ final class OldStores implements Predecessor {
     private final AtomicLong digest = new AtomicLong();
     private final Map<String, OldEntries> sharded = new HashMap<>();
     private final Set<String> records = ConcurrentHashMap.newKeySet();
-    private final Set<CompletableFuture<?>> writing = ConcurrentHashMap.newKeySet();
+    private final Map<Object, CompletableFuture<?>> writing = new ConcurrentHashMap<>();
     private final CompletableFuture<Void> loaded = new CompletableFuture<>();
     private boolean frozen;
 
@@ -133,7 +133,7 @@ final class OldStores implements Predecessor {
     /** Later writes go to the log. Completes when those under way have ended. */
     synchronized CompletionStage<?> freeze() {
         frozen = true;
-        return allOf(List.copyOf(writing).stream()).exceptionally(failure -> null);
+        return allOf(List.copyOf(writing.values()).stream()).exceptionally(failure -> null);
     }
 
     /** The move to the log was called off. */
@@ -162,8 +162,9 @@ final class OldStores implements Predecessor {
                         .thenCompose(result -> applied().thenApply(any -> result))
                         .toCompletableFuture()
                 : CompletableFuture.completedFuture(new ReplicationResult(List.of(), List.of(), false));
-        writing.add(done);
-        done.whenComplete((result, failure) -> writing.remove(done));
+        Object id = new Object();
+        writing.put(id, done);
+        done.whenComplete((result, failure) -> writing.remove(id));
         return Optional.of(done);
     }
 

@@ -22,6 +22,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -213,18 +214,17 @@ public final class Upgrade {
         if (!replies.missing().isEmpty()) {
             throw new IllegalStateException("no reply from " + String.join(", ", replies.missing()));
         }
-        String newest = replies.byNode().entrySet().stream()
+        Map.Entry<String, Frozen> newest = replies.byNode().entrySet().stream()
                 .max(Comparator.comparingLong(reply -> reply.getValue().revision()))
-                .orElseThrow()
-                .getKey();
+                .orElseThrow();
         List<String> keys = replies.byNode().values().stream()
                 .flatMap(reply -> reply.keys().stream())
                 .distinct()
                 .toList();
         CompletionStage<LoggedRevision> revision =
-                replies.byNode().get(newest).revision() == revision().mark().number()
+                newest.getValue().revision() == revision().mark().number()
                         ? CompletableFuture.completedFuture(revision())
-                        : calls.call(newest, REVISION, true, CALL_TIMEOUT);
+                        : calls.call(newest.getKey(), REVISION, true, CALL_TIMEOUT);
         return OldKeys.read(system, keys, Quorum.ALL).thenCombine(revision, (entries, live) -> Stream.concat(
                         entries.stream(), Command.of(LoggedRevision.SET, live.entries()).changes().stream())
                 .toList());
