@@ -123,6 +123,7 @@ public final class ClusterConcurrency implements HoldService {
         List<String> all = cores.stream().map(Members::id).toList();
         node.members(
                 all, candidates.isEmpty() ? all : candidates, members.serving().size());
+        node.majority(!members.isIsolated(), System.nanoTime());
         if (members.isDeparting() && !candidates.isEmpty()) {
             node.leave(candidates.get(0), System.nanoTime());
             step();

@@ -29,7 +29,7 @@ final class SlotClient {
 
     private static final long FIND_AFTER = 300 * SlotTimes.MILLISECOND;
     private static final long FIND_INTERVAL = 100 * SlotTimes.MILLISECOND;
-    /** After looking for a coordinator for this long, the node uses its fallback share of each limit. */
+    /** After looking for a coordinator for this long, a node without a majority uses its fallback share of each limit. */
     private static final long ISOLATED_AFTER = 3000 * SlotTimes.MILLISECOND;
 
     private static final long SWEEP_INTERVAL = 1000 * SlotTimes.MILLISECOND;
@@ -60,6 +60,7 @@ final class SlotClient {
     private boolean leased;
     private boolean urgent;
     private boolean isolated;
+    private boolean majority;
     private boolean leaving;
     private long sentNanos;
     private long foundNanos;
@@ -80,6 +81,13 @@ final class SlotClient {
     void members(List<String> reachableCores, int count) {
         cores = reachableCores;
         members = Math.max(1, count);
+    }
+
+    void majority(boolean reached, long nowNanos) {
+        majority = reached;
+        if (reached && isolated) {
+            endIsolation(nowNanos);
+        }
     }
 
     Gate gate(SlotRequest request, Concurrency limit, long nowNanos) {
@@ -254,7 +262,7 @@ final class SlotClient {
         searchedNanos += Math.min(nowNanos - foundNanos, FIND_AFTER);
         foundNanos = nowNanos;
         cores.forEach(core -> network.accept(core, new Find(self, sequence)));
-        if (searchedNanos >= ISOLATED_AFTER && !isolated) {
+        if (searchedNanos >= ISOLATED_AFTER && !isolated && !majority) {
             isolated = true;
             advance(nowNanos);
         }

@@ -81,6 +81,11 @@ public final class SlotNode {
         client.members(reachableCores, count);
     }
 
+    /** A node that reaches a majority of the voters waits for a slow coordinator, since its fallback share would exceed the limit. */
+    public void majority(boolean reached, long nowNanos) {
+        client.majority(reached, nowNanos);
+    }
+
     /** This node stops. It gives up its unused slots, and hands over if it is the coordinator. */
     public void leave(String successor, long nowNanos) {
         if (term.mayGrant(ledger::hasAllKeysOf, nowNanos)) {

@@ -200,6 +200,16 @@ class SlotSimulationTest {
     }
 
     @Test
+    void aNodeWithAMajorityUsesNoShareWhileItsCoordinatorIsSilent() {
+        SlotWorld world = new SlotWorld(4, 3, 0, limit(12, 30));
+        world.nodes.forEach(node -> node.logic.majority(true, node.nanos()));
+        world.load(0, 20_000, 400);
+        world.after(2000, () -> world.isCut = (from, to) -> from == 0 || to == 0);
+        world.runUntil(10_000);
+        assertThat(world.peak).isEqualTo(12);
+    }
+
+    @Test
     void aNodeThatIsCutOffUsesItsShareUntilItIsBack() {
         SlotWorld world = new SlotWorld(4, 3, 0, limit(12, 30));
         world.load(0, 20_000, 400);
