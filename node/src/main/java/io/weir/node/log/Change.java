@@ -41,7 +41,7 @@ public record Change(String set, String id, String text, int keepStart, int keep
     }
 
     boolean fits(String before) {
-        return keepStart >= 0 && keepEnd >= 0 && keepStart + keepEnd <= before.length();
+        return keepStart >= 0 && keepEnd >= 0 && keepStart <= before.length() - keepEnd;
     }
 
     boolean followed() {

@@ -34,8 +34,9 @@ public sealed interface Frame {
      * @param asks whether the sender wants a reply
      * @param addresses of other core nodes that the sender hears
      * @param group the final one; only from a leader
+     * @param term of the sender's last final entry
      */
-    record Hello(Peer from, Seen you, boolean asks, List<String> addresses, @Nullable Group group)
+    record Hello(Peer from, Seen you, boolean asks, List<String> addresses, @Nullable Group group, int term)
             implements ToServer {}
 
     record Raft(Peer from, Seen you, RaftWire.Message message) implements ToServer {}

@@ -1,5 +1,6 @@
 package io.weir.node.log;
 
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -81,7 +82,8 @@ public final class LogClient {
         }
     }
 
-    private record Proposal(Command command, long endMillis, CompletableFuture<Optional<Position>> result) {}
+    @SuppressWarnings("ArrayRecordComponent")
+    private record Proposal(byte[] command, long endMillis, CompletableFuture<Optional<Position>> result) {}
 
     private record Batch(List<Proposal> proposals, Frame.Propose frame, long repeatMillis) {}
 
@@ -133,7 +135,13 @@ public final class LogClient {
      */
     public CompletableFuture<Optional<Position>> write(Command command, Duration timeout) {
         return onLoop(result -> {
-            queued.add(new Proposal(command, loop.millis() + timeout.toMillis(), result));
+            try {
+                queued.add(new Proposal(Cbor.encode(command), loop.millis() + timeout.toMillis(), result));
+            } catch (UncheckedIOException e) {
+                result.completeExceptionally(
+                        new IllegalArgumentException("a text of the command is not valid Unicode"));
+                return;
+            }
             // Commands that are already waiting for this loop join the batch.
             loop.execute(this::sendBatch);
             wake();
@@ -237,12 +245,10 @@ public final class LogClient {
         }
         List<Proposal> proposals = new ArrayList<>();
         for (long bytes = 0; !queued.isEmpty() && bytes < BATCH_BYTES; ) {
-            bytes += queued.element().command().changes().stream()
-                    .mapToLong(Change::bytes)
-                    .sum();
+            bytes += queued.element().command().length;
             proposals.add(queued.remove());
         }
-        byte[] commands = Cbor.encode(proposals.stream().map(Proposal::command).toList());
+        byte[] commands = Cbor.list(proposals.stream().map(Proposal::command).toList());
         send(proposals, new Frame.Propose(session, ++sequence, commands));
     }
 

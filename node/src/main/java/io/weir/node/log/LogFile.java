@@ -112,13 +112,16 @@ final class LogFile implements RaftStore {
             return Optional.empty();
         }
         LogFile file = new LogFile(disk, new Identity(History.NONE, new VoterId("", ""), Group.NONE));
+        boolean hasSnapshotsEnd = false;
         for (byte[] record = record(disk, 0); record != null; record = record(disk, file.size)) {
-            for (Write write : Cbor.decode(record, Write[].class)) {
+            Write[] writes = Cbor.decode(record, Write[].class);
+            for (Write write : writes) {
                 file.replay(write);
             }
+            hasSnapshotsEnd |= writes.length == 0;
             file.size += HEADER_BYTES + record.length;
         }
-        if (file.size == 0 || !file.arriving.isEmpty() || hasRecordAfter(disk, file.size)) {
+        if (!hasSnapshotsEnd || hasRecordAfter(disk, file.size)) {
             throw new IOException(
                     disk + " is damaged at byte " + file.size
                             + "; remove the data directory to let this node fetch the state from the other nodes again, or restore a backup");
@@ -205,6 +208,14 @@ final class LogFile implements RaftStore {
         return snapshot.isEmpty() ? 0 : snapshot.get(0).index();
     }
 
+    /** That of the snapshot for an entry before its end. */
+    int termAt(long index) {
+        RaftWire.Entry entry = entries.get(index);
+        return entry != null
+                ? entry.term()
+                : snapshot.isEmpty() ? 0 : snapshot.get(0).term();
+    }
+
     /** The latest group, final or not. */
     Group group() {
         if (latest == null) {
@@ -215,8 +226,7 @@ final class LogFile implements RaftStore {
 
     private Group findGroup() {
         return entries.descendingMap().values().stream()
-                .flatMap(entry -> Stream.ofNullable(entry.regroup()))
-                .map(RaftWire.Regroup::group)
+                .flatMap(entry -> Stream.ofNullable(entry.group()))
                 .findFirst()
                 .orElseGet(this::firstGroup);
     }
@@ -286,7 +296,7 @@ final class LogFile implements RaftStore {
             RaftWire.Entry entry = RaftWire.Entry.of(model);
             entries.put(entry.index(), entry);
             unsynced.add(Write.of(entry));
-            latest = entry.regroup() == null ? latest : null;
+            latest = entry.group() == null ? latest : null;
         }
     }
 

@@ -49,6 +49,9 @@ public final class LogServer {
     /** The position of this node's client, as far as this server has moved it. */
     private Position delivered = Position.NONE;
 
+    /** A repeated request gets the same reply. */
+    private Frame.@Nullable Remove lastRemoval;
+
     private @Nullable Peer announced;
     private long announcedGroup;
     private long searchedMillis = Long.MIN_VALUE / 2;
@@ -106,6 +109,9 @@ public final class LogServer {
     /** Makes this node the only voter, with the entries that it has. Other nodes of the cluster give up theirs when they hear it. */
     public void formAlone(long nowMillis) {
         store.formAlone(nowMillis);
+        if (store.voter().isEmpty()) {
+            loop.schedule(this::reopen, RETRY_MILLIS);
+        }
         stepping = false;
         leadersGroup = Group.NONE;
         changed();
@@ -159,9 +165,7 @@ public final class LogServer {
         }
         boolean news = hear(from, hello.you());
         Group group = hello.group();
-        if (group != null
-                && from.history().equals(store.history())
-                && group.index() >= store.group().index()) {
+        if (group != null && from.history().equals(store.history()) && store.isReplacedBy(group, hello.term())) {
             leadersGroup = group;
             if (!group.has(store.id()) && store.stored() > 0 && phase == Peer.Phase.RUNNING) {
                 LOG.info("this node is no voter any more, and asks to become one again");
@@ -235,6 +239,13 @@ public final class LogServer {
         leadersGroup = Group.NONE;
     }
 
+    private void reopen() {
+        if (store.reopen()) {
+            loop.schedule(this::reopen, RETRY_MILLIS);
+        }
+        changed();
+    }
+
     private void serve(Frame.Request request) {
         Consumer<Frame> reply = frame -> network.send(request.origin(), frame);
         Voter voter = store.voter().orElse(null);
@@ -271,12 +282,13 @@ public final class LogServer {
         Consumer<Removal> answer =
                 result -> reply.accept(new Frame.Found(remove.id(), delivered, Map.of(REMOVAL, result.name())));
         Optional<VoterId> away = plan.away(remove.name());
-        if (away.isPresent()) {
-            take(
-                    voter,
-                    new VoterPlan.Step(VoterPlan.Action.REMOVE, away.get()),
-                    group,
-                    () -> answer.accept(Removal.REMOVED));
+        if (remove.equals(lastRemoval)) {
+            answer.accept(Removal.REMOVED);
+        } else if (away.isPresent()) {
+            take(voter, new VoterPlan.Step(VoterPlan.Action.REMOVE, away.get()), group, () -> {
+                lastRemoval = remove;
+                answer.accept(Removal.REMOVED);
+            });
         } else {
             boolean runs =
                     group.voters().stream().anyMatch(one -> plan.name(one).equals(remove.name()));
@@ -470,7 +482,8 @@ public final class LogServer {
                             you,
                             asks,
                             peers.alive().stream().map(Peer::address).toList(),
-                            group));
+                            group,
+                            store.voter().map(Voter::finalTerm).orElse(0)));
         }
     }
 
@@ -507,15 +520,8 @@ public final class LogServer {
         public void failed(String reason) {
             store.failed(reason);
             stepping = false;
-            loop.schedule(this::reopen, RETRY_MILLIS);
-            changed();
-        }
-
-        private void reopen() {
-            if (store.reopen()) {
-                loop.schedule(this::reopen, RETRY_MILLIS);
-            }
-            changed();
+            loop.schedule(LogServer.this::reopen, RETRY_MILLIS);
+            LogServer.this.changed();
         }
     }
 }

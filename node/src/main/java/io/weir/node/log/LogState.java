@@ -5,6 +5,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -175,8 +176,17 @@ final class LogState {
     }
 
     private boolean holds(Command command) {
-        return command.conditions().stream().allMatch(wanted -> text(wanted).equals(wanted.text()))
-                && command.changes().stream().allMatch(change -> change.fits(text(change)));
+        Map<List<String>, String> changed = new HashMap<>();
+        for (Change change : command.changes()) {
+            List<String> entry = List.of(change.set(), change.id());
+            String before = changed.getOrDefault(entry, text(change));
+            // It would fail on every voter, and again after each restart.
+            if (!change.fits(before)) {
+                return false;
+            }
+            changed.put(entry, change.applyTo(before));
+        }
+        return command.conditions().stream().allMatch(wanted -> text(wanted).equals(wanted.text()));
     }
 
     private String text(Change change) {

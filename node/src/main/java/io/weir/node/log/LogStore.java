@@ -64,6 +64,17 @@ final class LogStore {
         return file == null ? Group.NONE : file.group();
     }
 
+    /**
+     * Whether a leader's final group is not older than the one on this node. It may have a lower index: an entry that a final entry
+     * of a later term precedes can never become final.
+     *
+     * @param term of that leader's last final entry
+     */
+    boolean isReplacedBy(Group leaders, int term) {
+        long own = group().index();
+        return leaders.index() >= own || file != null && term > file.termAt(own);
+    }
+
     /** Empty before the admission, and while the disk has failed. */
     Optional<Voter> voter() {
         return Optional.ofNullable(voter);

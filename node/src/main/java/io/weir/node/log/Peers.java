@@ -28,6 +28,9 @@ final class Peers {
     /** Returns whether it says more than that the node is still there. */
     boolean heard(Peer peer) {
         Word before = byId.get(peer.id());
+        if (before != null && isOvertaken(peer, before.peer())) {
+            return false;
+        }
         boolean news = before == null || !isAlive(before) || !isSame(before.peer(), peer);
         if (news) {
             byId.replaceAll((id, word) -> word.peer().address().equals(peer.address())
@@ -42,6 +45,12 @@ final class Peers {
                         Math.max(peer.committed(), before == null ? 0 : before.committed()),
                         false));
         return news;
+    }
+
+    /** The phases of one process only go forward. */
+    private static boolean isOvertaken(Peer late, Peer known) {
+        return late.presence().incarnation() == known.presence().incarnation()
+                && late.phase().compareTo(known.phase()) < 0;
     }
 
     static boolean isSame(Peer one, Peer other) {

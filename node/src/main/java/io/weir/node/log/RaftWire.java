@@ -44,28 +44,26 @@ final class RaftWire {
     }
 
     /** Has either a part or a change of the group. */
-    record Entry(long index, int term, LogState.@Nullable Part part, @Nullable Regroup regroup) {
+    record Entry(long index, int term, LogState.@Nullable Part part, @Nullable Group group) {
         static Entry of(LogEntry entry) {
+            long index = entry.getIndex();
             return entry.getOperation() instanceof UpdateRaftGroupMembersOp op
-                    ? new Entry(
-                            entry.getIndex(),
-                            entry.getTerm(),
-                            null,
-                            new Regroup(
-                                    Group.of(entry.getIndex(), op.getMembers(), op.getVotingMembers()),
-                                    (VoterId) op.getEndpoint(),
-                                    op.getMode()))
-                    : new Entry(entry.getIndex(), entry.getTerm(), (LogState.Part) entry.getOperation(), null);
+                    ? new Entry(index, entry.getTerm(), null, Group.of(index, op.getMembers(), op.getVotingMembers()))
+                    : new Entry(index, entry.getTerm(), (LogState.Part) entry.getOperation(), null);
         }
 
+        /**
+         * The library reads the node and the mode of a change only to end a node that applies its own removal. A newcomer that was
+         * admitted twice passes that entry while it catches up, so no change is called a removal.
+         */
         LogEntry model() {
-            Object operation = regroup == null
+            Object operation = group == null
                     ? Objects.requireNonNull(part)
                     : MODELS.createUpdateRaftGroupMembersOpBuilder()
-                            .setMembers(List.copyOf(regroup.group().members()))
-                            .setVotingMembers(List.copyOf(regroup.group().voters()))
-                            .setEndpoint(regroup.node())
-                            .setMode(regroup.mode())
+                            .setMembers(List.copyOf(group.members()))
+                            .setVotingMembers(List.copyOf(group.voters()))
+                            .setEndpoint(group.voters().get(0))
+                            .setMode(MembershipChangeMode.ADD_OR_PROMOTE_TO_FOLLOWER)
                             .build();
             return MODELS.createLogEntryBuilder()
                     .setIndex(index)
@@ -74,8 +72,6 @@ final class RaftWire {
                     .build();
         }
     }
-
-    record Regroup(Group group, VoterId node, MembershipChangeMode mode) {}
 
     /** One piece of the snapshot at an index. */
     record Chunk(long index, int term, int number, int count, Group group, LogState.Piece piece) {

@@ -7,6 +7,7 @@ import io.microraft.RaftConfig;
 import io.microraft.RaftEndpoint;
 import io.microraft.RaftNode;
 import io.microraft.RaftNodeStatus;
+import io.microraft.exception.RaftNodeFatalException;
 import io.microraft.executor.RaftNodeExecutor;
 import io.microraft.model.message.InstallSnapshotRequest;
 import io.microraft.model.message.RaftMessage;
@@ -102,8 +103,10 @@ final class Voter {
         node.start();
     }
 
+    /** The library takes time 0 for its last heartbeat until it gets a later one, and the loop's clock may be negative. */
     private Clock clock() {
-        InstantSource monotonic = () -> Instant.ofEpochMilli(loop.millis());
+        long origin = loop.millis() - TimeUnit.SECONDS.toMillis(LEADER_TIMEOUT_SECONDS);
+        InstantSource monotonic = () -> Instant.ofEpochMilli(loop.millis() - origin);
         return monotonic.withZone(ZoneOffset.UTC);
     }
 
@@ -133,8 +136,15 @@ final class Voter {
 
     private Runnable unlessClosed(Runnable task) {
         return () -> {
-            if (!closed) {
-                task.run();
+            try {
+                if (!closed) {
+                    task.run();
+                }
+            } catch (RaftNodeFatalException e) {
+                // The library reports a failure of the disk first, which closes this voter, and then throws it.
+                if (!closed) {
+                    throw e;
+                }
             }
         };
     }
@@ -150,6 +160,11 @@ final class Voter {
     /** The index of the last entry that is both final and on this node's disk. */
     long committed() {
         return Math.min(applied, file.stored());
+    }
+
+    /** The term of the last entry that is known to be final. */
+    int finalTerm() {
+        return file.termAt(applied);
     }
 
     Optional<VoterId> leader() {

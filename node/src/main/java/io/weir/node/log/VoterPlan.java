@@ -27,7 +27,7 @@ record VoterPlan(String self, Group group, List<Heard> heard) {
 
     /** For the leader. It never removes itself, since the library would go on counting its vote. */
     Optional<Step> next() {
-        return forStop().or(this::forLearners).or(this::forNewcomers);
+        return forStop().or(this::forSuccessors).or(this::forLearners).or(this::forNewcomers);
     }
 
     /** Whether the others need nothing more from a node that stops. */
@@ -49,11 +49,24 @@ record VoterPlan(String self, Group group, List<Heard> heard) {
                     .max(Comparator.comparingLong(this::stored))
                     .map(voter -> new Step(Action.HAND_OVER, voter));
         }
-        // Those that are away go first, or the others would need them for the next step.
+        // Those that are away go first, or the others would need them for the next step. One that is leaving may be
+        // gone already.
         return group.voters().stream()
                 .filter(voter -> !staying.contains(voter) && !group.isMajority(staying.size()))
-                .min(Comparator.comparing(this::isAlive))
+                .min(Comparator.comparing(this::isAlive).thenComparing(voter -> !is(voter, Peer.Phase.LEAVING)))
                 .map(voter -> new Step(Action.REMOVE, voter));
+    }
+
+    /** A node that returns quickly with an empty disk is admitted while its former self still counts as alive. */
+    private Optional<Step> forSuccessors() {
+        List<VoterId> oldestFirst = group.members();
+        return oldestFirst.stream()
+                .filter(this::isAlive)
+                .flatMap(successor -> away(name(successor))
+                        .filter(former -> oldestFirst.indexOf(former) < oldestFirst.indexOf(successor))
+                        .stream())
+                .findFirst()
+                .map(former -> new Step(Action.REMOVE, former));
     }
 
     private Optional<Step> forLearners() {
