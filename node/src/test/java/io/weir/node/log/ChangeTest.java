@@ -1,0 +1,48 @@
+package io.weir.node.log;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.weir.policy.api.testkit.Seeds;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+
+class ChangeTest {
+    /** With surrogate pairs that share their first or their second half. */
+    private static final List<String> CHARACTERS = List.of(
+            "a", "b", "\n", "ä", Character.toString(0x1F600), Character.toString(0x1F601), Character.toString(0x1FA00));
+
+    @Test
+    void differenceOfAnyTwoTextsSurvivesTheEncoding() {
+        Random random = new Random(Seeds.ofCommit());
+        for (int i = 0; i < 5_000; i++) {
+            String start = text(random);
+            String end = text(random);
+            String middle = text(random);
+            String before = start + text(random) + end;
+            String after = start + middle + end;
+
+            Change change = Cbor.decode(Cbor.encode(Change.between("s", "id", before, after)), Change.class);
+
+            assertThat(change.fits(before)).isTrue();
+            assertThat(change.applyTo(before)).isEqualTo(after);
+            // Each end may need the other half of a pair.
+            assertThat(change.text()).hasSizeLessThanOrEqualTo(middle.length() + 2);
+            assertThat(change.text().codePoints()).noneMatch(point -> Character.getType(point) == Character.SURROGATE);
+        }
+    }
+
+    @Test
+    void printsNoText() {
+        assertThat(Command.of(List.of(Change.put("vault", "id", "secret"))).toString())
+                .contains("vault")
+                .doesNotContain("secret");
+    }
+
+    private static String text(Random random) {
+        return random.ints(random.nextInt(4), 0, CHARACTERS.size())
+                .mapToObj(CHARACTERS::get)
+                .collect(Collectors.joining());
+    }
+}

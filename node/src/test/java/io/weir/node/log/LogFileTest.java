@@ -1,0 +1,154 @@
+package io.weir.node.log;
+
+import static io.weir.node.log.LogStateTest.parts;
+import static io.weir.node.log.LogStateTest.put;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class LogFileTest {
+    private static final History HISTORY = new History("cluster", 3);
+    private static final VoterId SELF = new VoterId("id-a", "a");
+    private static final VoterId OTHER = new VoterId("id-b", "b");
+    private static final Change FIRST = Change.put("s", "first", "1");
+
+    private final MemoryDisk disk = new MemoryDisk(new Random(0));
+
+    @Test
+    void dropsAnIncompleteLastRecordAndGoesOn() throws IOException {
+        LogFile file = found(disk);
+        append(file, 2, "kept");
+        int kept = disk.bytes.length;
+        append(file, 3, "torn");
+        byte[] whole = disk.bytes;
+
+        for (int end = kept; end < whole.length; end++) {
+            byte[] hole = whole.clone();
+            hole[end] ^= 1;
+            for (byte[] torn : List.of(Arrays.copyOf(whole, end), hole)) {
+                disk.bytes = torn;
+                assertThat(open(disk).stored()).isEqualTo(2);
+                assertThat(disk.bytes).hasSize(kept);
+            }
+        }
+        append(open(disk), 3, "next");
+        assertThat(ids(open(disk))).containsExactly("first", "kept", "next");
+    }
+
+    @Test
+    void damageBeforeTheLastRecordNamesTheRemedyAndChangesNothing() throws IOException {
+        LogFile file = found(disk);
+        append(file, 2, "damaged");
+        int beforeLast = disk.bytes.length;
+        append(file, 3, "last");
+        byte[] whole = disk.bytes;
+
+        for (int at = 0; at < beforeLast; at++) {
+            disk.bytes = whole.clone();
+            disk.bytes[at] ^= 1;
+            assertThatIOException()
+                    .isThrownBy(() -> open(disk))
+                    .withMessageContainingAll("is damaged at byte", "remove the data directory", "restore a backup");
+            assertThat(disk.bytes).hasSameSizeAs(whole);
+        }
+    }
+
+    @Test
+    void snapshotThatIsCutShortIsDamage() throws IOException {
+        found(disk);
+        byte[] whole = disk.bytes;
+
+        for (int end = 1; end < whole.length; end++) {
+            disk.bytes = Arrays.copyOf(whole, end);
+            assertThatIOException().isThrownBy(() -> open(disk)).withMessageContaining("is damaged at byte");
+        }
+    }
+
+    @Test
+    void failedSyncLeavesNothing() throws IOException {
+        LogFile file = found(disk);
+        byte[] before = disk.bytes;
+        disk.full = true;
+
+        assertThatIOException().isThrownBy(() -> append(file, 2, "lost"));
+
+        assertThat(file.stored()).isEqualTo(1);
+        assertThat(disk.bytes).isEqualTo(before);
+    }
+
+    @Test
+    void rejectsALaterFormat() throws IOException {
+        LogFile.create(disk, new LogFile.Identity(2, HISTORY, SELF, Group.NONE));
+
+        assertThatIOException().isThrownBy(() -> open(disk)).withMessageContaining("has format 2 (expected 1)");
+    }
+
+    /** Never write the fixture again: data directories have this format. */
+    @Test
+    void readsFormat1() throws IOException {
+        try (InputStream in = Objects.requireNonNull(getClass().getResourceAsStream("entries-format-1"))) {
+            disk.bytes = in.readAllBytes();
+        }
+        requireSample(open(disk));
+    }
+
+    @Test
+    void readsWhatItHasWrittenToARealDisk(@TempDir Path dataDir) throws IOException {
+        assertThat(LogFile.open(new FileDisk(dataDir))).isEmpty();
+        writeSample(new FileDisk(dataDir));
+        requireSample(open(new FileDisk(dataDir)));
+    }
+
+    /** Has each kind of record. */
+    private static void writeSample(LogDisk disk) throws IOException {
+        LogFile file = found(disk);
+        append(file, 2, "second");
+        append(file, 3, "dropped");
+        append(file, 4, "dropped too");
+        file.truncateLogEntriesFrom(3);
+        file.persistLogEntries(
+                List.of(new RaftWire.Entry(3, 2, null, new Group(3, List.of(SELF, OTHER), List.of(SELF))).model()));
+        file.persistAndFlushTerm(RaftWire.MODELS
+                .createRaftTermPersistentStateBuilder()
+                .setTerm(5)
+                .setVotedFor(OTHER)
+                .build());
+    }
+
+    private static void requireSample(LogFile file) {
+        assertThat(file.identity()).isEqualTo(new LogFile.Identity(HISTORY, SELF, Group.of(0, SELF)));
+        assertThat(file.stored()).isEqualTo(3);
+        assertThat(file.termAt(3)).isEqualTo(2);
+        assertThat(file.group()).isEqualTo(new Group(3, List.of(SELF, OTHER), List.of(SELF)));
+        assertThat(file.replayAll().all()).containsExactlyInAnyOrder(FIRST, Change.put("s", "second", "x"));
+        assertThat(file.restore(failure -> {}).getTermPersistentState())
+                .matches(term -> term.getTerm() == 5 && OTHER.equals(term.getVotedFor()));
+    }
+
+    private static LogFile found(LogDisk disk) throws IOException {
+        return LogFile.found(disk, HISTORY, SELF, List.of(FIRST));
+    }
+
+    private static LogFile open(LogDisk disk) throws IOException {
+        return LogFile.open(disk).orElseThrow();
+    }
+
+    private static void append(LogFile file, long index, String id) throws IOException {
+        file.persistLogEntries(List.of(
+                new RaftWire.Entry(index, 1, parts(index, put("s", id, "x")).get(0), null).model()));
+        file.flush();
+    }
+
+    private static List<String> ids(LogFile file) {
+        return file.replayAll().all().stream().map(Change::id).sorted().toList();
+    }
+}

@@ -1,0 +1,115 @@
+package io.weir.node.log;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+class LogStateTest {
+    private static final History HISTORY = new History("cluster", 0);
+    private static final String LARGE = "x".repeat(2 * LogState.PART_BYTES);
+
+    private LogState state = LogState.restore(HISTORY, LogState.founding(List.of(Change.put("s", "a", "1"))));
+    private long index = 1;
+
+    @Test
+    void commandTakesEffectWholeOrNotAtAll() {
+        Optional<Frame.Done> done = apply(parts(
+                1,
+                new Command(
+                        List.of(Change.put("s", "a", "1"), Change.put("s", "b", "")),
+                        List.of(Change.put("s", "b", "2"))),
+                new Command(List.of(Change.put("s", "b", "")), List.of(Change.put("s", "c", "3"))),
+                Command.of(List.of(Change.put("s", "d", "4"), new Change("s", "a", "", 1, 1))),
+                put("s", "a", "")));
+
+        assertThat(done.orElseThrow().rejected()).containsExactly(1, 2);
+        assertThat(texts()).isEqualTo(Map.of("b", "2"));
+    }
+
+    @Test
+    void rejectsACommandWhoseSecondChangeOfAnEntryDoesNotFitTheFirst() {
+        Command command = Command.of(List.of(Change.put("s", "a", ""), new Change("s", "a", "2", 1, 0)));
+
+        assertThat(apply(parts(1, command)).orElseThrow().rejected()).containsExactly(0);
+        assertThat(texts()).isEqualTo(Map.of("a", "1"));
+    }
+
+    @Test
+    void repeatedBatchGetsItsFirstResultAndLateOneIsIgnored() {
+        List<LogState.Part> second =
+                parts(2, new Command(List.of(Change.put("s", "a", "1")), List.of(Change.put("s", "a", "2"))));
+        Optional<Frame.Done> done = apply(second);
+        state = LogState.restore(HISTORY, state.snapshot());
+
+        assertThat(apply(second)).isEqualTo(done);
+        assertThat(apply(parts(1, put("s", "a", "late")))).isEmpty();
+        assertThat(texts()).isEqualTo(Map.of("a", "2"));
+    }
+
+    @Test
+    void batchContinuesAfterASnapshotButNotAfterANewTerm() {
+        List<LogState.Part> parts = parts(1, put("s", "a", LARGE));
+        List<LogState.Part> rest = parts.subList(1, parts.size());
+        apply(List.of(parts.get(0), LogState.Part.NONE));
+        assertThat(apply(rest)).isEmpty();
+
+        apply(parts.subList(0, 1));
+        state = LogState.restore(HISTORY, state.snapshot());
+
+        assertThat(apply(rest)).isPresent();
+        assertThat(texts()).isEqualTo(Map.of("a", LARGE));
+    }
+
+    @Test
+    void copiesGetOnlyTheFollowedChangesThatTheyLack() {
+        Position first = state.position();
+        apply(parts(1, put("s", "b", "2")));
+        Position second = state.position();
+        apply(parts(2, put("~counts", "c", "3"), put("s", "b", "2")));
+
+        assertThat(state.position()).isEqualTo(second);
+        assertThat(state.since(second)).isEmpty();
+        assertThat(state.since(first)).contains(new Frame.Update(1, second, List.of(Change.put("s", "b", "2"))));
+        Frame.Update whole =
+                state.since(new Position(new History("other", 0), 1)).orElseThrow();
+        assertThat(whole.from()).isEqualTo(Frame.Update.WHOLE);
+        assertThat(whole.changes()).containsExactlyInAnyOrder(Change.put("s", "a", "1"), Change.put("s", "b", "2"));
+    }
+
+    @Test
+    void largeStateHasSeveralPiecesAndAShortTail() {
+        Position first = state.position();
+        for (int i = 1; i <= 100; i++) {
+            apply(parts(i, put("s", "id" + i, LARGE)));
+        }
+
+        assertThat(state.since(first).orElseThrow().from()).isEqualTo(Frame.Update.WHOLE);
+        assertThat(state.snapshot()).hasSizeGreaterThan(3);
+        LogState restored = LogState.restore(HISTORY, state.snapshot());
+        assertThat(restored.position()).isEqualTo(state.position());
+        assertThat(restored.all()).containsExactlyInAnyOrderElementsOf(state.all());
+    }
+
+    static Command put(String set, String id, String text) {
+        return Command.of(set, Map.of(id, text));
+    }
+
+    static List<LogState.Part> parts(long sequence, Command... commands) {
+        return LogState.Part.of(new Frame.Propose(7, sequence, Cbor.encode(commands)));
+    }
+
+    private Optional<Frame.Done> apply(List<LogState.Part> parts) {
+        Optional<Frame.Done> done = Optional.empty();
+        for (LogState.Part part : parts) {
+            done = state.apply(++index, part);
+        }
+        return done;
+    }
+
+    private Map<String, String> texts() {
+        return state.read(new Frame.Read(0, "s")).texts();
+    }
+}

@@ -1,0 +1,382 @@
+package io.weir.node.log;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.weir.policy.api.testkit.Scale;
+import io.weir.policy.api.testkit.Seeds;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Who votes after each kind of event. Every story ends with {@link World#heal}, which checks that nothing was lost. */
+@ExtendWith(LibraryErrors.class)
+class LogStoriesTest {
+    /** Longer than all timeouts. */
+    private static final long LONG_MILLIS = 20_000;
+
+    private static final long WRITE_MILLIS = 6_000;
+
+    @ParameterizedTest
+    @ValueSource(strings = {"crash", "freeze", "partition"})
+    void votersStayWhenTheLeaderIsAway(String fault) {
+        story(3, world -> {
+            Machine away = world.leader();
+            Machine other = world.followers().get(0);
+            String id = id(away);
+            switch (fault) {
+                case "crash" -> away.crash();
+                case "freeze" -> away.freeze(2 * LONG_MILLIS);
+                default -> world.isolate(List.of(away));
+            }
+            assertThat(writes(world, other)).isTrue();
+            world.run(LONG_MILLIS);
+            assertThat(other.voters()).hasSize(3);
+            world.heal();
+            assertThat(id(away)).isEqualTo(id);
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3, 4, 5})
+    void leaderWithoutMajorityAcceptsNoChange(int voters) {
+        story(voters, world -> {
+            Machine leader = world.leader();
+            List<Machine> side = new ArrayList<>(world.followers().subList(0, voters / 2 - 1));
+            side.add(leader);
+            world.isolate(side);
+            assertThat(writes(world, leader)).isFalse();
+            assertThat(side).noneMatch(machine -> machine.status().hasLeader());
+            CompletableFuture<?> read = world.checks.catchUp(leader);
+            world.run(LONG_MILLIS);
+            assertThat(read).isCompletedExceptionally();
+        });
+    }
+
+    @Test
+    void nodesStartInAnyOrderAfterACrashOfAll() {
+        story(5, world -> {
+            List<Machine> cores = new ArrayList<>(world.cores());
+            cores.forEach(Machine::crash);
+            cores.forEach(Machine::move);
+            Collections.shuffle(cores, world.random);
+            for (Machine early : cores.subList(0, 2)) {
+                early.start();
+                History history = early.status().self().history();
+                early.found();
+                assertThat(catchesUp(world, early)).isFalse();
+                assertThat(early.status().self().history()).isEqualTo(history);
+            }
+            cores.get(2).start();
+            assertThat(catchesUp(world, cores.get(0))).isTrue();
+        });
+    }
+
+    @Test
+    void oneNodeGrowsToThree() {
+        story(1, world -> {
+            Machine first = world.leader();
+            Machine slow = world.add("slow", true, World.REALM);
+            world.drops = (to, frame) -> to.equals(slow) && isLarge(frame);
+            world.run(LONG_MILLIS);
+            assertThat(slow.status().knowsCluster()).isTrue();
+            assertThat(first.voters()).containsExactly(first.name);
+            assertThat(writes(world, first)).isTrue();
+            world.add("third", true, World.REALM);
+            world.heal();
+            first.crash();
+            assertThat(writes(world, slow)).isTrue();
+        });
+    }
+
+    @Test
+    void fiveNodesShrinkToThree() {
+        story(5, world -> {
+            for (int i = 0; i < 2; i++) {
+                Machine leaving = world.leader();
+                stop(world, leaving);
+                world.machines.remove(leaving);
+                assertThat(remove(world, leaving.name)).isEqualTo(Removal.REMOVED);
+            }
+            world.heal();
+            assertThat(world.leader().voters()).hasSize(3);
+            world.leader().crash();
+            assertThat(writes(world, world.running().get(0))).isTrue();
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3, 4, 5})
+    void lastNodeOfAnOrderlyStopMakesChangesAndIsWaitedFor(int voters) {
+        story(voters, world -> {
+            List<Machine> cores = new ArrayList<>(world.cores());
+            Collections.shuffle(cores, world.random);
+            Machine last = cores.remove(0);
+            for (Machine next : cores) {
+                stop(world, next);
+                assertThat(writes(world, last)).isTrue();
+            }
+            assertThat(last.voters()).containsExactly(last.name);
+            stop(world, last);
+            cores.forEach(Machine::start);
+            world.run(LONG_MILLIS);
+            for (Machine early : cores) {
+                assertThat(early.status().hasLeader()).isFalse();
+                assertThat(early.status().voters())
+                        .anyMatch(voter -> voter.name().equals(last.name) && !voter.alive());
+            }
+        });
+    }
+
+    @Test
+    void orderlyStopsGoOnWhenALastMessageIsLost() {
+        story(3, world -> {
+            Machine last = world.leader();
+            world.drops = (to, frame) ->
+                    frame instanceof Frame.Hello hello && hello.from().phase() == Peer.Phase.GONE;
+            List<Machine> others = new ArrayList<>(world.followers());
+            Collections.shuffle(others, world.random);
+            others.forEach(next -> stop(world, next));
+            assertThat(writes(world, last)).isTrue();
+        });
+    }
+
+    @Test
+    void stopThatLeavesAMajorityKeepsTheVoters() {
+        story(3, world -> {
+            List<String> ids = ids(world);
+            stop(world, world.leader());
+            assertThat(world.leader().voters()).hasSize(3);
+            world.heal();
+            assertThat(ids(world)).isEqualTo(ids);
+        });
+    }
+
+    @Test
+    void stopOfAllAtOnceKeepsTheVoters() {
+        story(3, world -> {
+            List<String> ids = ids(world);
+            world.cores().forEach(Machine::stop);
+            await(world, () -> world.running().isEmpty());
+            world.heal();
+            assertThat(ids(world)).isEqualTo(ids);
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void nodeWithAnEmptyDiskReplacesItsFormerSelf(boolean moves) {
+        story(3, world -> {
+            Machine victim = world.any(world.cores());
+            String id = id(victim);
+            victim.crash();
+            if (moves) {
+                victim.move();
+            }
+            victim.restartWith(new byte[0]);
+            world.heal();
+            assertThat(id(victim)).isNotEqualTo(id);
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void nodeThatHasLostEntriesMakesNoMajorityWithOneThatLacksThem(boolean oldCopy) {
+        story(3, world -> {
+            Machine leader = world.leader();
+            Machine victim = world.followers().get(0);
+            Machine behind = world.followers().get(1);
+            byte[] copy = oldCopy ? victim.disk.bytes : new byte[0];
+            world.isolate(List.of(behind));
+            assertThat(writes(world, leader)).isTrue();
+            world.run(2_100);
+            String id = id(victim);
+            victim.restartWith(copy);
+            await(world, () -> !id(victim).equals(id));
+            leader.crash();
+            world.cut.clear();
+            assertThat(writes(world, behind)).isFalse();
+        });
+    }
+
+    @Test
+    void nodeWithTheLogOfAnotherClusterIsNotAdmitted() {
+        story(
+                3,
+                world -> {
+                    Machine stranger = world.add("stranger", true, "other");
+                    stranger.found();
+                    world.run(LONG_MILLIS);
+                    byte[] own = stranger.disk.bytes;
+                    stranger.crash();
+                    world.machines.remove(stranger);
+                    // Even as a member.
+                    Machine member = world.add("member", true, World.REALM);
+                    member.restartWith(own);
+                    await(world, () -> member.status().strangers().size() == 3);
+                    world.run(LONG_MILLIS);
+                    assertThat(world.cores().get(0).voters()).containsExactly("core0", "core1", "core2");
+                    assertThat(member.disk.bytes).startsWith(own);
+                    member.restartWith(new byte[0]);
+                },
+                0);
+    }
+
+    @Test
+    void lostMachineIsRemovedByName() {
+        story(3, world -> {
+            Machine lost = world.any(world.cores());
+            assertThat(remove(world, lost.name)).isEqualTo(Removal.RUNNING);
+            assertThat(remove(world, "nobody")).isEqualTo(Removal.UNKNOWN);
+            lost.crash();
+            world.machines.remove(lost);
+            world.run(3_100);
+            assertThat(remove(world, lost.name)).isEqualTo(Removal.REMOVED);
+            assertThat(world.leader().voters()).hasSize(2).doesNotContain(lost.name);
+            world.add("successor", true, World.REALM);
+        });
+    }
+
+    @Test
+    void formerMajorityDoesNotOverruleAClusterFormedAnew() {
+        story(3, world -> {
+            Machine survivor = world.any(world.cores());
+            List<Machine> others =
+                    world.cores().stream().filter(one -> !one.equals(survivor)).toList();
+            History before = survivor.status().self().history();
+            world.isolate(List.of(survivor));
+            world.checks.formAlone(survivor);
+            assertThat(writes(world, survivor)).isTrue();
+            assertThat(writes(world, others.get(0))).isTrue();
+            History formed = survivor.status().self().history();
+            assertThat(formed.replaces(before)).isTrue();
+            world.heal();
+            assertThat(others).allMatch(one -> one.run().position.history().equals(formed) && one.disk.copies == 1);
+        });
+    }
+
+    @Test
+    void nodeThatCannotFormAClusterOnAFullDiskVotesAgainLater() {
+        story(3, world -> {
+            Machine full = world.followers().get(0);
+            full.disk.full = true;
+            full.run().serverLoop.execute(() -> full.server().formAlone(world.now));
+            await(world, () -> !full.status().failure().isEmpty());
+        });
+    }
+
+    @Test
+    void commandThatCannotBeEncodedFailsAlone() {
+        story(1, world -> {
+            Machine machine = world.leader();
+            Command halfAPair = LogStateTest.put("s", "id", String.valueOf(Character.MIN_HIGH_SURROGATE));
+            CompletableFuture<?> invalid = machine.run().client.write(halfAPair, Duration.ofMillis(WRITE_MILLIS));
+            assertThat(writes(world, machine)).isTrue();
+            assertThat(invalid).isCompletedExceptionally();
+        });
+    }
+
+    @Test
+    void fullDiskOfTheLeaderStopsNoChanges() {
+        story(3, world -> {
+            Machine full = world.leader();
+            full.disk.full = true;
+            assertThat(writes(world, full)).isTrue();
+            assertThat(full.status().failure()).isEqualTo("No space left on device");
+            assertThat(catchesUp(world, full)).isTrue();
+            world.heal();
+            assertThat(full.status().failure()).isEmpty();
+        });
+    }
+
+    @Test
+    void newcomerWhoseAdmissionIsLostWithTheLeaderJoinsAgain() {
+        story(3, world -> {
+            Machine leader = world.leader();
+            List<Machine> followers = world.followers();
+            world.drops = (to, frame) -> followers.contains(to) && isLarge(frame);
+            // The admission gets a higher index than the next leader reaches by itself.
+            world.checks.write(leader, 3 * LogState.PART_BYTES, Duration.ofMillis(100));
+            Machine newcomer = world.add("newcomer", true, World.REALM);
+            await(
+                    world,
+                    () -> newcomer.status().self().stored()
+                            > followers.get(0).status().self().stored());
+            leader.crash();
+            world.drops = (to, frame) -> false;
+            await(world, () -> newcomer.status().votes());
+        });
+    }
+
+    @Test
+    void newcomerThatWasDroppedBeforeItsFirstEntryJoinsWithTheSameId() {
+        story(1, world -> {
+            Machine newcomer = world.add("newcomer", true, World.REALM);
+            world.drops = (to, frame) -> isLarge(frame);
+            await(world, () -> newcomer.status().hasLog());
+            String id = id(newcomer);
+            newcomer.crash();
+            world.run(LONG_MILLIS);
+            world.heal();
+            assertThat(id(newcomer)).isEqualTo(id);
+        });
+    }
+
+    private static void story(int voters, Consumer<World> story) {
+        story(voters, story, 1);
+    }
+
+    private static void story(int voters, Consumer<World> story, int edges) {
+        Seeds.ofCommit(Scale.of(2, 100)).forEach(seed -> {
+            World world = new World(seed, seed % 2 == 0 ? 5 : 2048).found(voters, edges, List.of());
+            story.accept(world);
+            world.heal();
+        });
+    }
+
+    private static boolean writes(World world, Machine machine) {
+        return world.checks.writes(machine, WRITE_MILLIS);
+    }
+
+    private static boolean catchesUp(World world, Machine machine) {
+        CompletableFuture<?> done = world.checks.catchUp(machine);
+        await(world, done::isDone);
+        return !done.isCompletedExceptionally();
+    }
+
+    private static Removal remove(World world, String name) {
+        world.checks.excuse(name);
+        CompletableFuture<Removal> removal =
+                world.any(world.running()).run().client.removeVoter(name, Duration.ofMillis(WRITE_MILLIS));
+        await(world, removal::isDone);
+        return removal.join();
+    }
+
+    private static void stop(World world, Machine machine) {
+        machine.stop();
+        await(world, () -> !machine.runs());
+    }
+
+    private static void await(World world, BooleanSupplier condition) {
+        world.require(world.runUntil(LONG_MILLIS, condition), "the story does not go on");
+    }
+
+    private static boolean isLarge(Frame frame) {
+        return frame instanceof Frame.Raft raft && raft.message().isLarge();
+    }
+
+    private static String id(Machine machine) {
+        return machine.status().self().id();
+    }
+
+    private static List<String> ids(World world) {
+        return world.cores().stream().map(LogStoriesTest::id).toList();
+    }
+}

@@ -1,0 +1,316 @@
+package io.weir.node.log;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayDeque;
+import java.util.Collection;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** A simulated core or edge node. It uses the log as a real node does, with a rough model of the membership. */
+final class Machine {
+    final String name;
+    final boolean core;
+    /** Only machines of one realm become members of one cluster of actor systems. */
+    final String realm;
+
+    final MemoryDisk disk;
+    String address;
+    private final World world;
+    private @Nullable Run run;
+
+    Machine(World world, String name, boolean core, String realm) {
+        this.world = world;
+        this.name = name;
+        this.core = core;
+        this.realm = realm;
+        address = name;
+        disk = new MemoryDisk(world.random);
+    }
+
+    boolean runs() {
+        return run != null;
+    }
+
+    Run run() {
+        return Objects.requireNonNull(run, name);
+    }
+
+    LogServer server() {
+        return Objects.requireNonNull(run().server);
+    }
+
+    LogStatus status() {
+        return server().status();
+    }
+
+    List<String> voters() {
+        return status().voters().stream().map(LogStatus.Voting::name).sorted().toList();
+    }
+
+    boolean leads() {
+        return core && runs() && status().self().role() == Peer.Role.LEADER;
+    }
+
+    void start() {
+        if (!runs()) {
+            world.trace(name + " starts at " + address);
+            disk.powered = true;
+            run = new Run();
+            run.begin();
+        }
+    }
+
+    void crash() {
+        world.trace(name + " ends");
+        run = null;
+        disk.powered = false;
+        disk.powerFailure = null;
+    }
+
+    void freeze(long millis) {
+        run().serverLoop.pause(millis);
+        run().clientLoop.pause(millis);
+    }
+
+    /** Call while it is down. */
+    void move() {
+        address = "moved" + world.nextNumber();
+    }
+
+    void found() {
+        run().serverLoop.execute(() -> server().found(List.of()));
+    }
+
+    void stop() {
+        world.trace(name + " stops");
+        world.checks.stopped();
+        Run stopped = run();
+        stopped.serverLoop.execute(server()::stopping);
+        stopped.serverLoop.schedule(
+                () -> server().leave().thenRun(() -> stopped.serverLoop.schedule(this::crash, 20)),
+                world.random.nextInt(200));
+        stopped.stopping = true;
+    }
+
+    /** Starts with that content of the disk. */
+    void restartWith(byte[] bytes) {
+        world.checks.excuse(name);
+        crash();
+        disk.bytes = bytes;
+        start();
+    }
+
+    @Override
+    public String toString() {
+        if (!runs()) {
+            return name + " down";
+        }
+        return name + " at " + run().client.position()
+                + (core ? " " + status().self() + voters() + status().failure() : "");
+    }
+
+    /** One process. */
+    final class Run implements LogServer.Host, LogClient.Host, Network {
+        final long incarnation = world.nextNumber();
+        final PausableLoop serverLoop = new PausableLoop();
+        final PausableLoop clientLoop = new PausableLoop();
+        final LogClient client = new LogClient(this, clientLoop, this, world.random);
+        /** What the listener has got. */
+        final Map<String, String> copy = new HashMap<>();
+
+        Position position = Position.NONE;
+        boolean stopping;
+        private final long clockOffset = world.random.nextInt();
+        private @Nullable LogServer server;
+        private @Nullable LogStatus status;
+        private @Nullable Machine home;
+        private Peer.Presence presence = new Peer.Presence(incarnation, false, false);
+        private Map<Long, String> members = Map.of();
+
+        private void begin() {
+            client.subscribe(
+                    Checks.SET,
+                    texts -> texts.forEach((id, text) -> copy.compute(id, (key, old) -> text.isEmpty() ? null : text)));
+            if (core) {
+                try {
+                    server = new LogServer(this, serverLoop, this, disk, world.random, world.snapshotEvery);
+                } catch (IOException e) {
+                    throw new UncheckedIOException(e);
+                }
+                serverLoop.execute(server::start);
+            }
+            serverLoop.schedule(this::gossip, 0);
+        }
+
+        boolean isCurrent() {
+            return run == this;
+        }
+
+        Machine machine() {
+            return Machine.this;
+        }
+
+        void receive(Frame frame) {
+            if (frame instanceof Frame.ToClient toClient) {
+                client.receive(toClient);
+            } else if (server != null) {
+                serverLoop.execute(() -> Machine.this.server().receive((Frame.ToServer) frame));
+            }
+        }
+
+        private void gossip() {
+            serverLoop.schedule(this::gossip, 200 + world.random.nextInt(400));
+            List<Machine> reached = world.machines.stream()
+                    .filter(other -> other.runs() && other.run().presence.member() && other.realm.equals(realm))
+                    .filter(other -> world.connects(Machine.this, other) && world.connects(other, Machine.this))
+                    .toList();
+            if (core) {
+                join(reached);
+            } else if (home != null && reached.contains(home)) {
+                if (home.run().client.position().digest() != client.position().digest()) {
+                    client.sync();
+                }
+            } else {
+                home = reached.isEmpty() ? null : world.any(reached);
+                client.repeat();
+            }
+        }
+
+        private void join(List<Machine> reached) {
+            Map<Long, String> now = new TreeMap<>();
+            reached.forEach(other -> now.put(other.run().incarnation, other.address));
+            List<LogStatus.Voting> voters = status == null ? List.of() : status.voters();
+            long present = voters.stream()
+                    .filter(voter -> now.containsKey(voter.incarnation()))
+                    .count();
+            Peer.Presence next = new Peer.Presence(
+                    incarnation, presence.member() || leads() || !reached.isEmpty(), 2 * present > voters.size());
+            if (!next.equals(presence) || !now.equals(members)) {
+                presence = next;
+                members = now;
+                Machine.this.server().changed();
+            }
+        }
+
+        @Override
+        public String name() {
+            return name;
+        }
+
+        @Override
+        public Peer.Presence presence() {
+            return presence;
+        }
+
+        @Override
+        public List<String> contacts() {
+            return world.cores().stream().map(other -> other.address).toList();
+        }
+
+        @Override
+        public Map<Long, String> members() {
+            return members;
+        }
+
+        @Override
+        public void changed(LogStatus next) {
+            if (!next.hasLeader()) {
+                client.sync();
+            }
+            if (status == null
+                    || status.self().role() != next.self().role()
+                    || !leader(status).equals(leader(next))) {
+                client.repeat();
+            }
+            if (world.traces
+                    && (status == null
+                            || !Peers.isSame(status.self(), next.self())
+                            || !status.self().id().equals(next.self().id()))) {
+                world.trace(Machine.this.toString());
+            }
+            status = next;
+        }
+
+        private static List<String> leader(LogStatus status) {
+            return status.fellows().stream()
+                    .filter(peer -> peer.role() == Peer.Role.LEADER)
+                    .map(Peer::id)
+                    .toList();
+        }
+
+        @Override
+        public Optional<String> server() {
+            return Optional.ofNullable(core ? Machine.this : home).map(machine -> machine.address);
+        }
+
+        @Override
+        public Collection<String> followers() {
+            return world.machines.stream()
+                    .filter(other -> other.runs() && Machine.this.equals(other.run().home))
+                    .map(other -> other.address)
+                    .toList();
+        }
+
+        @Override
+        public void moved(Position next) {
+            world.checks.moved(this, next);
+            position = next;
+        }
+
+        @Override
+        public String self() {
+            return address;
+        }
+
+        @Override
+        public void send(String to, Frame frame) {
+            if (isCurrent() && to.equals(address)) {
+                receive(frame);
+            } else if (isCurrent()) {
+                world.carry(Machine.this, to, frame);
+            }
+        }
+
+        final class PausableLoop implements Loop {
+            private final Deque<Runnable> ready = new ArrayDeque<>();
+            private long pausedUntil;
+
+            void pause(long millis) {
+                pausedUntil = world.now + millis;
+                world.after(millis, this::drain);
+            }
+
+            @Override
+            public void execute(Runnable task) {
+                ready.add(task);
+                if (ready.size() == 1) {
+                    world.after(0, this::drain);
+                }
+            }
+
+            private void drain() {
+                for (int count = 0; isCurrent() && world.now >= pausedUntil && !ready.isEmpty(); count++) {
+                    world.require(count < 1_000_000, "a loop never ends");
+                    ready.remove().run();
+                }
+            }
+
+            @Override
+            public void schedule(Runnable task, long delayMillis) {
+                world.after(delayMillis, () -> execute(task));
+            }
+
+            @Override
+            public long millis() {
+                return world.now + clockOffset;
+            }
+        }
+    }
+}

@@ -1,0 +1,214 @@
+package io.weir.node.log;
+
+import io.weir.policy.api.testkit.Seeds;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.PriorityQueue;
+import java.util.Random;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.function.BiPredicate;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
+
+/** Simulated time, network and machines, on one thread. All chance comes from the seed. */
+final class World {
+    static final String REALM = "ours";
+    private static final long HEALING_MILLIS = 15_000;
+    private static final int MAX_FRAMES_A_SECOND = 10_000;
+
+    final Random random;
+    final int snapshotEvery;
+    final boolean traces = Seeds.isReplay();
+    final List<Machine> machines = new ArrayList<>();
+    final Checks checks = new Checks(this);
+    /** From and to. */
+    final Set<List<Machine>> cut = new HashSet<>();
+
+    long now;
+    double loss;
+    double duplication;
+    /** The share of frames that are late by up to seconds. */
+    double lateness;
+    /** Sees each frame with its receiver, and returns whether it is dropped. */
+    BiPredicate<Machine, Frame> drops = (to, frame) -> false;
+
+    private final PriorityQueue<Event> events =
+            new PriorityQueue<>(Comparator.comparingLong(Event::millis).thenComparingLong(Event::number));
+    private long numbers;
+    private long second;
+    private int framesOfSecond;
+
+    private record Event(long millis, long number, Runnable task) {}
+
+    World(long seed, int snapshotEvery) {
+        // The first values of neighbouring seeds are alike.
+        random = new Random(new SplittableRandom(seed).nextLong());
+        this.snapshotEvery = snapshotEvery;
+    }
+
+    /** Returns when all are voters. */
+    World found(int cores, int edges, List<Change> entries) {
+        for (int i = 0; i < cores + edges; i++) {
+            add((i < cores ? "core" : "edge") + i, i < cores, REALM);
+        }
+        Machine first = machines.get(0);
+        first.run().serverLoop.execute(() -> first.server().found(entries));
+        heal();
+        return this;
+    }
+
+    Machine add(String name, boolean core, String realm) {
+        Machine machine = new Machine(this, name, core, realm);
+        machines.add(machine);
+        machine.start();
+        return machine;
+    }
+
+    List<Machine> cores() {
+        return machines.stream().filter(machine -> machine.core).toList();
+    }
+
+    /** Without those of another cluster. */
+    List<Machine> ours() {
+        return machines.stream().filter(machine -> machine.realm.equals(REALM)).toList();
+    }
+
+    /** The core nodes of this cluster that run. */
+    List<Machine> running() {
+        return ours().stream().filter(one -> one.core && one.runs()).toList();
+    }
+
+    Machine leader() {
+        return ours().stream().filter(Machine::leads).findFirst().orElseThrow();
+    }
+
+    List<Machine> followers() {
+        return ours().stream().filter(one -> one.core && !one.leads()).toList();
+    }
+
+    <T> T any(List<T> choices) {
+        return choices.get(random.nextInt(choices.size()));
+    }
+
+    long nextNumber() {
+        return ++numbers;
+    }
+
+    void after(long millis, Runnable task) {
+        events.add(new Event(now + millis, nextNumber(), task));
+    }
+
+    void run(long millis) {
+        runUntil(millis, () -> false);
+    }
+
+    /** Looks at the condition every 50 ms. */
+    boolean runUntil(long millis, BooleanSupplier condition) {
+        long end = now + millis;
+        while (now < end) {
+            long next = Math.min(end, now + 50);
+            while (!events.isEmpty() && events.element().millis() <= next) {
+                Event event = events.remove();
+                now = event.millis();
+                event.task().run();
+            }
+            now = next;
+            LibraryErrors.requireNone();
+            checks.requireNoFailure();
+            if (condition.getAsBoolean()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    boolean connects(Machine from, Machine to) {
+        return cut.isEmpty() || !cut.contains(List.of(from, to));
+    }
+
+    /** Separates these machines from all others. */
+    void isolate(List<Machine> side) {
+        for (Machine other : machines) {
+            for (Machine one : side) {
+                if (!side.contains(other)) {
+                    cut.add(List.of(one, other));
+                    cut.add(List.of(other, one));
+                }
+            }
+        }
+    }
+
+    void carry(Machine from, String address, Frame frame) {
+        checks.sent(frame);
+        framesOfSecond = second == now / 1000 ? framesOfSecond + 1 : 0;
+        second = now / 1000;
+        checks.expect(framesOfSecond < MAX_FRAMES_A_SECOND, "a storm of frames");
+        for (Machine to : machines) {
+            if (to.address.equals(address)
+                    && connects(from, to)
+                    && !drops.test(to, frame)
+                    && random.nextDouble() >= loss) {
+                byte[] bytes = Frame.encode(frame);
+                for (int copies = random.nextDouble() < duplication ? 2 : 1; copies > 0; copies--) {
+                    after(1 + random.nextInt(random.nextDouble() < lateness ? 3_000 : 8), () -> {
+                        if (to.runs() && to.address.equals(address)) {
+                            to.run().receive(Frame.decode(bytes));
+                        }
+                    });
+                }
+            }
+        }
+    }
+
+    /** Ends all faults. Then each core node must vote, and each node must be able to write and have all that was acknowledged. */
+    void heal() {
+        trace("all faults end");
+        cut.clear();
+        drops = (to, frame) -> false;
+        loss = 0;
+        duplication = 0;
+        lateness = 0;
+        for (Machine machine : machines) {
+            machine.disk.full = false;
+            machine.disk.powerFailure = null;
+            machine.start();
+            machine.freeze(0);
+        }
+        long end = now + HEALING_MILLIS;
+        require(runUntil(HEALING_MILLIS, this::isWhole), "the cluster has not healed");
+        for (Machine machine : ours()) {
+            require(checks.writes(machine, end - now), machine.name + " cannot write");
+        }
+        require(runUntil(end - now, this::isWhole), "the cluster has not stayed whole");
+        ours().forEach(machine -> checks.hasAll(machine.run()));
+    }
+
+    private boolean isWhole() {
+        machines.forEach(Machine::start);
+        List<Machine> cores = ours().stream().filter(one -> one.core).toList();
+        List<String> names = cores.stream().map(one -> one.name).sorted().toList();
+        return ours().stream().noneMatch(one -> one.run().stopping)
+                && ours().stream().map(one -> one.run().position).distinct().count() == 1
+                && cores.stream()
+                        .allMatch(one -> one.status().hasLeader()
+                                && one.status().votes()
+                                && one.status().voters().stream().allMatch(voter -> voter.alive() || !one.leads())
+                                && one.voters().equals(names));
+    }
+
+    void require(boolean holds, String otherwise) {
+        if (!holds) {
+            throw new AssertionError(otherwise + " at " + now + " ms\n"
+                    + machines.stream().map(Machine::toString).collect(Collectors.joining("\n")));
+        }
+    }
+
+    void trace(String event) {
+        if (traces) {
+            System.out.println(now + " " + event);
+        }
+    }
+}
