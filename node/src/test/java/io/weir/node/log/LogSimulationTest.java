@@ -70,6 +70,9 @@ class LogSimulationTest {
             world.run(2_100);
             happen(world, world.any(List.of(Event.values())), copies);
             disturb(world);
+            if (world.random.nextInt(3) == 0) {
+                world.healWithout(world.any(world.ours()));
+            }
             world.heal();
             requireQuiet(world);
             world.checks.endExcuses();
@@ -184,9 +187,9 @@ class LogSimulationTest {
         world.drops = (to, frame) -> !frames.add(frame);
         world.run(2_000);
         world.drops = (to, frame) -> false;
+        assertThat(frames).allMatch(frame -> frame instanceof Frame.Raft raft && !raft.message().isLarge());
         assertThat(frames)
-                .allMatch(frame ->
-                        frame instanceof Frame.Raft raft && !raft.message().isLarge())
-                .hasSizeLessThanOrEqualTo(2 * 2 * world.followers().size());
+                .filteredOn(frame -> ((Frame.Raft) frame).message().kind() != RaftWire.Kind.APPENDED)
+                .hasSize(2 * world.followers().size());
     }
 }

@@ -163,8 +163,7 @@ final class World {
         }
     }
 
-    /** Ends all faults. Then each core node must vote, and each node must be able to write and have all that was acknowledged. */
-    void heal() {
+    private void endFaults() {
         trace("all faults end");
         cut.clear();
         drops = (to, frame) -> false;
@@ -177,6 +176,28 @@ final class World {
             machine.start();
             machine.freeze(0);
         }
+    }
+
+    /** Ends all faults but one. The others must go on if they are a majority of all voters that any of them knows. */
+    void healWithout(Machine away) {
+        endFaults();
+        away.crash();
+        run(5_000);
+        List<List<LogStatus.Voting>> groups = running().stream()
+                .map(one -> one.status().voters())
+                .filter(voters -> !voters.isEmpty())
+                .toList();
+        // Followers do not hear each other, so their own view of who is alive is of no use.
+        Set<Long> present = running().stream().map(one -> one.run().incarnation).collect(Collectors.toSet());
+        if (!groups.isEmpty()
+                && groups.stream().allMatch(voters -> voters.size() < 2 * voters.stream().filter(voter -> present.contains(voter.incarnation())).count())) {
+            require(checks.writes(any(running()), HEALING_MILLIS), "a majority cannot write");
+        }
+    }
+
+    /** Ends all faults. Then each core node must vote, and each node must be able to write and have all that was acknowledged. */
+    void heal() {
+        endFaults();
         long end = now + HEALING_MILLIS;
         require(runUntil(HEALING_MILLIS, this::isWhole), "the cluster has not healed");
         for (Machine machine : ours()) {
