@@ -1,6 +1,7 @@
 package io.weir.node.cluster;
 
 import io.weir.node.cluster.ReplicatedValue.NotReplicatedException;
+import io.weir.node.log.Change;
 import io.weir.node.log.Command;
 import io.weir.node.log.Frame;
 import io.weir.node.log.LogClient;
@@ -173,6 +174,28 @@ public final class ClusterLog implements Extension {
     /** The entries of a set, with all that was acknowledged before this call. */
     public CompletionStage<Map<String, String>> read(String set, Duration timeout) {
         return inCharge().map(old -> old.read(set)).orElseGet(() -> withMajority(() -> client.read(set, timeout)));
+    }
+
+    /**
+     * The entries by set and id, with all that was acknowledged before this call. The followed sets are those of one position. The
+     * others are read afterwards, one at a time, so that no message has them all.
+     */
+    public CompletionStage<Map<String, Map<String, String>>> readAll() {
+        Map<String, Map<String, String>> sets = new TreeMap<>();
+        return catchUp(TIMEOUT)
+                .thenCompose(done -> client.entries())
+                .thenAcceptAsync(
+                        entries -> entries.forEach(entry -> sets.computeIfAbsent(entry.set(), name -> new TreeMap<>())
+                                .put(entry.id(), entry.text())),
+                        system.executionContext())
+                .thenCompose(done -> read(Change.UNFOLLOWED, TIMEOUT))
+                .thenCompose(names -> {
+                    CompletionStage<?> all = CompletableFuture.completedFuture(null);
+                    for (String name : names.keySet()) {
+                        all = all.thenCompose(done -> read(name, TIMEOUT)).thenAccept(texts -> sets.put(name, texts));
+                    }
+                    return all.thenApply(done -> sets);
+                });
     }
 
     /** Completes when the listeners have all that was acknowledged before this call. */

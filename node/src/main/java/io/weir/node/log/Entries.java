@@ -2,6 +2,7 @@ package io.weir.node.log;
 
 import java.util.HashMap;
 import java.util.Map;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Texts by set and id. Confined to one thread. */
@@ -15,6 +16,13 @@ final class Entries {
 
     Map<String, String> set(String name) {
         return sets.getOrDefault(name, Map.of());
+    }
+
+    /** The names of the unfollowed sets, each with an empty text. */
+    Map<String, String> unfollowed() {
+        return sets.keySet().stream()
+                .filter(name -> name.startsWith(Change.UNFOLLOWED))
+                .collect(Collectors.toMap(name -> name, name -> ""));
     }
 
     /** Returns whether the entry is different now. */

@@ -47,7 +47,7 @@ public sealed interface Frame {
     /** A session has one batch of commands under way at a time, so a repeated or late one has no effect. */
     record Propose(long session, long sequence, byte[] commands) implements Call {}
 
-    /** @param set empty if only the position is wanted */
+    /** @param set empty if only the position is wanted; {@link Change#UNFOLLOWED} for the names of those sets */
     record Read(long id, String set) implements Call {}
 
     record Sync(Position from) implements Call {}

@@ -119,6 +119,11 @@ public final class LogClient {
         });
     }
 
+    /** The entries of all followed sets, at one position. */
+    public CompletableFuture<List<Change>> entries() {
+        return onLoop(done -> done.complete(copy.all().toList()));
+    }
+
     /** Fills the copy from another source, for as long as no log has. An empty text removes its entry. */
     public CompletableFuture<Void> preload(String set, Map<String, String> texts) {
         return onLoop(done -> {

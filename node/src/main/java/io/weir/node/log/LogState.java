@@ -108,7 +108,9 @@ final class LogState {
     }
 
     Frame.Found read(Frame.Read read) {
-        return new Frame.Found(read.id(), position(), Map.copyOf(entries.set(read.set())));
+        Map<String, String> texts =
+                read.set().equals(Change.UNFOLLOWED) ? entries.unfollowed() : entries.set(read.set());
+        return new Frame.Found(read.id(), position(), Map.copyOf(texts));
     }
 
     /** Returns the reply to the proposer, if this part completes a batch that is not outdated. */
