@@ -110,9 +110,9 @@ record Api(Connection connection) {
      *
      * @param head gets the response without its body; false ends it
      */
-    void lines(String target, Predicate<Response> head, Predicate<String> reader) {
+    void lines(String method, String target, Predicate<Response> head, Predicate<String> reader) {
         try {
-            HttpURLConnection http = open("GET", target, Map.of(), "");
+            HttpURLConnection http = open(method, target, Map.of(), "");
             try (BufferedReader lines = new BufferedReader(new InputStreamReader(http.getInputStream(), UTF_8))) {
                 boolean wanted = head.test(new Response("", name -> Optional.ofNullable(http.getHeaderField(name))));
                 String line = wanted ? lines.readLine() : null;
@@ -121,7 +121,7 @@ record Api(Connection connection) {
                 }
             }
         } catch (IOException e) {
-            throw failed("GET", e);
+            throw failed(method, e);
         }
     }
 

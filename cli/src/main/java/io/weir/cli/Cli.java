@@ -15,7 +15,7 @@ import java.util.Optional;
 /** Finds and runs a command. Exit status: 0 done, same or healthy; 1 different, unhealthy or incomplete; 2 error. */
 public final class Cli {
     private static final int ERROR = 2;
-    private static final char UNDECODABLE = 0xFFFD;
+    static final char UNDECODABLE = 0xFFFD;
 
     private Cli() {}
 
@@ -45,6 +45,7 @@ public final class Cli {
         all.addAll(RolloutCommands.all());
         all.addAll(CredentialCommands.all());
         all.addAll(KeyCommands.all());
+        all.addAll(BackupCommands.all());
         all.addAll(Completion.all());
         return all;
     }

@@ -130,6 +130,7 @@ final class TrafficCommands {
         AtomicBoolean unknown = new AtomicBoolean();
         call.api()
                 .lines(
+                        "GET",
                         call.withQuery(
                                 "/v1/logs",
                                 "follow",

@@ -13,10 +13,12 @@ import java.io.PrintStream;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.UnaryOperator;
@@ -291,6 +293,33 @@ class CliTest {
         assertThat(run("completion words -- weir get rou").out).isEqualTo("routes\n");
         assertThat(run("completion words -- weir get routes -o w").out).isEqualTo("wide\n");
         assertThat(run("completion words -- weir apply x --dr").out).isEqualTo("--dry-run\n");
+    }
+
+    @Test
+    void backupNeedsAPassphraseAndACompleteResponse() {
+        assertThat(run("backup saved").err).contains("no passphrase");
+        environment.put("WEIR_BACKUP_PASSPHRASE", "short");
+        assertThat(run("backup saved").err).contains("at least 12");
+        assertThat(requests).isEmpty();
+
+        environment.put("WEIR_BACKUP_PASSPHRASE", "a passphrase for tests");
+        responses = target -> "{'head':{'format':1}}\n";
+        assertThat(run("backup saved").err).contains("no complete backup");
+        assertThat(folder).isDirectoryNotContaining("glob:**{saved,.new}");
+    }
+
+    @Test
+    void restoreSendsNothingOfADamagedFile() throws IOException {
+        Path file = folder.resolve("saved");
+        BackupFile.write(file, "secret", 1, lines -> new Random(1)
+                .longs(30_000)
+                .forEach(line -> lines.accept("{\"usage\":" + line + "}")));
+        Files.write(file, new byte[1], StandardOpenOption.APPEND);
+        Files.writeString(folder.resolve("phrase"), "secret\n");
+        assertThat(run("restore saved --yes --passphrase-file phrase").err)
+                .contains("is damaged")
+                .doesNotContain("passphrase");
+        assertThat(requests).isEmpty();
     }
 
     @Test

@@ -7,9 +7,9 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.http.javadsl.model.HttpEntity;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.scaladsl.model.EntityStreamSizeException;
+import org.apache.pekko.util.ByteString;
 
 /** Reads the body of a request as text, bounded in size and time. */
 public final class TextBody {
@@ -25,19 +25,27 @@ public final class TextBody {
 
     /** Reads with a custom size limit. */
     public static CompletionStage<String> read(HttpRequest request, ActorSystem<?> system, long max) {
+        return bytes(request, system, max).thenApply(TextBody::text);
+    }
+
+    /** The same, without decoding. */
+    public static CompletionStage<ByteString> bytes(HttpRequest request, ActorSystem<?> system, long max) {
         long said = request.entity().getContentLengthOption().orElse(0);
         if (said > max) {
             throw tooLarge(max);
         }
-        return request.toStrict(BOUND_MILLIS, max, system).handle((strict, failure) -> {
-            if (strict == null) {
-                throw failure.getCause() instanceof EntityStreamSizeException
-                                || failure instanceof EntityStreamSizeException
-                        ? tooLarge(max)
-                        : new CompletionException(failure);
-            }
-            return text((HttpEntity.Strict) strict.entity());
-        });
+        return request.entity()
+                .withSizeLimit(max)
+                .toStrict(BOUND_MILLIS, max, system)
+                .handle((strict, failure) -> {
+                    if (strict == null) {
+                        throw failure.getCause() instanceof EntityStreamSizeException
+                                        || failure instanceof EntityStreamSizeException
+                                ? tooLarge(max)
+                                : new CompletionException(failure);
+                    }
+                    return strict.getData();
+                });
     }
 
     /**
@@ -53,9 +61,9 @@ public final class TextBody {
         return over.completeOnTimeout(null, BOUND_MILLIS, TimeUnit.MILLISECONDS);
     }
 
-    private static String text(HttpEntity.Strict entity) {
+    private static String text(ByteString body) {
         try {
-            return NamedFiles.decode(entity.getData().toArrayUnsafe());
+            return NamedFiles.decode(body.toArrayUnsafe());
         } catch (CharacterCodingException e) {
             throw AdminException.badRequest("body", "The body is not UTF-8 text.", "text in UTF-8");
         }

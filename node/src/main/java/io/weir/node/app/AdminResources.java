@@ -10,6 +10,8 @@ import io.weir.node.audit.AuditResource;
 import io.weir.node.auth.KeysResource;
 import io.weir.node.auth.revocation.RevocationResource;
 import io.weir.node.auth.revocation.RevocationService;
+import io.weir.node.backup.BackupResource;
+import io.weir.node.backup.BackupService;
 import io.weir.node.cache.CacheResource;
 import io.weir.node.cache.PurgeService;
 import io.weir.node.certificates.CertificateResource;
@@ -83,7 +85,8 @@ public record AdminResources(
         ExplainService explainer,
         Supplier<CompletionStage<Map<String, NodeFigures>>> resources,
         DiagnosticsResource diagnostics,
-        Supplier<NodeResources> held)
+        Supplier<NodeResources> held,
+        BackupService backups)
         implements AdminExtension {
 
     @Override
@@ -114,6 +117,7 @@ public record AdminResources(
                 new CacheResource(purges, blocking),
                 new TokenResource(system, ports.tokens(), ports.cluster()),
                 new AuditResource(ports.audit()),
+                new BackupResource(system, backups, usage, calls, blocking),
                 new CertificateResource(system, certificates, config),
                 new ErrorResource(errors, names, clock),
                 new AlertResource(alerts),

@@ -15,6 +15,7 @@ import io.weir.node.app.Main.BuildVersion;
 import io.weir.node.audit.ClusterAudit;
 import io.weir.node.auth.replay.ClusterReplays;
 import io.weir.node.auth.revocation.ClusterRevocations;
+import io.weir.node.backup.ClusterBackup;
 import io.weir.node.cache.CacheWiring;
 import io.weir.node.certificates.CertificateService;
 import io.weir.node.certificates.CertificateWiring;
@@ -82,6 +83,7 @@ final class ControlWiring {
     private final Membership membership;
     private final ActorSystem<Void> system;
     private final Snapshots snapshots;
+    private final Sealer sealing;
     private final ClusterCalls calls;
     private final ClusterAudit audit;
     private final ClusterMaintenance maintenance;
@@ -114,6 +116,7 @@ final class ControlWiring {
         this.membership = membership;
         this.system = membership.system();
         this.snapshots = snapshots;
+        this.sealing = sealing;
         this.calls = calls;
         limits = ClusterLimits.start(system);
         concurrency = new ClusterConcurrency(system);
@@ -282,7 +285,8 @@ final class ControlWiring {
                         settings.dataDir(),
                         InstantSource.system(),
                         system.dispatchers().lookup(DispatcherSelector.blocking())),
-                dataPlane::resources);
+                dataPlane::resources,
+                new ClusterBackup(system, config, revocations, sealing));
         AdminServices ports = new AdminServices(
                 facts,
                 membership.view(),

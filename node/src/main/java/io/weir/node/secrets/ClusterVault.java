@@ -58,6 +58,12 @@ public final class ClusterVault implements Vault {
         return vault;
     }
 
+    /** Whether an entry of the vault's set can be decrypted. */
+    public static boolean isReadable(Sealer sealing, String id, String text) {
+        RecordId parsed = RecordId.parse(id);
+        return sealing.open(parsed.kind(), parsed.name(), Base64.getDecoder().decode(text)) != null;
+    }
+
     @Override
     public boolean isAvailable() {
         return sealing.isAvailable();

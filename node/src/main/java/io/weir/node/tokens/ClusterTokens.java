@@ -83,6 +83,12 @@ public final class ClusterTokens implements AdminTokens {
                 system.executionContext());
     }
 
+    /** The name of the token in an entry; empty for other entries. */
+    public static Optional<String> nameOf(String text) {
+        return Optional.ofNullable(TokenCodec.parse("", text))
+                .map(stored -> stored.token().name());
+    }
+
     private void changed(Map<String, String> texts) {
         texts.forEach((id, text) -> {
             if (id.endsWith(USED)) {

@@ -20,6 +20,7 @@ import java.time.ZoneOffset;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -27,6 +28,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
@@ -175,6 +177,25 @@ public final class ClusterUsage implements AutoCloseable {
         }
     }
 
+    /** What one run of a node has counted in one period. The field names are stored in backups. */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    public record Counts(Step step, long start, long origin, long requests, byte[] table) {
+        public Counts {
+            Objects.requireNonNull(step);
+            Objects.requireNonNull(table);
+        }
+
+        public boolean intact() {
+            return start == step.floor(start) && requests >= 0 && UsageTable.isIntact(table);
+        }
+    }
+
+    /**
+     * @param periods each is read when it is needed; empty if it has expired by then
+     * @param missing nodes whose latest counts may be missing
+     */
+    public record Export(List<Supplier<CompletionStage<Optional<Counts>>>> periods, List<String> missing) {}
+
     /** Answers other nodes at once; periodic work begins with {@link #start}. */
     public ClusterUsage(Path folder, long maxBytes, NodeCalls calls, InstantSource clock) throws IOException {
         this.calls = calls;
@@ -264,6 +285,43 @@ public final class ClusterUsage implements AutoCloseable {
                         crashes.ofAllNodes(),
                         (report, all) -> report.withCrashes(
                                 CrashLog.within(all, Instant.parse(report.from()), Instant.parse(report.to()))));
+    }
+
+    /** Includes every request that had ended before the call. Only on a core node. */
+    public CompletionStage<Export> export() {
+        return copies.pullAll(true)
+                .thenCompose(calls::withCutOff)
+                .thenCompose(missing -> disk.call(() ->
+                        new Export(store.exported().stream().map(this::reader).toList(), missing)));
+    }
+
+    private Supplier<CompletionStage<Optional<Counts>>> reader(UsageStore.Segment period) {
+        return () -> reports.call(() -> store.export(period)
+                .map(content -> new Counts(
+                        period.step(),
+                        period.start(),
+                        period.origin(),
+                        content.segment().requests(),
+                        content.bytes())));
+    }
+
+    /** Stores the counts that are newer than this node's, so a repetition adds nothing. Completes with their number. */
+    public CompletionStage<Integer> restore(List<Counts> all) {
+        return disk.call(() -> {
+            int added = 0;
+            for (Counts counts : all) {
+                UsageStore.Segment segment =
+                        new UsageStore.Segment(counts.step, counts.start, counts.origin, counts.requests);
+                if (store.needs(segment)) {
+                    store.put(new UsageStore.Content(segment, counts.table));
+                    added++;
+                }
+            }
+            store.flush();
+            copies.changed();
+            compactSoon();
+            return added;
+        });
     }
 
     /** A member has been removed without leaving. */

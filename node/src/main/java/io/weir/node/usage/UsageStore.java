@@ -11,11 +11,14 @@ import java.security.SecureRandom;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Matcher;
@@ -315,6 +318,10 @@ final class UsageStore {
     }
 
     private void sumUp(Segment period, List<Segment> parts) throws IOException {
+        put(sum(period, parts));
+    }
+
+    private Content sum(Segment period, List<Segment> parts) throws IOException {
         UsageTable sum = new UsageTable();
         for (Segment part : parts) {
             Optional<Content> content = get(part);
@@ -322,7 +329,29 @@ final class UsageStore {
                 sum.add(content.get().bytes);
             }
         }
-        put(new Content(new Segment(period.step, period.start, period.origin, sum.requests()), sum.encode()));
+        return new Content(new Segment(period.step, period.start, period.origin, sum.requests()), sum.encode());
+    }
+
+    /** All segments, and the hours and days that are not summed up yet: their parts may be too old to keep when they are restored. */
+    synchronized List<Segment> exported() {
+        Set<Segment> periods = new LinkedHashSet<>();
+        for (Segment segment : changes.values()) {
+            for (Step step : EnumSet.range(segment.step, Step.DAY)) {
+                periods.add(periodOf(segment, step));
+            }
+        }
+        return List.copyOf(periods);
+    }
+
+    /** The counts of one of {@link #exported}. Not while {@link #compact} runs. */
+    Optional<Content> export(Segment period) throws IOException {
+        List<Segment> parts = covering(period.start, period.start + period.step.seconds, period.step).stream()
+                .filter(part -> part.origin == period.origin)
+                .toList();
+        if (parts.isEmpty()) {
+            return Optional.empty();
+        }
+        return parts.get(0).step == period.step ? get(period) : Optional.of(sum(period, parts));
     }
 
     /** @param summedUntil later segments are not part of a longer one yet, and must stay */

@@ -84,6 +84,7 @@ public final class FakeNode implements LimitQuery, ClusterView, ConfigService, H
     volatile AdminIssuer issuer = AdminIssuer.NONE;
     public final FakeTokens tokens = new FakeTokens();
     public final FakeAudit audit = new FakeAudit();
+    public final FakeBackups backups = new FakeBackups();
     public final FakeGuessLimit guessLimit = new FakeGuessLimit();
     public final FakeCertificates certificates = new FakeCertificates();
     public volatile TrafficService.Traffic traffic = new TrafficService.Traffic(List.of(), List.of());
@@ -143,7 +144,8 @@ public final class FakeNode implements LimitQuery, ClusterView, ConfigService, H
                 new NoExplanations(),
                 () -> CompletableFuture.completedFuture(Map.of()),
                 DiagnosticsTest.resource(logCalls, names()),
-                () -> new NodeResources(0, 1, 3, 100, 2, 100, false));
+                () -> new NodeResources(0, 1, 3, 100, 2, 100, false),
+                backups);
         return new AdminServices(
                 facts,
                 this,

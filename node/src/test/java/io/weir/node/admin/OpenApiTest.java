@@ -22,6 +22,7 @@ import io.weir.protocol.admin.PartsReport;
 import io.weir.protocol.admin.ProblemReport;
 import io.weir.protocol.admin.ReadyReport;
 import io.weir.protocol.admin.RegistrationsReport;
+import io.weir.protocol.admin.RestoreReport;
 import io.weir.protocol.admin.RevisionsReport;
 import io.weir.protocol.admin.RevocationsReport;
 import io.weir.protocol.admin.RolloutsReport;
@@ -148,6 +149,8 @@ class OpenApiTest {
             Map.entry("Tokens", TokensReport.class),
             Map.entry("Token", TokensReport.Token.class),
             Map.entry("IssuedToken", TokensReport.Issued.class),
+            Map.entry("Restore", RestoreReport.class),
+            Map.entry("RestoredUsage", RestoreReport.Usage.class),
             Map.entry("Audit", AuditReport.class),
             Map.entry("AuditEntry", AuditReport.Entry.class),
             Map.entry("Certificates", CertificatesReport.class),

@@ -97,6 +97,34 @@ class ClusterUsageTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {0, 3, 200})
+    void aRestoreCountsEachRequestOnceAtAnyAge(int days) throws IOException {
+        Node source = start("a");
+        Node edge = start("edge-1");
+        for (int minute : new int[] {0, 70, 71}) {
+            now = START.plusSeconds(60L * minute);
+            edge.loop.accept(request("r", "", 200, 1));
+            report(source);
+            source.usage.compact().join();
+        }
+        edge.loop.accept(request("r", "", 200, 1));
+        List<ClusterUsage.Counts> saved = source.usage.export().toCompletableFuture().join().periods().stream()
+                .flatMap(period -> period.get().toCompletableFuture().join().stream())
+                .toList();
+        source.calls.remove();
+        edge.calls.remove();
+
+        now = now.plus(Duration.ofDays(days));
+        Node target = start("b");
+        for (int round = 0; round < 2; round++) {
+            target.usage.restore(saved).toCompletableFuture().join();
+            target.usage.compact().join();
+            assertThat(report(target).total().requests()).isEqualTo(4);
+        }
+        assertThat(report(start("c")).total().requests()).isEqualTo(4);
+    }
+
     @Test
     void anEdgeNodeKeepsNoCopiesReportsEverythingAndHandsOver() throws IOException {
         Node core = start("a");

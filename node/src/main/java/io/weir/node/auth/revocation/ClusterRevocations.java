@@ -1,5 +1,6 @@
 package io.weir.node.auth.revocation;
 
+import io.weir.config.model.EnumNames;
 import io.weir.node.auth.Revocations;
 import io.weir.node.auth.Revocations.Kind;
 import io.weir.node.cluster.Members;
@@ -50,6 +51,12 @@ public final class ClusterRevocations implements RevocationService {
     /** Completes when this node has synchronized with the other members. */
     public CompletionStage<Void> whenCaughtUp() {
         return entries.whenCaughtUp();
+    }
+
+    /** What an entry revokes, such as {@code consumer acme}. */
+    public static String describe(String id, String text) {
+        Revocation revocation = RevocationCodec.parse(id, text);
+        return revocation == null ? id : EnumNames.of(revocation.kind()) + " " + revocation.value();
     }
 
     private void changed(Map<String, String> texts) {

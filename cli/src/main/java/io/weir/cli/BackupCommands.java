@@ -1,0 +1,205 @@
+package io.weir.cli;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.weir.cli.Command.Option;
+import java.io.Console;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/** {@code backup} and {@code restore}. The passphrase never leaves this process. */
+final class BackupCommands {
+    private static final String VARIABLE = "WEIR_BACKUP_PASSPHRASE";
+    private static final int MIN_PASSPHRASE = 12;
+    private static final Option PASSPHRASE =
+            new Option("--passphrase-file FILE", "holds the passphrase; default: " + VARIABLE + ", or a prompt");
+    private static final Map<String, String> LINES = Map.of("Content-Type", "application/x-ndjson");
+
+    /** A node writes one file for each line of usage. */
+    private static final int BATCH_LINES = 500;
+
+    private static final int BATCH_CHARACTERS = 2 << 20;
+
+    private BackupCommands() {}
+
+    static List<Command> all() {
+        return List.of(
+                new Command(
+                        "backup",
+                        "FILE",
+                        "Writes the cluster's configuration, state and usage to a new, encrypted file.\n"
+                                + "Keep the cluster secret too: stored certificates cannot be restored without it.",
+                        BackupCommands::backup,
+                        PASSPHRASE),
+                new Command(
+                        "restore",
+                        "FILE",
+                        "Restores a backup into a new or a running cluster.\nIt first lists what that would undo, and asks.",
+                        BackupCommands::restore,
+                        PASSPHRASE,
+                        new Option("--dry-run", "check the file and list the effects, and change nothing"),
+                        Command.YES));
+    }
+
+    private static int backup(Invocation call) {
+        Path path = call.terminal().folder().resolve(call.operand(0));
+        if (Files.exists(path, LinkOption.NOFOLLOW_LINKS)) {
+            throw new CliException(call.operand(0) + " exists; choose another name");
+        }
+        Api api = call.api();
+        String passphrase = passphrase(call, true);
+        if (passphrase.length() < MIN_PASSPHRASE) {
+            throw new CliException("the passphrase must have at least " + MIN_PASSPHRASE + " characters");
+        }
+        Outline outline = new Outline();
+        BackupFile.write(path, passphrase, BackupFile.ITERATIONS, file -> {
+            api.lines("POST", "/v1/backup", response -> true, line -> {
+                outline.add(line);
+                file.accept(line);
+                return true;
+            });
+            if (!outline.isComplete()) {
+                throw new CliException("no complete backup from " + api.connection());
+            }
+        });
+        call.terminal().note("Wrote " + call.operand(0) + ": " + outline + ".");
+        return call.warn(outline.head);
+    }
+
+    private static int restore(Invocation call) {
+        Terminal terminal = call.terminal();
+        Api api = call.api();
+        BackupFile file = BackupFile.open(terminal.folder().resolve(call.operand(0)), passphrase(call, false));
+        Outline outline = new Outline();
+        StringBuilder lines = new StringBuilder();
+        // The whole file is verified before anything is sent.
+        file.read(line -> {
+            outline.add(line);
+            if (!is("usage", line)) {
+                lines.append(line).append('\n');
+            }
+        });
+        String state = lines.toString();
+        terminal.note(call.operand(0) + " has " + outline + ".");
+        JsonNode preview = send(api, "/v1/restore?dry-run=true", state);
+        list(terminal, "Changes of the configuration:", preview.path("changes"));
+        list(terminal, "The restore would:", preview.path("undone"));
+        int status = call.warn(preview);
+        if (call.has("dry-run")) {
+            terminal.note("Dry run: nothing was changed.");
+            return status;
+        }
+        call.approve("restore " + call.operand(0) + " into " + api.connection());
+        JsonNode result = send(api, Api.query("/v1/restore", "plan", Json.text(preview, "plan")), state);
+        terminal.note("Revision " + Json.text(result, "revision") + " is live.");
+        try {
+            UsageUpload upload = new UsageUpload(api);
+            file.read(upload);
+            upload.flush();
+        } catch (CliException e) {
+            throw new CliException("all but usage is restored; repeat the restore", e);
+        }
+        terminal.note("Restored " + call.operand(0) + ".");
+        int confirmed = call.warn(Json.object().set("missing", result.path("missing")));
+        return result.path("warnings").isEmpty() ? confirmed : 1;
+    }
+
+    private static JsonNode send(Api api, String target, String lines) {
+        return api.send("POST", target, LINES, lines).json();
+    }
+
+    private static void list(Terminal terminal, String title, JsonNode lines) {
+        if (!lines.isEmpty()) {
+            terminal.print(title);
+            lines.forEach(line -> terminal.print("  " + line.asText()));
+        }
+    }
+
+    /** Each line is an object with one field. */
+    private static boolean is(String field, String line) {
+        return line.startsWith("{\"" + field + "\":");
+    }
+
+    private static String passphrase(Invocation call, boolean isNew) {
+        Terminal terminal = call.terminal();
+        String passphrase = call.option("passphrase-file")
+                .map(file -> terminal.read(file).replaceFirst("[\r\n]+\\z", ""))
+                .or(() -> terminal.variable(VARIABLE))
+                .orElseGet(() -> {
+                    String typed = prompt(terminal, "Passphrase: ");
+                    if (isNew && !typed.equals(prompt(terminal, "Repeat it: "))) {
+                        throw new CliException("the passphrases differ");
+                    }
+                    return typed;
+                });
+        if (passphrase.indexOf(Cli.UNDECODABLE) >= 0) {
+            throw new CliException("the passphrase is not valid in this locale; set LC_ALL=C.UTF-8");
+        }
+        return passphrase;
+    }
+
+    @SuppressWarnings("SystemConsoleNull") // null before Java 22
+    private static String prompt(Terminal terminal, String question) {
+        Console console = terminal.interactive() && terminal.screen() ? System.console() : null;
+        char[] typed = console == null ? null : console.readPassword("%s", question);
+        if (typed == null) {
+            throw new CliException("no passphrase: use --passphrase-file or " + VARIABLE);
+        }
+        return new String(typed);
+    }
+
+    /** The first and the last line of a backup. */
+    private static final class Outline {
+        private JsonNode head = Json.object();
+        private boolean ended;
+
+        void add(String line) {
+            if (is("head", line)) {
+                head = Json.parse(line).path("head");
+            }
+            ended = line.equals("{\"end\":true}");
+        }
+
+        boolean isComplete() {
+            return ended && !head.isEmpty();
+        }
+
+        @Override
+        public String toString() {
+            return "the state of " + Json.text(head, "created") + ", with revision " + Json.text(head, "revision");
+        }
+    }
+
+    private static final class UsageUpload implements Consumer<String> {
+        private final Api api;
+        private final List<String> batch = new ArrayList<>();
+        private long characters;
+
+        UsageUpload(Api api) {
+            this.api = api;
+        }
+
+        @Override
+        public void accept(String line) {
+            if (is("usage", line)) {
+                batch.add(line);
+                characters += line.length();
+            }
+            if (batch.size() >= BATCH_LINES || characters >= BATCH_CHARACTERS) {
+                flush();
+            }
+        }
+
+        void flush() {
+            if (!batch.isEmpty()) {
+                send(api, "/v1/restore/usage", String.join("\n", batch));
+            }
+            batch.clear();
+            characters = 0;
+        }
+    }
+}

@@ -1,0 +1,80 @@
+package io.weir.node.backup;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.MappingIterator;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.weir.node.admin.AdminException;
+import io.weir.node.usage.ClusterUsage;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.apache.pekko.util.ByteString;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One line of JSON, with one of its fields. A backup is the head, the entries, the usage and the end, in this order. The field names
+ * are stored in backup files.
+ */
+@JsonInclude(JsonInclude.Include.NON_NULL)
+record BackupLine(
+        @Nullable Head head, @Nullable Entry entry, ClusterUsage.@Nullable Counts usage, @Nullable Boolean end) {
+    static final int FORMAT = 1;
+    static final BackupLine END = new BackupLine(null, null, null, true);
+
+    private static final ObjectMapper JSON =
+            new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
+
+    /** @param missing nodes whose latest usage may be missing */
+    record Head(int format, String created, long revision, List<String> missing) {}
+
+    record Entry(String set, String id, String text) {
+        Entry {
+            Objects.requireNonNull(set);
+            Objects.requireNonNull(id);
+            Objects.requireNonNull(text);
+        }
+    }
+
+    static BackupLine of(Head head) {
+        return new BackupLine(head, null, null, null);
+    }
+
+    static BackupLine of(Entry entry) {
+        return new BackupLine(null, entry, null, null);
+    }
+
+    static BackupLine of(ClusterUsage.Counts usage) {
+        return new BackupLine(null, null, usage, null);
+    }
+
+    ByteString encode() {
+        try {
+            return ByteString.fromString(JSON.writeValueAsString(this) + "\n");
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    static void read(ByteString body, Consumer<BackupLine> reader) {
+        try (MappingIterator<BackupLine> lines =
+                JSON.readerFor(BackupLine.class).readValues(body.iterator().asInputStream())) {
+            while (lines.hasNextValue()) {
+                reader.accept(Optional.ofNullable(lines.nextValue()).orElseThrow(BackupLine::malformed));
+            }
+        } catch (IOException e) {
+            throw malformed();
+        }
+    }
+
+    /** Does not quote the body, which has secrets. */
+    static AdminException malformed() {
+        return AdminException.badRequest(
+                "body",
+                "The body is not part of a backup that this release can read. Nothing was changed.",
+                "lines of POST /v1/backup, in format " + FORMAT);
+    }
+}

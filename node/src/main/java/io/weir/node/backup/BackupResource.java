@@ -1,0 +1,167 @@
+package io.weir.node.backup;
+
+import io.weir.node.admin.AdminException;
+import io.weir.node.admin.AdminExtension;
+import io.weir.node.admin.AdminRequest;
+import io.weir.node.admin.AdminResponses;
+import io.weir.node.admin.AdminRole;
+import io.weir.node.admin.AdminRoutes;
+import io.weir.node.admin.AdminServices;
+import io.weir.node.admin.TextBody;
+import io.weir.node.cluster.NodeCalls;
+import io.weir.node.configuration.LoggedRevision;
+import io.weir.node.usage.ClusterUsage;
+import io.weir.protocol.admin.RestoreReport;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.http.javadsl.model.ContentType;
+import org.apache.pekko.http.javadsl.model.ContentTypes;
+import org.apache.pekko.http.javadsl.model.HttpEntities;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.stream.javadsl.Source;
+import org.apache.pekko.util.ByteString;
+
+/** {@code /v1/backup} and {@code /v1/restore}. Usage may be larger than the heap, so it is streamed out and restored in batches. */
+public final class BackupResource implements AdminExtension {
+    private static final ContentType LINES = ContentTypes.parse("application/x-ndjson");
+
+    /** A restore holds several copies of the entries. */
+    private static final long MAX_BYTES = Runtime.getRuntime().maxMemory() / 12;
+
+    private final ActorSystem<?> system;
+    private final BackupService backups;
+    private final ClusterUsage usage;
+    private final NodeCalls calls;
+    private final Executor blocking;
+
+    public BackupResource(
+            ActorSystem<?> system, BackupService backups, ClusterUsage usage, NodeCalls calls, Executor blocking) {
+        this.system = system;
+        this.backups = backups;
+        this.usage = usage;
+        this.calls = calls;
+        this.blocking = blocking;
+    }
+
+    @Override
+    public void register(AdminRoutes routes, AdminServices ports, ActorSystem<?> unused) {
+        // A POST, so that it is audited.
+        routes.add("POST", "/v1/backup", AdminRole.ADMIN, "exports the cluster's state and usage", this::backup)
+                .addWithBody("POST", "/v1/restore", AdminRole.ADMIN, "restores the state of a backup", this::restore)
+                .addWithBody(
+                        "POST", "/v1/restore/usage", AdminRole.ADMIN, "adds usage of a backup", this::restoreUsage);
+    }
+
+    private void requireAvailable() {
+        if (backups.hasPredecessor()) {
+            throw AdminException.of(
+                    503,
+                    "not-replicated",
+                    "The cluster is being updated",
+                    "Backup and restore work when no node runs release 0.3.0.");
+        }
+        if (!calls.isCore()) {
+            throw AdminException.of(
+                    409,
+                    "core-node-needed",
+                    "This is an edge node",
+                    "Only core nodes have all usage; use one of these: " + String.join(", ", calls.cores()) + ".");
+        }
+    }
+
+    private CompletionStage<HttpResponse> backup(AdminRequest call) {
+        call.allowQuery();
+        requireAvailable();
+        return usage.export().thenCompose(counts -> backups.read().thenApply(sets -> HttpResponse.create()
+                .withEntity(
+                        HttpEntities.createChunked(LINES, lines(sets, counts).map(BackupLine::encode)))
+                .addHeader(AdminResponses.header("Cache-Control", "no-store"))));
+    }
+
+    private static Source<BackupLine, ?> lines(Map<String, Map<String, String>> sets, ClusterUsage.Export counts) {
+        LoggedRevision revision = LoggedRevision.NONE.after(sets.getOrDefault(LoggedRevision.SET, Map.of()));
+        BackupLine.Head head = new BackupLine.Head(
+                BackupLine.FORMAT,
+                Instant.now().truncatedTo(ChronoUnit.SECONDS).toString(),
+                revision.mark().number(),
+                counts.missing());
+        return Source.single(BackupLine.of(head))
+                .concat(Source.from(sets.entrySet())
+                        .flatMapConcat(set -> Source.from(set.getValue().entrySet())
+                                .map(text -> BackupLine.of(
+                                        new BackupLine.Entry(set.getKey(), text.getKey(), text.getValue())))))
+                .concat(Source.from(counts.periods())
+                        .mapAsync(1, Supplier::get)
+                        .mapConcat(found -> found.map(BackupLine::of).stream().toList()))
+                .concat(Source.single(BackupLine.END));
+    }
+
+    private CompletionStage<HttpResponse> restore(AdminRequest call) {
+        call.allowQuery("dry-run", "plan");
+        boolean dryRun = call.flag("dry-run");
+        requireAvailable();
+        return body(call)
+                .thenApplyAsync(BackupResource::parse, blocking)
+                .thenCompose(backup -> backups.restore(backup, call.caller(), dryRun, call.query("plan")))
+                .thenApply(report -> {
+                    call.attempt()
+                            .changed(Stream.concat(report.undone().stream(), report.changes().stream())
+                                    .toList());
+                    return AdminResponses.json(200, report);
+                });
+    }
+
+    private CompletionStage<ByteString> body(AdminRequest call) {
+        return TextBody.bytes(call.request(), system, MAX_BYTES);
+    }
+
+    /** Without the end, missing entries would be taken for deleted ones. */
+    private static BackupService.Backup parse(ByteString body) {
+        Map<String, Map<String, String>> sets = new HashMap<>();
+        List<BackupLine> others = new ArrayList<>();
+        BackupLine.read(body, line -> {
+            BackupLine.Entry entry = line.entry();
+            if (entry == null) {
+                others.add(line);
+            } else {
+                sets.computeIfAbsent(entry.set(), set -> new HashMap<>()).put(entry.id(), entry.text());
+            }
+        });
+        BackupLine.Head head = others.size() == 2 && others.get(1).equals(BackupLine.END)
+                ? others.get(0).head()
+                : null;
+        if (head == null || head.format() != BackupLine.FORMAT) {
+            throw BackupLine.malformed();
+        }
+        return new BackupService.Backup(head.created(), head.revision(), sets);
+    }
+
+    private CompletionStage<HttpResponse> restoreUsage(AdminRequest call) {
+        call.allowQuery();
+        requireAvailable();
+        return body(call)
+                .thenApplyAsync(BackupResource::parseUsage, blocking)
+                .thenCompose(usage::restore)
+                .thenApply(added -> AdminResponses.json(200, new RestoreReport.Usage(added)));
+    }
+
+    private static List<ClusterUsage.Counts> parseUsage(ByteString body) {
+        List<ClusterUsage.Counts> all = new ArrayList<>();
+        BackupLine.read(
+                body,
+                line -> all.add(Optional.ofNullable(line.usage())
+                        .filter(ClusterUsage.Counts::intact)
+                        .orElseThrow(BackupLine::malformed)));
+        return all;
+    }
+}

@@ -1,0 +1,247 @@
+package io.weir.node.backup;
+
+import io.weir.config.change.ConfigDiff;
+import io.weir.config.change.ConfigDiff.ResourceChange;
+import io.weir.config.change.RestoredAccess;
+import io.weir.config.model.GatewayConfig;
+import io.weir.config.parse.Configuration;
+import io.weir.config.parse.Parts;
+import io.weir.node.admin.AdminException;
+import io.weir.node.admin.AdminRequest.AdminCaller;
+import io.weir.node.admin.ConfigProblems;
+import io.weir.node.admin.ConfigService;
+import io.weir.node.admin.ConfigService.Live;
+import io.weir.node.admin.ConfigService.Outcome;
+import io.weir.node.auth.Revocations.Kind;
+import io.weir.node.auth.revocation.RevocationService;
+import io.weir.node.cluster.ClusterLog;
+import io.weir.node.cluster.Members;
+import io.weir.node.configuration.LoggedRevision;
+import io.weir.node.log.Change;
+import io.weir.node.log.Command;
+import io.weir.node.secrets.Sealer;
+import io.weir.node.support.ReplicationResult;
+import io.weir.protocol.admin.RestoreReport;
+import io.weir.protocol.hash.Sha256;
+import java.io.UncheckedIOException;
+import java.nio.BufferUnderflowException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.DispatcherSelector;
+
+/**
+ * Backups of the replicated log. A restore has three steps: what the configuration needs, the configuration as a new revision, and
+ * all other entries. Each writes only differences, so a restore that was interrupted can be repeated.
+ */
+public final class ClusterBackup implements BackupService {
+    /** A command may have many megabytes. */
+    private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(20);
+
+    private static final String REPEAT = "A part of the backup may have been restored; repeat the restore.";
+
+    private final ActorSystem<?> system;
+    private final ClusterLog log;
+    private final ConfigService config;
+    private final RevocationService revocations;
+    private final Sealer sealer;
+    private final Executor blocking;
+
+    public ClusterBackup(ActorSystem<?> system, ConfigService config, RevocationService revocations, Sealer sealer) {
+        this.system = system;
+        this.config = config;
+        this.revocations = revocations;
+        this.sealer = sealer;
+        log = ClusterLog.get(system);
+        blocking = system.dispatchers().lookup(DispatcherSelector.blocking());
+    }
+
+    @Override
+    public boolean hasPredecessor() {
+        return log.hasPredecessor();
+    }
+
+    @Override
+    public CompletionStage<Map<String, Map<String, String>>> read() {
+        return log.readAll().thenApplyAsync(this::saved, blocking);
+    }
+
+    private Map<String, Map<String, String>> saved(Map<String, Map<String, String>> live) {
+        Set<Long> running = running();
+        Map<String, Map<String, String>> saved = new TreeMap<>();
+        live.forEach((set, texts) -> {
+            Map<String, String> kept = new TreeMap<>(
+                    set.startsWith(RestorePlan.QUOTAS)
+                            ? Map.of(QuotaCounts.SHEET, QuotaCounts.sum(texts, running, System.currentTimeMillis()))
+                            : texts);
+            kept.entrySet().removeIf(entry -> entry.getValue().isEmpty() || !RestorePlan.isSaved(set, entry.getKey()));
+            saved.put(set, kept);
+        });
+        return saved;
+    }
+
+    private Set<Long> running() {
+        return Members.of(system).reachable().stream()
+                .map(member -> member.uniqueAddress().longUid())
+                .collect(Collectors.toSet());
+    }
+
+    @Override
+    public CompletionStage<RestoreReport> restore(
+            Backup backup, AdminCaller caller, boolean dryRun, Optional<String> approved) {
+        return log.readAll()
+                .thenApplyAsync(live -> new Restore(live, backup, caller, dryRun), blocking)
+                .thenCompose(restore -> restore.run(approved));
+    }
+
+    private final class Restore {
+        private final Live base = config.newest();
+        private final boolean dryRun;
+        private final ConfigService.Origin origin;
+        private final RestorePlan plan;
+        private final String digest;
+        /** Empty if the backup has no configuration. */
+        private final Optional<Configuration> next;
+
+        private final List<String> undone = new ArrayList<>();
+        private final List<String> changes = new ArrayList<>();
+
+        /** Changes nothing. Blocks. */
+        Restore(Map<String, Map<String, String>> live, Backup backup, AdminCaller caller, boolean dryRun) {
+            this.dryRun = dryRun;
+            origin = new ConfigService.Origin(
+                    caller.name(), "restored revision " + backup.revision() + " from " + backup, false);
+            RestorePlan.Target target =
+                    new RestorePlan.Target(sealer, caller.name(), running(), System.currentTimeMillis());
+            String text;
+            try {
+                plan = new RestorePlan(live, backup.sets(), target);
+                text = LoggedRevision.NONE
+                        .after(backup.sets().getOrDefault(LoggedRevision.SET, Map.of()))
+                        .text();
+            } catch (IllegalArgumentException
+                    | IndexOutOfBoundsException
+                    | BufferUnderflowException
+                    | UncheckedIOException e) {
+                throw BackupLine.malformed();
+            }
+            digest = Sha256.hex(base.revision() + "\n" + String.join("\n", plan.undoneAccess));
+            next = text.isEmpty() ? Optional.empty() : Optional.of(configuration(text));
+            undone.addAll(plan.undoneAccess);
+            next.ifPresent(wanted -> compare(wanted.document(), backup));
+            undone.addAll(plan.undoneOther);
+        }
+
+        /** As in a rollback to a revision, a pending change counts as confirmed, and no old rollout starts again. */
+        private Configuration configuration(String saved) {
+            String text = Parts.of(saved)
+                    .confirmed()
+                    .withRollouts(Parts.rolloutsOf(base.configuration().text()))
+                    .stored();
+            return new Configuration(text, config.read(text, Parts.MAIN).orThrow());
+        }
+
+        private void compare(GatewayConfig wanted, Backup backup) {
+            ConfigDiff.between(base.document(), wanted).stream()
+                    .map(ResourceChange::toString)
+                    .forEach(changes::add);
+            if (base.revision() > 0) {
+                RestoredAccess.Revoked revoked = new RestoredAccess.Revoked(
+                        revoked(backup, Kind.CONSUMER),
+                        revoked(backup, Kind.API_KEY),
+                        revoked(backup, Kind.SIGNATURE_KEY));
+                RestoredAccess access = new RestoredAccess(base.document(), wanted, revoked, Instant.now());
+                access.compareWith(wanted);
+                undone.addAll(access.actions());
+            }
+            ConfigDiff.removedKeys(base.document(), wanted)
+                    .forEach(key -> undone.add("delete the API key " + key.key() + " of " + key.consumer()));
+        }
+
+        private Predicate<String> revoked(Backup backup, Kind kind) {
+            Map<String, String> saved = backup.sets().getOrDefault(RestorePlan.REVOCATIONS, Map.of());
+            return value -> saved.containsKey(revocations.idOf(kind, value));
+        }
+
+        CompletionStage<RestoreReport> run(Optional<String> approved) {
+            if (!approved.orElse(digest).equals(digest)) {
+                throw AdminException.of(
+                        409,
+                        "concurrent-change",
+                        "The cluster has changed since the dry run",
+                        "The restore would undo more or less than was listed. Nothing was changed; repeat it.");
+            }
+            if (dryRun) {
+                return propose().thenApply(outcome -> report(accepted(outcome), List.of()));
+            }
+            return write(Command.of(plan.beforeRevision))
+                    .thenCompose(done -> propose())
+                    .thenCompose(outcome -> outcome instanceof Outcome.Accepted || outcome instanceof Outcome.Unknown
+                            ? CompletableFuture.completedFuture(outcome)
+                            : write(removalOf(plan.beforeRevision)).thenApply(done -> outcome))
+                    .thenApply(this::accepted)
+                    .thenCompose(accepted -> write(Command.of(plan.afterRevision))
+                            // An empty command only collects the confirmations.
+                            .thenCompose(done -> log.writeAndReport(Command.of(List.of())))
+                            .thenApply(ReplicationResult::missing)
+                            .thenApply(missing -> report(accepted, missing)));
+        }
+
+        private CompletionStage<Outcome> propose() {
+            if (next.isEmpty() || dryRun && plan.addsToVault()) {
+                boolean same = next.isEmpty()
+                        || next.get().text().equals(base.configuration().text());
+                return CompletableFuture.completedFuture(new Outcome.Accepted(base.revision() + (same ? 0 : 1), ""));
+            }
+            return config.put(next.get(), OptionalLong.of(base.revision()), dryRun, origin);
+        }
+
+        private Outcome.Accepted accepted(Outcome outcome) {
+            if (outcome instanceof Outcome.Accepted accepted) {
+                return accepted;
+            }
+            if (outcome instanceof Outcome.Refused refused && !plan.warnings.isEmpty()) {
+                String reason = refused.reason() + ". " + plan.warnings.get(0);
+                throw ConfigProblems.of(new Outcome.Refused(refused.node(), reason), OptionalLong.empty());
+            }
+            throw outcome instanceof Outcome.Unknown
+                    ? AdminException.notStored(REPEAT)
+                    : ConfigProblems.of(outcome, OptionalLong.empty());
+        }
+
+        private RestoreReport report(Outcome.Accepted accepted, List<String> missing) {
+            Set<String> all = new TreeSet<>(missing);
+            all.addAll(accepted.missing());
+            return new RestoreReport(
+                    accepted.revision(), dryRun, undone, changes, digest, plan.warnings, List.copyOf(all));
+        }
+    }
+
+    /** Has no effect if one of the entries has changed since. */
+    private static Command removalOf(List<Change> added) {
+        return new Command(
+                added,
+                added.stream()
+                        .map(change -> Change.put(change.set(), change.id(), ""))
+                        .toList());
+    }
+
+    private CompletionStage<?> write(Command command) {
+        return log.write(command, WRITE_TIMEOUT).exceptionally(failure -> {
+            throw AdminException.notStored(REPEAT);
+        });
+    }
+}

@@ -1,0 +1,150 @@
+package io.weir.node.backup;
+
+import io.weir.node.admin.AdminTokens;
+import io.weir.node.auth.revocation.ClusterRevocations;
+import io.weir.node.configuration.LoggedRevision;
+import io.weir.node.log.Change;
+import io.weir.node.secrets.ClusterVault;
+import io.weir.node.secrets.Sealer;
+import io.weir.node.tokens.ClusterTokens;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/** What a restore changes in the log, apart from the configuration. A set without a rule here becomes that of the backup. Pure. */
+final class RestorePlan {
+    static final String REVOCATIONS = "revocations";
+    static final String QUOTAS = Change.UNFOLLOWED + "quota-";
+
+    private static final String TOKENS = "admin-tokens";
+    private static final String VAULT = "vault";
+
+    /** These describe the running nodes, expire within minutes, or are read again from their source. */
+    private static final Set<String> TRANSIENT =
+            Set.of("cut-off", "dns", "holds", "kubernetes-pods", "kubernetes-secrets", "purges", "registrations");
+
+    /** Only missing entries are added: renewed certificates, issued cookies, current alerts and what has happened since stay. */
+    private static final Set<String> ONLY_ADDED = Set.of(VAULT, "alerts", "audit", "cookie-keys", "error-notes");
+
+    /** Additions that the configuration needs: its certificates, and the revocations of its keys. */
+    final List<Change> beforeRevision = new ArrayList<>();
+
+    final List<Change> afterRevision = new ArrayList<>();
+    /** What is undone of revocations and admin tokens. */
+    final List<String> undoneAccess = new ArrayList<>();
+
+    final List<String> undoneOther = new ArrayList<>();
+    final List<String> warnings = new ArrayList<>();
+
+    private final Target target;
+    private long loweredCounts;
+    private long loweredRequests;
+
+    /**
+     * @param caller keeps its admin token
+     * @param running the runs of the reachable nodes
+     */
+    record Target(Sealer sealer, String caller, Set<Long> running, long nowMillis) {}
+
+    RestorePlan(Map<String, Map<String, String>> live, Map<String, Map<String, String>> backup, Target target) {
+        this.target = target;
+        for (String set : union(live, backup)) {
+            Map<String, String> now = live.getOrDefault(set, Map.of());
+            Map<String, String> saved = backup.getOrDefault(set, Map.of());
+            if (set.startsWith(QUOTAS)) {
+                planCounts(set, now, saved);
+            } else if (!set.equals(LoggedRevision.SET)) {
+                planEntries(set, now, saved);
+            }
+        }
+        if (loweredCounts > 0) {
+            undoneOther.add("set back " + count(loweredCounts, "quota count", "quota counts") + ", by "
+                    + count(loweredRequests, "request", "requests") + " in all");
+        }
+    }
+
+    /** The tokens of nodes belong to their files, and so to one cluster. */
+    static boolean isSaved(String set, String id) {
+        return !TRANSIENT.contains(set) && !(set.equals(TOKENS) && id.startsWith(AdminTokens.NODE_ID));
+    }
+
+    /** If so, nodes cannot try the configuration in a dry run. */
+    boolean addsToVault() {
+        return beforeRevision.stream().anyMatch(change -> change.set().equals(VAULT));
+    }
+
+    private void planCounts(String set, Map<String, String> now, Map<String, String> saved) {
+        QuotaCounts.Correction correction = QuotaCounts.correct(now, saved, target.running, target.nowMillis);
+        if (!correction.sheet().equals(now.getOrDefault(QuotaCounts.SHEET, ""))) {
+            afterRevision.add(Change.put(set, QuotaCounts.SHEET, correction.sheet()));
+        }
+        loweredCounts += correction.lowered();
+        loweredRequests += correction.requests();
+    }
+
+    private void planEntries(String set, Map<String, String> now, Map<String, String> saved) {
+        int others = 0;
+        for (String id : union(now, saved)) {
+            String before = now.getOrDefault(id, "");
+            Change change = Change.put(set, id, saved.getOrDefault(id, ""));
+            if (!isSaved(set, id) || before.equals(change.text()) || ONLY_ADDED.contains(set) && !before.isEmpty()) {
+                continue;
+            }
+            switch (set) {
+                case VAULT -> planRecord(change);
+                case REVOCATIONS -> planRevocation(change, before);
+                case TOKENS -> planToken(change, before);
+                default -> {
+                    afterRevision.add(change);
+                    others++;
+                }
+            }
+        }
+        if (others > 0 && !ONLY_ADDED.contains(set)) {
+            undoneOther.add("reset " + count(others, "entry", "entries") + " of " + set.replace(Change.UNFOLLOWED, ""));
+        }
+    }
+
+    private void planRecord(Change change) {
+        if (ClusterVault.isReadable(target.sealer, change.id(), change.text())) {
+            beforeRevision.add(change);
+        } else {
+            warnings.add(change.id() + " is left out, because it is encrypted with another cluster secret:"
+                    + " add that secret to weir.cluster.secret-file on all nodes, and restore again");
+        }
+    }
+
+    private void planRevocation(Change change, String before) {
+        if (before.isEmpty()) {
+            beforeRevision.add(change);
+        } else {
+            afterRevision.add(change);
+            undoneAccess.add((change.text().isEmpty() ? "delete" : "return to an earlier version of")
+                    + " the revocation of " + ClusterRevocations.describe(change.id(), before));
+        }
+    }
+
+    /** The set also has the times of last use, which are not listed. */
+    private void planToken(Change change, String before) {
+        Optional<String> deleted = ClusterTokens.nameOf(before);
+        if (deleted.filter(target.caller::equals).isEmpty()) {
+            afterRevision.add(change);
+            deleted.ifPresent(name -> undoneAccess.add("delete the admin token " + name));
+            ClusterTokens.nameOf(change.text())
+                    .ifPresent(name -> undoneAccess.add("make the admin token " + name + " valid again"));
+        }
+    }
+
+    private static String count(long count, String one, String several) {
+        return count + " " + (count == 1 ? one : several);
+    }
+
+    private static Set<String> union(Map<String, ?> one, Map<String, ?> other) {
+        Set<String> keys = new TreeSet<>(one.keySet());
+        keys.addAll(other.keySet());
+        return keys;
+    }
+}

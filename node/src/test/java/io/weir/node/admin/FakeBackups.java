@@ -1,0 +1,37 @@
+package io.weir.node.admin;
+
+import io.weir.node.admin.AdminRequest.AdminCaller;
+import io.weir.node.backup.BackupService;
+import io.weir.protocol.admin.RestoreReport;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
+
+/** Has one drained endpoint, and records what is restored. */
+public final class FakeBackups implements BackupService {
+    public static final Map<String, Map<String, String>> SETS = Map.of("drains", Map.of("orders/a:1", "true"));
+
+    public final List<Backup> restored = new CopyOnWriteArrayList<>();
+    public volatile boolean predecessor;
+
+    @Override
+    public boolean hasPredecessor() {
+        return predecessor;
+    }
+
+    @Override
+    public CompletionStage<Map<String, Map<String, String>>> read() {
+        return CompletableFuture.completedFuture(SETS);
+    }
+
+    @Override
+    public CompletionStage<RestoreReport> restore(
+            Backup backup, AdminCaller caller, boolean dryRun, Optional<String> approved) {
+        restored.add(backup);
+        return CompletableFuture.completedFuture(
+                new RestoreReport(1, dryRun, List.of(), List.of(), "", List.of(), List.of()));
+    }
+}

@@ -1,0 +1,186 @@
+package io.weir.node.backup;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.weir.cli.Cli;
+import io.weir.cli.Terminal;
+import io.weir.node.testkit.ClusterSlot;
+import io.weir.node.testkit.ProcessCluster;
+import io.weir.node.testkit.TestCa;
+import io.weir.node.testkit.TestCertificate;
+import io.weir.node.testkit.WireClient;
+import io.weir.policy.api.testkit.Await;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintStream;
+import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+
+@ExtendWith(ClusterSlot.class)
+class ProcessBackupTest {
+    private static final String DOCUMENT =
+            """
+            weir: 1
+            listeners: [{ name: public, address: "127.0.0.1:@PORT@" }]
+            policies:
+              - { name: keys, authenticate: { any-of: [{ api-key: { header: X-Api-Key } }] } }
+              - { name: three, rate-limit: { key: address, quota: { requests: 3, per: month } } }
+            routes:
+              - { name: private, match: { path: /private }, policies: [keys], respond: { status: 200 } }
+              - { name: counted, match: { path: /counted }, policies: [three], respond: { status: 200 } }
+            """;
+
+    @TempDir
+    private Path folder;
+
+    private int port;
+    private String acme = "";
+    private String banned = "";
+    private String token = "";
+
+    @Test
+    void restoresIntoTheRunningClusterAndIntoANewOne() throws IOException {
+        try (ProcessCluster first = ProcessCluster.start(folder.resolve("first"), 1, DOCUMENT)) {
+            port = first.dataPort(0);
+            fill(first);
+            weir(first, 0, "backup saved");
+            restoreIntoRunning(first);
+        }
+        try (ProcessCluster second = ProcessCluster.start(folder.resolve("second"), 1, "weir: 1")) {
+            restoreIntoNew(second);
+        }
+    }
+
+    private void fill(ProcessCluster cluster) throws IOException {
+        TestCertificate certificate =
+                TestCa.root("ca").leaf("shop").hosts("shop.example.com").issue();
+        Files.writeString(folder.resolve("shop.pem"), certificate.chainPem() + certificate.keyPem());
+        weir(cluster, 0, "cert upload shop shop.pem");
+        cluster.configure(DOCUMENT + "certificates: [{ name: shop, uploaded: true }]\n");
+        acme = firstLine(weir(cluster, 0, "key new acme --name ci"));
+        banned = firstLine(weir(cluster, 0, "key new banned"));
+        token = firstLine(weir(cluster, 0, "token new deploy --role admin"));
+        weir(cluster, 0, "revoke consumer banned");
+        assertThat(status("/counted", "")).isEqualTo(200);
+        awaitSpent(cluster, 1);
+    }
+
+    private void restoreIntoRunning(ProcessCluster cluster) {
+        weir(cluster, 0, "revoke consumer acme");
+        weir(cluster, 0, "key delete acme ci --yes");
+        weir(cluster, 0, "token revoke deploy --yes");
+        assertThat(status("/counted", "")).isEqualTo(200);
+        awaitSpent(cluster, 2);
+        long before = revision(cluster);
+
+        assertThat(weir(cluster, 2, "restore saved"))
+                .contains(
+                        "delete the revocation of consumer acme",
+                        "make the API key \"ci\" of acme valid again",
+                        "make the admin token deploy valid again",
+                        "set back 1 quota count, by 1 request",
+                        "add --yes");
+        assertThat(status("/private", acme)).isEqualTo(401);
+        String state = cluster.post(0, "/v1/backup", "", cluster.token()).body().replaceAll("\\{\"usage.*\n", "");
+        assertThat(cluster.post(0, "/v1/restore?plan=outdated", state, cluster.token())
+                        .statusCode())
+                .isEqualTo(409);
+
+        weir(cluster, 0, "restore saved --yes");
+        assertThat(revision(cluster)).isEqualTo(before + 1);
+        assertRestored(cluster, 2);
+    }
+
+    private void restoreIntoNew(ProcessCluster cluster) throws IOException {
+        try (ServerSocket taken = new ServerSocket()) {
+            taken.setReuseAddress(true);
+            taken.bind(new InetSocketAddress("127.0.0.1", port));
+            assertThat(weir(cluster, 2, "restore saved --yes")).contains("cannot use the configuration");
+            assertThat(cluster.get(0, "/v1/revocations")).doesNotContain("banned");
+        }
+        weir(cluster, 0, "restore saved --yes");
+        assertRestored(cluster, 1);
+        assertThat(cluster.get(0, "/v1/certificates")).contains("shop.example.com");
+        assertThat(status("/counted", "")).isEqualTo(200);
+        assertThat(status("/counted", "")).isEqualTo(200);
+        assertThat(status("/counted", "")).isEqualTo(429);
+    }
+
+    private void assertRestored(ProcessCluster cluster, int usage) {
+        assertThat(status("/private", acme)).isEqualTo(200);
+        assertThat(status("/private", banned)).isEqualTo(401);
+        assertThat(cluster.get(0, "/v1/whoami", token)).contains("deploy");
+        assertThat(spent(cluster)).isOne();
+        assertThat(json(cluster, "/v1/usage?route=counted")
+                        .at("/total/requests")
+                        .asInt())
+                .isEqualTo(usage);
+        assertThat(cluster.get(0, "/v1/audit")).contains("/v1/backup", "/v1/restore?plan=");
+    }
+
+    private void awaitSpent(ProcessCluster cluster, long requests) {
+        Await.until(() -> requests + " stored requests", () -> spent(cluster) == requests);
+    }
+
+    private long spent(ProcessCluster cluster) {
+        return json(cluster, "/v1/limits?policy=three&key=127.0.0.1")
+                .at("/quota/spent")
+                .asLong();
+    }
+
+    private long revision(ProcessCluster cluster) {
+        return json(cluster, "/v1/config/parts").path("revision").asLong();
+    }
+
+    private static JsonNode json(ProcessCluster cluster, String path) {
+        try {
+            return new ObjectMapper().readTree(cluster.get(0, path));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private int status(String path, String key) {
+        try (WireClient client = new WireClient(new InetSocketAddress("127.0.0.1", port))) {
+            return client.get(path, "X-Api-Key: " + key + "\r\n").status();
+        }
+    }
+
+    private static String firstLine(String output) {
+        return output.lines().findFirst().orElseThrow();
+    }
+
+    /** Returns stdout, then stderr. */
+    private String weir(ProcessCluster cluster, int status, String line) {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        ByteArrayOutputStream err = new ByteArrayOutputStream();
+        Map<String, String> environment = Map.of(
+                "WEIR_SERVER", cluster.admin(0, "").toString(),
+                "WEIR_TOKEN_FILE", "first/admin-token",
+                "WEIR_BACKUP_PASSPHRASE", "a passphrase for tests");
+        int exit = Cli.run(
+                new Terminal(
+                        InputStream.nullInputStream(),
+                        new PrintStream(out, true, UTF_8),
+                        new PrintStream(err, true, UTF_8),
+                        environment,
+                        folder,
+                        false,
+                        false),
+                line.split(" "));
+        String output = out.toString(UTF_8) + err.toString(UTF_8);
+        assertThat(exit).as("weir %s: %s", line, output).isEqualTo(status);
+        return output;
+    }
+}
