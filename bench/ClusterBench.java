@@ -1,5 +1,6 @@
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -11,8 +12,9 @@ import java.util.stream.Stream;
 
 /** Clusters of 3, 9 and 25 processes: the cost of starting, of idling and of limits, each against its target. */
 final class ClusterBench {
-    static final List<String> ROWS =
-            List.of("start", "share", "keys", "idle", "freeze", "kill", "update", "grow", "start9", "start25", "idle25");
+    static final List<String> ROWS = List.of(
+            "start", "share", "keys", "idle", "change", "freeze", "kill", "failover", "update", "grow",
+            "single", "start9", "start25", "idle25");
 
     /** Rate and burst of the limit that is exceeded. */
     private static final int RATE = 50;
@@ -20,6 +22,8 @@ final class ClusterBench {
     /** Enough that a node which fails owns one of them in 99 of 100 runs. */
     private static final int EXCEEDED_KEYS = 12;
 
+    private static final int CHANGES = 60;
+    private static final int FAILOVERS = 5;
     private static final int GROW_SECONDS = 8;
     private static final int QUIET_SECONDS = 60;
     private static final int IDLE_SECONDS = 15;
@@ -42,7 +46,8 @@ final class ClusterBench {
         try (Lab lab = new Lab(options, "BACKEND")) {
             lab.word("RATE", Integer.toString(RATE));
             lab.nginx("backend", "backend.conf");
-            attempt(() -> three(lab), "start", "share", "keys", "idle", "freeze", "kill", "update", "grow");
+            attempt(() -> three(lab), "start", "share", "keys", "idle", "change", "freeze", "kill", "failover", "update", "grow");
+            attempt(() -> single(lab), "single");
             attempt(() -> nine(lab), "start9");
             attempt(() -> twentyFive(lab), "start25", "idle25");
         }
@@ -74,10 +79,21 @@ final class ClusterBench {
             step(() -> share(fleet), "share");
             step(() -> keys(lab, fleet), "keys");
             step(() -> idle(fleet), "idle");
+            step(() -> change(fleet), "change");
             step(() -> freeze(fleet), "freeze");
             step(() -> kill(fleet), "kill");
+            step(() -> failover(fleet), "failover");
             step(() -> update(fleet), "update");
             step(() -> grow(fleet), "grow");
+        }
+    }
+
+    private void single(Lab lab) throws IOException, InterruptedException {
+        try (Fleet fleet = new Fleet(lab, "weir-cluster.yaml", "", List.of("cluster.seeds=[]"))) {
+            fleet.add(1, 120);
+            Idle node = idleAfterTraffic(List.of(fleet)).get(0);
+            atMost("single", "idle single node: CPU, of one core", 1.5, node.cpuPercent(), "%");
+            note("single", "idle single node: resident memory", node.memoryMib(), "MiB");
         }
     }
 
@@ -127,6 +143,41 @@ final class ClusterBench {
                 .orElseGet(System::nanoTime);
     }
 
+    /** The nodes take turns, so two of three changes go through a follower. */
+    private void change(Fleet fleet) throws IOException, InterruptedException {
+        List<Double> millis = new ArrayList<>();
+        for (int i = 0; i < CHANGES; i++) {
+            long begun = System.nanoTime();
+            if (!fleet.nodes.get(i % Fleet.CORES).addConsumer()) {
+                throw new IOException("a change is rejected");
+            }
+            millis.add((System.nanoTime() - begun) / 1e6);
+            Thread.sleep(200);
+        }
+        atMost("change", "a small change, median of the first " + CHANGES, 50, Lab.median(millis), "ms");
+        note("change", "90th percentile", millis.stream().sorted().toList().get(CHANGES * 9 / 10), "ms");
+    }
+
+    private void failover(Fleet fleet) throws IOException, InterruptedException {
+        List<Double> seconds = new ArrayList<>();
+        for (int round = 0; round < FAILOVERS; round++) {
+            Thread.sleep(5000); // until the node that has started votes and is a member
+            Fleet.Node leader = fleet.leader();
+            Fleet.Node other = fleet.nodes.get((leader.index + 1 + round % 2) % Fleet.CORES);
+            fleet.serving.remove(leader);
+            long begun = System.nanoTime();
+            leader.process.destroyForcibly().waitFor();
+            while (!other.addConsumer() && System.nanoTime() - begun < 30 * SECOND) {
+                Thread.sleep(50);
+            }
+            seconds.add((System.nanoTime() - begun) / 1e9);
+            fleet.start(List.of(leader), 120);
+        }
+        String what = "kill -9 of the leader: next change acknowledged after";
+        atMost("failover", what + ", slowest of " + FAILOVERS, 3, Collections.max(seconds), "s");
+        note("failover", "median", Lab.median(seconds), "s");
+    }
+
     private void freeze(Fleet fleet) throws IOException, InterruptedException {
         Fleet.Node node = fleet.nodes.get(1);
         around(fleet, "freeze", "a freeze of 8 s", () -> {
@@ -143,7 +194,7 @@ final class ClusterBench {
         Fleet.Node node = fleet.nodes.get(0);
         around(fleet, "kill", "kill -9", () -> node.process.destroyForcibly());
         fleet.serving.remove(node);
-        step(() -> fleet.start(List.of(node), 120), "update", "grow");
+        step(() -> fleet.start(List.of(node), 120), "failover", "update", "grow");
     }
 
     /** 16 s, of which 2 s are before the failure. Buckets are empty by then. */

@@ -81,6 +81,16 @@ final class Fleet implements AutoCloseable {
         return new Start((System.nanoTime() - begun) / 1e9, cpuSeconds);
     }
 
+    /** The leader of the replicated log. */
+    Node leader() throws IOException {
+        for (Node node : serving) {
+            if (node.metric("weir_log_leader") == 1) {
+                return node;
+            }
+        }
+        throw new IOException("no node is the leader");
+    }
+
     double cpuSeconds() throws IOException {
         double sum = 0;
         for (Node node : nodes) {
@@ -203,6 +213,12 @@ final class Fleet implements AutoCloseable {
             if (!response.startsWith("200")) {
                 throw new IOException("the configuration is rejected: " + response);
             }
+        }
+
+        /** A small change of the configuration. False if it is not acknowledged. */
+        boolean addConsumer() throws IOException {
+            String name = "consumer-" + System.nanoTime();
+            return call("/v1/config/consumers/" + name, token(), "{}".getBytes()).startsWith("20");
         }
 
         private String token() throws IOException {

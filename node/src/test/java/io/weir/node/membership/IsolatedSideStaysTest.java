@@ -56,6 +56,24 @@ final class IsolatedSideStaysTest {
     }
 
     @Test
+    void mostMembersRemoveNobodyWithoutMostVoters() {
+        hasVoters = Optional.of(false);
+        strategy.add(member(1, MemberStatus.up()));
+        strategy.add(member(2, MemberStatus.up()));
+        strategy.addUnreachable(member(3, MemberStatus.up()));
+        assertThat(removed()).isEmpty();
+    }
+
+    @Test
+    void mostVotersRemoveMostMembers() {
+        hasVoters = Optional.of(true);
+        strategy.add(member(1, MemberStatus.up()));
+        strategy.addUnreachable(member(2, MemberStatus.up()));
+        strategy.addUnreachable(member(3, MemberStatus.up()));
+        assertThat(removed()).containsExactly("10.0.0.2", "10.0.0.3");
+    }
+
+    @Test
     void aNodeThatJoinsHasMoreTime() {
         strategy.add(member(1, MemberStatus.up()));
         strategy.add(member(2, MemberStatus.up()));
