@@ -187,7 +187,9 @@ class LogSimulationTest {
         world.drops = (to, frame) -> !frames.add(frame);
         world.run(2_000);
         world.drops = (to, frame) -> false;
-        assertThat(frames).allMatch(frame -> frame instanceof Frame.Raft raft && !raft.message().isLarge());
+        assertThat(frames)
+                .allMatch(frame ->
+                        frame instanceof Frame.Raft raft && !raft.message().isLarge());
         assertThat(frames)
                 .filteredOn(frame -> ((Frame.Raft) frame).message().kind() != RaftWire.Kind.APPENDED)
                 .hasSize(2 * world.followers().size());

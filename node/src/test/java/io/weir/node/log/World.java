@@ -190,7 +190,12 @@ final class World {
         // Followers do not hear each other, so their own view of who is alive is of no use.
         Set<Long> present = running().stream().map(one -> one.run().incarnation).collect(Collectors.toSet());
         if (!groups.isEmpty()
-                && groups.stream().allMatch(voters -> voters.size() < 2 * voters.stream().filter(voter -> present.contains(voter.incarnation())).count())) {
+                && groups.stream()
+                        .allMatch(voters -> voters.size()
+                                < 2
+                                        * voters.stream()
+                                                .filter(voter -> present.contains(voter.incarnation()))
+                                                .count())) {
             require(checks.writes(any(running()), HEALING_MILLIS), "a majority cannot write");
         }
     }
