@@ -29,6 +29,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
 import org.apache.pekko.actor.Cancellable;
@@ -73,6 +74,7 @@ public final class ClusterSessions implements SessionService, SessionQuery {
     private final ActorRef<PartitionEnvelope> region;
     private final SessionFile file;
 
+    private final AtomicBoolean isolated = new AtomicBoolean();
     private volatile SessionNodes agents = SessionNodes.NONE;
 
     private ClusterSessions(
@@ -108,6 +110,15 @@ public final class ClusterSessions implements SessionService, SessionQuery {
             return CompletableFuture.completedFuture(owned.list(request.upstream(), request.max()));
         });
         saving.wake();
+        Members.onChange(system, this::onMembers);
+    }
+
+    /** An isolated node misses moves, and assigns sessions that the others assign as well. */
+    private void onMembers() {
+        boolean now = Members.of(system).isIsolated();
+        if (isolated.getAndSet(now) && !now) {
+            cache.markAllForRevalidation();
+        }
     }
 
     private boolean onUse() {

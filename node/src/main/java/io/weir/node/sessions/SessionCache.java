@@ -37,7 +37,7 @@ final class SessionCache {
         return entry == null ? null : entry.endpoint;
     }
 
-    /** Also returns null if the endpoint had lost its clients, since another node may have moved the session. */
+    /** Also returns null if the session is marked for revalidation, since its owner may have another endpoint. */
     @Nullable
     String useIfValidated(SessionKey key, long nowNanos) {
         Entry entry = used(key, nowNanos);
@@ -73,6 +73,10 @@ final class SessionCache {
                 entry.doubted = true;
             }
         });
+    }
+
+    void markAllForRevalidation() {
+        entries.values().forEach(entry -> entry.doubted = true);
     }
 
     void put(SessionKey key, String endpoint, long idleNanos, long nowNanos) {

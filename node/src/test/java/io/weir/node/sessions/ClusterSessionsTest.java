@@ -137,6 +137,41 @@ class ClusterSessionsTest {
     }
 
     @Test
+    void aNodeThatWasIsolatedAsksTheOwnersAgain(@TempDir Path directory) {
+        try (InProcessCluster before = InProcessCluster.of(1, directory.resolve("before"));
+                InProcessCluster after = InProcessCluster.of(1, directory.resolve("after"))) {
+            AtomicReference<Address> seed =
+                    new AtomicReference<>(before.system(0).address());
+            ActorSystem<Void> system = before.startEdge(() -> List.of(seed.get()));
+            ClusterSessions edge = ClusterSessions.start(
+                    system, ClusterCalls.start(system), upstream -> 600_000, directory.resolve("edge"));
+            Await.until(() -> "it has joined", () -> Members.of(system).count() == 2);
+            before.silence(0);
+            Await.until(() -> "it is isolated", () -> Members.of(system).isIsolated());
+            assertThat(assignAllOnce(edge, "a:1")).containsOnly("a:1");
+            assertThat(assignAllOnce(start(after, 0, directory), "c:1")).containsOnly("c:1");
+
+            AtomicReference<List<String>> onReturn = new AtomicReference<>();
+            // Listeners run in their order.
+            Members.onChange(system, () -> {
+                if (!Members.of(system).isIsolated()) {
+                    onReturn.compareAndSet(
+                            null,
+                            IntStream.range(0, SESSIONS)
+                                    .mapToObj(i -> edge.cached("u", "new" + i))
+                                    .toList());
+                }
+            });
+
+            seed.set(after.system(0).address());
+
+            Await.until(() -> "it has returned", () -> onReturn.get() != null);
+            assertThat(onReturn.get()).doesNotContain("a:1");
+            Await.until(() -> "it follows the owner", () -> "c:1".equals(assign(edge, "new0", "b:1", null)));
+        }
+    }
+
+    @Test
     void aLostEndpointMovesOnceAndNodesThatCachedItHearOfIt(@TempDir Path directory) {
         try (InProcessCluster cluster = InProcessCluster.of(2, directory)) {
             ClusterSessions one = start(cluster, 0, directory);
