@@ -5,6 +5,7 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
@@ -488,6 +489,8 @@ public final class LogServer {
     }
 
     private final class Effects implements Voter.Effects {
+        private @Nullable LogState undelivered;
+
         @Override
         public void send(VoterId to, RaftWire.Message message) {
             boolean alive = peers.isAlive(to.id());
@@ -505,10 +508,19 @@ public final class LogServer {
         @Override
         public void applied(LogState state) {
             hasLed = hasLed || leads();
-            state.since(delivered).ifPresent(update -> {
+            // Entries that become final together make one update, so the listeners run once.
+            if (undelivered == null) {
+                loop.execute(this::deliver);
+            }
+            undelivered = state;
+        }
+
+        private void deliver() {
+            Objects.requireNonNull(undelivered).since(delivered).ifPresent(update -> {
                 delivered = update.to();
                 network.send(network.self(), update);
             });
+            undelivered = null;
         }
 
         @Override

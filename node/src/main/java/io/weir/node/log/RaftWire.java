@@ -18,6 +18,7 @@ import io.microraft.model.message.RaftMessage;
 import io.microraft.model.message.TriggerLeaderElectionRequest;
 import io.microraft.model.message.VoteRequest;
 import io.microraft.model.message.VoteResponse;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +28,8 @@ final class RaftWire {
     static final RaftModelFactory MODELS = new DefaultRaftModelFactory();
     /** Frames name their {@link History} instead. */
     static final String GROUP_ID = "weir";
+
+    private static final int MESSAGE_BYTES = 2 << 20;
 
     private RaftWire() {}
 
@@ -141,7 +144,7 @@ final class RaftWire {
                     new At(it.getPreviousLogIndex(), it.getPreviousLogTerm()),
                     it.getCommitIndex(),
                     new Round(it.getQuerySequenceNumber(), it.getFlowControlSequenceNumber()),
-                    new Load(it.getLogEntries().stream().map(Entry::of).toList(), null, null));
+                    new Load(first(it.getLogEntries()), null, null));
         } else if (model instanceof AppendEntriesSuccessResponse it) {
             return new Message(
                     Kind.APPENDED,
@@ -181,6 +184,17 @@ final class RaftWire {
                     Load.NONE);
         }
         return ofElection(model);
+    }
+
+    /** As many as fit in a message. The reply names the last one, and the leader goes on from there. */
+    private static List<Entry> first(List<LogEntry> entries) {
+        List<Entry> fitting = new ArrayList<>();
+        for (int bytes = 0; fitting.size() < entries.size() && bytes < MESSAGE_BYTES; ) {
+            Entry entry = Entry.of(entries.get(fitting.size()));
+            fitting.add(entry);
+            bytes += entry.part() == null ? 0 : entry.part().bytes().length;
+        }
+        return fitting;
     }
 
     private static Message ofElection(RaftMessage model) {

@@ -37,7 +37,9 @@ final class Voter {
     /** The library needs room for the first entry of a new term. */
     private static final int RESERVE = 100;
 
-    private static final int ENTRIES_OF_A_MESSAGE = 128;
+    /** A node that catches up needs a round trip for each message. {@link RaftWire} also bounds the bytes. */
+    private static final int ENTRIES_OF_A_MESSAGE = 1024;
+
     private static final int ELECTION_MILLIS = 300;
     private static final int LEADER_TIMEOUT_SECONDS = 2;
     private static final int REPORT_SECONDS = 3600;
