@@ -41,6 +41,8 @@ class ProcessBackupTest {
               - { name: counted, match: { path: /counted }, policies: [three], respond: { status: 200 } }
             """;
 
+    private static final String EMPTY = "weir: 1\nlisteners: [{ name: public, address: '127.0.0.1:@PORT@' }]";
+
     @TempDir
     private Path folder;
 
@@ -57,7 +59,7 @@ class ProcessBackupTest {
             weir(first, 0, "backup saved");
             restoreIntoRunning(first);
         }
-        try (ProcessCluster second = ProcessCluster.start(folder.resolve("second"), 1, "weir: 1")) {
+        try (ProcessCluster second = ProcessCluster.start(folder.resolve("second"), 1, EMPTY)) {
             restoreIntoNew(second);
         }
     }
