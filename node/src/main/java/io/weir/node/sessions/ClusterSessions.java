@@ -29,7 +29,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
 import org.apache.pekko.actor.Cancellable;
@@ -74,7 +73,6 @@ public final class ClusterSessions implements SessionService, SessionQuery {
     private final ActorRef<PartitionEnvelope> region;
     private final SessionFile file;
 
-    private final AtomicBoolean isolated = new AtomicBoolean();
     private volatile SessionNodes agents = SessionNodes.NONE;
 
     private ClusterSessions(
@@ -110,15 +108,7 @@ public final class ClusterSessions implements SessionService, SessionQuery {
             return CompletableFuture.completedFuture(owned.list(request.upstream(), request.max()));
         });
         saving.wake();
-        Members.onChange(system, this::onMembers);
-    }
-
-    /** An isolated node misses moves, and assigns sessions that the others assign as well. */
-    private void onMembers() {
-        boolean now = Members.of(system).isIsolated();
-        if (isolated.getAndSet(now) && !now) {
-            cache.markAllForRevalidation();
-        }
+        Members.onChange(system, () -> cache.setIsolated(Members.of(system).isIsolated()));
     }
 
     private boolean onUse() {
@@ -180,10 +170,12 @@ public final class ClusterSessions implements SessionService, SessionQuery {
         SessionKey session = new SessionKey(upstream, key);
         long idle = idleMillis.applyAsLong(upstream);
         SessionCopies.Copy before = lost == null ? copies.local(session) : null;
-        String wanted = before == null ? proposed : before.endpoint();
+        String guessed = cache.guessed(session, System.nanoTime());
+        String wanted = before != null ? before.endpoint() : guessed != null && lost == null ? guessed : proposed;
+        boolean isGuess = before == null && (lost == null || guessed != null);
         Members members = Members.of(system);
         if (!members.isCore() && members.isIsolated()) {
-            String endpoint = withoutOwner(session, wanted, lost);
+            String endpoint = withoutOwner(session, wanted, lost, isGuess);
             loop.execute(() -> then.accept(endpoint));
             return;
         }
@@ -193,13 +185,13 @@ public final class ClusterSessions implements SessionService, SessionQuery {
                         session.partition(), new SessionMessage.Assign(upstream, key, wanted, lost, idle, replyTo)),
                 OWNER_BOUND,
                 system.scheduler());
-        boolean unknown = lost == null && cache.use(session, System.nanoTime()) == null;
+        boolean unknown = lost == null && cache.peek(session, System.nanoTime()) == null;
         var proposal = new SessionMessage.Session(upstream, key, wanted, idle);
         (unknown ? orCopy(reply, session, proposal) : reply).whenComplete((assigned, failure) -> {
             if (failure == null) {
                 cache.put(session, assigned.endpoint(), TimeUnit.MILLISECONDS.toNanos(idle), System.nanoTime());
             }
-            String endpoint = failure == null ? assigned.endpoint() : withoutOwner(session, wanted, lost);
+            String endpoint = failure == null ? assigned.endpoint() : withoutOwner(session, wanted, lost, isGuess);
             loop.execute(() -> then.accept(endpoint));
         });
     }
@@ -245,18 +237,27 @@ public final class ClusterSessions implements SessionService, SessionQuery {
     }
 
     /** Falls back to the local cache, or else keeps the proposal there. */
-    private String withoutOwner(SessionKey session, String proposed, @Nullable String lost) {
-        String remembered = cache.use(session, System.nanoTime());
+    private String withoutOwner(SessionKey session, String proposed, @Nullable String lost, boolean isGuess) {
+        long now = System.nanoTime();
+        String remembered = cache.use(session, now);
         String endpoint = remembered == null || remembered.equals(lost) ? proposed : remembered;
-        keepForNextOwner(session, endpoint);
+        if (isGuess && cache.peek(session, now) == null) {
+            cache.guess(session, endpoint, idleNanos(session), now);
+        } else {
+            keepForNextOwner(session, endpoint);
+        }
         return endpoint;
     }
 
     /** The owner gets it from this cache, as an assignment that is in use, and corrects it if it has another. */
     private void keepForNextOwner(SessionKey session, String endpoint) {
         long now = System.nanoTime();
-        cache.put(session, endpoint, TimeUnit.MILLISECONDS.toNanos(idleMillis.applyAsLong(session.upstream())), now);
+        cache.put(session, endpoint, idleNanos(session), now);
         cache.use(session, now + 1);
+    }
+
+    private long idleNanos(SessionKey session) {
+        return TimeUnit.MILLISECONDS.toNanos(idleMillis.applyAsLong(session.upstream()));
     }
 
     @Override

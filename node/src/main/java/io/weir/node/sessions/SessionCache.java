@@ -23,6 +23,7 @@ final class SessionCache {
     private final AtomicReference<@Nullable Iterator<SessionKey>> victims = new AtomicReference<>();
 
     private final Runnable onUse;
+    private volatile boolean isolated;
 
     /** @param onUse called on the request path for each session that is used or added */
     SessionCache(int capacity, Runnable onUse) {
@@ -41,13 +42,13 @@ final class SessionCache {
     @Nullable
     String useIfValidated(SessionKey key, long nowNanos) {
         Entry entry = used(key, nowNanos);
-        return entry == null || entry.doubted ? null : entry.endpoint;
+        return entry == null || entry.doubted || entry.guessed && !isolated ? null : entry.endpoint;
     }
 
     /** Does not count as a use. */
     SessionCopies.@Nullable Copy peek(SessionKey key, long nowNanos) {
         Entry entry = entries.get(key);
-        return entry == null || entry.isIdle(nowNanos)
+        return entry == null || !entry.isShared(nowNanos)
                 ? null
                 : new SessionCopies.Copy(entry.endpoint, TimeUnit.NANOSECONDS.toMillis(nowNanos - entry.usedNanos));
     }
@@ -75,15 +76,35 @@ final class SessionCache {
         });
     }
 
-    void markAllForRevalidation() {
-        entries.values().forEach(entry -> entry.doubted = true);
+    /** An isolated node misses moves, so it revalidates all sessions when it returns. One call at a time. */
+    void setIsolated(boolean now) {
+        if (isolated && !now) {
+            entries.values().forEach(entry -> entry.doubted = true);
+        }
+        isolated = now;
+    }
+
+    /** The endpoint from {@link #guess}, or null. */
+    @Nullable
+    String guessed(SessionKey key, long nowNanos) {
+        Entry entry = used(key, nowNanos);
+        return entry != null && entry.guessed ? entry.endpoint : null;
+    }
+
+    /** Keeps a choice that no other node has confirmed. It is never passed on as a copy, or it could replace the real assignment. */
+    void guess(SessionKey key, String endpoint, long idleNanos, long nowNanos) {
+        put(key, new Entry(endpoint, true, idleNanos, nowNanos));
     }
 
     void put(SessionKey key, String endpoint, long idleNanos, long nowNanos) {
+        put(key, new Entry(endpoint, false, idleNanos, nowNanos));
+    }
+
+    private void put(SessionKey key, Entry entry) {
         if (entries.size() >= capacity && !entries.containsKey(key)) {
             dropAny();
         }
-        entries.put(key, new Entry(endpoint, idleNanos, nowNanos));
+        entries.put(key, entry);
         onUse.run();
     }
 
@@ -96,7 +117,7 @@ final class SessionCache {
         Map<Integer, List<Session>> used = new HashMap<>();
         for (Map.Entry<SessionKey, Entry> entry : entries.entrySet()) {
             Entry value = entry.getValue();
-            if (!value.isIdle(nowNanos) && value.usedNanos - value.reportedNanos > 0) {
+            if (value.isShared(nowNanos) && value.usedNanos - value.reportedNanos > 0) {
                 value.reportedNanos = value.usedNanos;
                 used.computeIfAbsent(entry.getKey().partition(), p -> new ArrayList<>())
                         .add(value.session(entry.getKey()));
@@ -109,7 +130,7 @@ final class SessionCache {
     List<Session> ofPartition(int partition, long nowNanos) {
         List<Session> found = new ArrayList<>();
         for (Map.Entry<SessionKey, Entry> entry : entries.entrySet()) {
-            if (entry.getKey().partition() == partition && !entry.getValue().isIdle(nowNanos)) {
+            if (entry.getKey().partition() == partition && entry.getValue().isShared(nowNanos)) {
                 found.add(entry.getValue().session(entry.getKey()));
             }
         }
@@ -124,7 +145,7 @@ final class SessionCache {
     /** @param each receives each assignment and its idle time in milliseconds */
     void forEach(long nowNanos, ObjLongConsumer<Session> each) {
         entries.forEach((key, entry) -> {
-            if (!entry.isIdle(nowNanos)) {
+            if (entry.isShared(nowNanos)) {
                 each.accept(entry.session(key), TimeUnit.NANOSECONDS.toMillis(nowNanos - entry.usedNanos));
             }
         });
@@ -148,13 +169,15 @@ final class SessionCache {
 
     private static final class Entry {
         private final String endpoint;
+        private final boolean guessed;
         private final long idleNanos;
         private volatile long usedNanos;
         private volatile long reportedNanos;
         private volatile boolean doubted;
 
-        Entry(String endpoint, long idleNanos, long nowNanos) {
+        Entry(String endpoint, boolean guessed, long idleNanos, long nowNanos) {
             this.endpoint = endpoint;
+            this.guessed = guessed;
             this.idleNanos = idleNanos;
             this.usedNanos = nowNanos;
             this.reportedNanos = nowNanos;
@@ -162,6 +185,10 @@ final class SessionCache {
 
         boolean isIdle(long nowNanos) {
             return nowNanos - usedNanos > idleNanos;
+        }
+
+        boolean isShared(long nowNanos) {
+            return !guessed && !isIdle(nowNanos);
         }
 
         Session session(SessionKey key) {

@@ -129,7 +129,7 @@ class ClusterSessionsTest {
             ClusterSessions core = start(after, 0, directory);
             seed.set(after.system(0).address());
             Await.until(() -> "the new owners have them", () -> {
-                IntStream.range(0, SESSIONS).forEach(i -> edge.cached("u", "new" + i));
+                assertThat(assignAllOnce(edge, "b:1")).containsOnly("a:1");
                 return count(core) == SESSIONS;
             });
             assertThat(assignAllOnce(core, "c:1")).containsOnly("a:1");

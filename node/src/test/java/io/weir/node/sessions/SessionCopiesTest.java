@@ -47,6 +47,24 @@ class SessionCopiesTest {
         assertThat(find(edge)).contains("x:1");
     }
 
+    @Test
+    void aGuessIsNoCopyAndHoldsOnlyWhileTheNodeIsIsolated() {
+        SessionCache cache = new SessionCache(1, () -> {});
+        SessionCopies isolated = new SessionCopies(a, cache, SessionFile.open(folder.resolve("none")));
+        restored(b, "real:1", 10);
+        empty(c);
+        long now = System.nanoTime();
+        cache.setIsolated(true);
+        cache.guess(KEY, "guess:1", TimeUnit.HOURS.toNanos(1), now);
+
+        assertThat(cache.useIfValidated(KEY, now + 1)).isEqualTo("guess:1");
+        assertThat(cache.usedSinceLastCall(now + 1)).isEmpty();
+        assertThat(cache.ofPartition(KEY.partition(), now + 1)).isEmpty();
+        assertThat(find(isolated)).contains("real:1");
+        cache.setIsolated(false);
+        assertThat(cache.useIfValidated(KEY, now + 2)).isNull();
+    }
+
     private static Optional<String> find(SessionCopies copies) {
         return copies.find(KEY).toCompletableFuture().join();
     }
