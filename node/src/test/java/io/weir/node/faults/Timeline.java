@@ -187,6 +187,15 @@ final class Timeline {
                 .orElse(false);
     }
 
+    /** Whether each core node was down or not ready yet, at some moment of the period. */
+    boolean hadNoCore(long from, long to) {
+        return states.subMap(states.floorKey(from), true, to, true).entrySet().stream()
+                .anyMatch(state -> Host.CORES.stream()
+                        .allMatch(core -> state.getValue().down().contains(core)
+                                || readySince(core, Math.max(from, state.getKey()))
+                                        .isEmpty()));
+    }
+
     private Optional<Long> readySince(Host host, long at) {
         long started = started(host, at);
         return started == ALWAYS

@@ -72,10 +72,10 @@ final class TrafficChecks {
         return found;
     }
 
-    /** All core nodes were down, after a crash that came before the session had been stored. */
+    /** All core nodes were down or still starting, after a crash that came before the session had been stored. */
     private boolean mayBeForgotten(Request first, Request next) {
         long stored = Math.min(next.end(), first.end() + SESSION_STORED_MILLIS);
-        return timeline.sometime(first.at(), next.end(), state -> state.down().containsAll(Host.CORES))
+        return timeline.hadNoCore(first.at(), next.end())
                 && Host.CORES.stream().anyMatch(core -> timeline.hit(core, first.at(), stored, Kind::isCrash));
     }
 
