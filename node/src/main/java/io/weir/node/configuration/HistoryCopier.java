@@ -25,7 +25,7 @@ final class HistoryCopier {
     private final RevisionStore store;
     private final NodeCalls calls;
     /** The live revision for which nothing more can be copied. */
-    private long completed;
+    private ConfigMark completed = ConfigMark.NONE;
 
     HistoryCopier(RevisionStore store, NodeCalls calls, Executor blocking) {
         this.store = store;
@@ -43,14 +43,15 @@ final class HistoryCopier {
 
     /** Blocks. Returns whether it has to be repeated. */
     boolean poll() {
-        long live = store.state().live();
-        if (live == completed) {
+        ConfigMark before = completed;
+        ConfigMark live = store.liveMark();
+        completed = live;
+        if (live.same(before) || live.follows(before)) {
             return false;
         }
-        completed = live;
         try {
             Map<String, ConfigMark> kept = store.kept();
-            ConfigMark mark = kept.get(Long.toString(live));
+            ConfigMark mark = live;
             for (int count = 1; mark != null && mark.base() > 0 && count < RevisionStore.MAX_REVISIONS; count++) {
                 ConfigMark parent = kept.get(Long.toString(mark.base()));
                 mark = parent != null && mark.follows(parent) ? parent : copyParent(mark);
@@ -58,7 +59,7 @@ final class HistoryCopier {
         } catch (IOException | RuntimeException e) {
             LOG.warn("Earlier revisions could not be stored: {}", e.toString());
         }
-        return completed != live;
+        return !completed.same(live);
     }
 
     private @Nullable ConfigMark copyParent(ConfigMark mark) throws IOException {
@@ -72,7 +73,7 @@ final class HistoryCopier {
                     return parent.mark();
                 }
             } catch (CompletionException e) {
-                completed = 0; // ask again at the next poll
+                completed = ConfigMark.NONE; // ask again at the next poll
             }
         }
         return null;

@@ -80,6 +80,11 @@ final class RevisionStore {
         return state.live() == 0 ? Optional.empty() : Optional.of(read(state.live()));
     }
 
+    /** Does not read the text. */
+    ConfigMark liveMark() {
+        return readMark(file(state.live())).orElse(ConfigMark.NONE);
+    }
+
     Stored read(long number) throws IOException {
         return read(file(number));
     }
