@@ -15,6 +15,7 @@ import java.util.function.Consumer;
 final class BackupCommands {
     private static final String VARIABLE = "WEIR_BACKUP_PASSPHRASE";
     private static final int MIN_PASSPHRASE = 12;
+    private static final int SHOWN_CHANGES = 40;
     private static final Option PASSPHRASE =
             new Option("--passphrase-file FILE", "holds the passphrase; default: " + VARIABLE + ", or a prompt");
     private static final Map<String, String> LINES = Map.of("Content-Type", "application/x-ndjson");
@@ -86,8 +87,12 @@ final class BackupCommands {
         String state = lines.toString();
         terminal.note(call.operand(0) + " has " + outline + ".");
         JsonNode preview = send(api, "/v1/restore?dry-run=true", state);
-        list(terminal, "Changes of the configuration:", preview.path("changes"));
-        list(terminal, "The restore would:", preview.path("undone"));
+        list(
+                terminal,
+                "Changes of the configuration:",
+                preview.path("changes"),
+                call.has("dry-run") ? Integer.MAX_VALUE : SHOWN_CHANGES);
+        list(terminal, "The restore would:", preview.path("undone"), Integer.MAX_VALUE);
         int status = call.warn(preview);
         if (call.has("dry-run")) {
             terminal.note("Dry run: nothing was changed.");
@@ -112,10 +117,15 @@ final class BackupCommands {
         return api.send("POST", target, LINES, lines).json();
     }
 
-    private static void list(Terminal terminal, String title, JsonNode lines) {
+    private static void list(Terminal terminal, String title, JsonNode lines, int max) {
         if (!lines.isEmpty()) {
             terminal.print(title);
-            lines.forEach(line -> terminal.print("  " + line.asText()));
+        }
+        for (int i = 0; i < Math.min(max, lines.size()); i++) {
+            terminal.print("  " + lines.get(i).asText());
+        }
+        if (lines.size() > max) {
+            terminal.print("  and " + (lines.size() - max) + " more; --dry-run lists all");
         }
     }
 
@@ -127,7 +137,7 @@ final class BackupCommands {
     private static String passphrase(Invocation call, boolean isNew) {
         Terminal terminal = call.terminal();
         String passphrase = call.option("passphrase-file")
-                .map(file -> terminal.read(file).replaceFirst("[\r\n]+\\z", ""))
+                .map(terminal::readValue)
                 .or(() -> terminal.variable(VARIABLE))
                 .orElseGet(() -> {
                     String typed = prompt(terminal, "Passphrase: ");

@@ -154,7 +154,7 @@ final class CredentialCommands {
     private static int revoke(Invocation call) {
         String value = call.operand(1);
         if (call.operand(0).equals("api-key")) {
-            String key = value.equals("-") ? call.terminal().read("-").strip() : "";
+            String key = value.equals("-") ? call.terminal().readValue("-").strip() : "";
             if (key.isEmpty() && !value.matches("\\p{XDigit}{64}")) {
                 throw call.usage("expected the SHA-256 of the key, or - and the key on the standard input");
             }

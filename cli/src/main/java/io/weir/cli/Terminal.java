@@ -126,4 +126,9 @@ public record Terminal(
             throw new CliException("cannot read " + file, e);
         }
     }
+
+    /** A secret, without the byte-order mark and the line breaks that editors add. */
+    String readValue(String file) {
+        return read(file).replaceAll("\\A\\uFEFF|[\\r\\n]+\\z", "");
+    }
 }

@@ -315,7 +315,7 @@ class CliTest {
                 .longs(30_000)
                 .forEach(line -> lines.accept("{\"usage\":" + line + "}")));
         Files.write(file, new byte[1], StandardOpenOption.APPEND);
-        Files.writeString(folder.resolve("phrase"), "secret\n");
+        Files.writeString(folder.resolve("phrase"), "\uFEFFsecret\r\n");
         assertThat(run("restore saved --yes --passphrase-file phrase").err)
                 .contains("is damaged")
                 .doesNotContain("passphrase");

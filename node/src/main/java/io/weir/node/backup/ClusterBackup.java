@@ -51,6 +51,7 @@ public final class ClusterBackup implements BackupService {
     /** A command may have many megabytes. */
     private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(20);
 
+    private static final int ATTEMPTS = 3;
     private static final String REPEAT = "A part of the backup may have been restored; repeat the restore.";
 
     private final ActorSystem<?> system;
@@ -188,7 +189,7 @@ public final class ClusterBackup implements BackupService {
                 return propose().thenApply(outcome -> report(accepted(outcome), List.of()));
             }
             return write(Command.of(plan.beforeRevision))
-                    .thenCompose(done -> propose())
+                    .thenCompose(done -> proposeUntilKnown(ATTEMPTS))
                     .thenCompose(outcome -> outcome instanceof Outcome.Accepted || outcome instanceof Outcome.Unknown
                             ? CompletableFuture.completedFuture(outcome)
                             : write(removalOf(plan.beforeRevision)).thenApply(done -> outcome))
@@ -198,6 +199,15 @@ public final class ClusterBackup implements BackupService {
                             .thenCompose(done -> log.writeAndReport(Command.of(List.of())))
                             .thenApply(ReplicationResult::missing)
                             .thenApply(missing -> report(accepted, missing)));
+        }
+
+        /** Nodes that have just started are slow. The repetition of a change that has become live is accepted. */
+        private CompletionStage<Outcome> proposeUntilKnown(int attempts) {
+            return propose()
+                    .thenCompose(outcome -> outcome instanceof Outcome.Unknown && attempts > 1
+                            ? proposeUntilKnown(attempts - 1)
+                                    .thenApply(next -> next instanceof Outcome.Accepted ? next : outcome)
+                            : CompletableFuture.completedFuture(outcome));
         }
 
         private CompletionStage<Outcome> propose() {

@@ -16,7 +16,7 @@ final class QuotaCounts {
     private QuotaCounts() {}
 
     /** @param lowered the number of counts that are set back, by {@code requests} in all */
-    record Correction(String sheet, long lowered, long requests) {}
+    record Correction(String sheet, long lowered, long requests, long raised) {}
 
     /** One sheet with what all nodes have spent, without their reserves; empty if that is nothing. */
     static String sum(Map<String, String> sheets, Set<Long> running, long nowMillis) {
@@ -27,7 +27,12 @@ final class QuotaCounts {
         Map<Long, Row> wanted = rows(backup, Set.of(), nowMillis);
         long lowered = 0;
         long requests = 0;
-        for (Map.Entry<Long, Row> row : rows(live, running, nowMillis).entrySet()) {
+        Map<Long, Row> now = rows(live, running, nowMillis);
+        long raised = wanted.entrySet().stream()
+                .filter(row -> !now.containsKey(row.getKey())
+                        || now.get(row.getKey()).used() < row.getValue().used())
+                .count();
+        for (Map.Entry<Long, Row> row : now.entrySet()) {
             Row saved = wanted.get(row.getKey());
             long excess = row.getValue().used() - (saved == null ? 0 : saved.used());
             if (excess > 0) {
@@ -38,7 +43,7 @@ final class QuotaCounts {
         Map<String, String> others = new HashMap<>(live);
         others.remove(SHEET);
         rows(others, running, nowMillis).forEach((id, row) -> add(wanted, id, -row.used(), row.endMillis()));
-        return new Correction(encode(wanted), lowered, requests);
+        return new Correction(encode(wanted), lowered, requests, raised);
     }
 
     private static Map<Long, Row> rows(Map<String, String> sheets, Set<Long> running, long nowMillis) {

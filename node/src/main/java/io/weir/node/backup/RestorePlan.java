@@ -42,6 +42,7 @@ final class RestorePlan {
     private final Target target;
     private long loweredCounts;
     private long loweredRequests;
+    private long raisedCounts;
 
     /**
      * @param caller keeps its admin token
@@ -64,6 +65,9 @@ final class RestorePlan {
             undoneOther.add("set back " + count(loweredCounts, "quota count", "quota counts") + ", by "
                     + count(loweredRequests, "request", "requests") + " in all");
         }
+        if (raisedCounts > 0) {
+            undoneOther.add("raise " + count(raisedCounts, "quota count", "quota counts"));
+        }
     }
 
     /** The tokens of nodes belong to their files, and so to one cluster. */
@@ -83,6 +87,7 @@ final class RestorePlan {
         }
         loweredCounts += correction.lowered();
         loweredRequests += correction.requests();
+        raisedCounts += correction.raised();
     }
 
     private void planEntries(String set, Map<String, String> now, Map<String, String> saved) {
@@ -120,6 +125,7 @@ final class RestorePlan {
     private void planRevocation(Change change, String before) {
         if (before.isEmpty()) {
             beforeRevision.add(change);
+            undoneAccess.add("revoke " + ClusterRevocations.describe(change.id(), change.text()));
         } else {
             afterRevision.add(change);
             undoneAccess.add((change.text().isEmpty() ? "delete" : "return to an earlier version of")

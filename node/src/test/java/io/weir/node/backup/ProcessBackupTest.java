@@ -102,6 +102,7 @@ class ProcessBackupTest {
         weir(cluster, 0, "restore saved --yes");
         assertThat(revision(cluster)).isEqualTo(before + 1);
         assertRestored(cluster, 2);
+        assertThat(cluster.get(0, "/v1/audit")).contains("/v1/backup");
     }
 
     private void restoreIntoNew(ProcessCluster cluster) throws IOException {
@@ -128,7 +129,7 @@ class ProcessBackupTest {
                         .at("/total/requests")
                         .asInt())
                 .isEqualTo(usage);
-        assertThat(cluster.get(0, "/v1/audit")).contains("/v1/backup", "/v1/restore?plan=");
+        assertThat(cluster.get(0, "/v1/audit")).contains("/v1/tokens", "/v1/restore?plan=");
     }
 
     private void awaitSpent(ProcessCluster cluster, long requests) {

@@ -84,6 +84,14 @@ class RestorePlanTest {
     }
 
     @Test
+    void listsWhatItTakesAway() {
+        assertThat(plan(QUOTA, Map.of("node", sheet(RUN, 10, 10)), Map.of("old", sheet(0, 30, 30))).undoneOther)
+                .containsExactly("raise 1 quota count");
+        assertThat(plan("revocations", Map.of(), Map.of("id", "text")).undoneAccess)
+                .containsExactly("revoke id");
+    }
+
+    @Test
     void savesReservesOnlyOfNodesThatHaveEnded() {
         Map<String, String> sheets = Map.of("running", sheet(RUN, 10, 15), "crashed", sheet(RUN + 1, 100, 200));
         assertThat(QuotaCounts.sum(sheets, Set.of(RUN), 0)).isEqualTo(sheet(0, 210, 210));
