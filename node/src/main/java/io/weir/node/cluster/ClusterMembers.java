@@ -189,8 +189,9 @@ public final class ClusterMembers implements ClusterView {
                         .filter(member -> member.core() && !member.reachable())
                         .map(MembersLog::describe)
                         .toList();
-                warn.accept(self + " cannot reach a majority of the cluster (missing: " + String.join(", ", missing)
-                        + "): it keeps serving its current configuration and rejects changes until they are back");
+                warn.accept(self + " cannot reach a majority of the cluster"
+                        + (missing.isEmpty() ? "" : " (missing: " + String.join(", ", missing) + ")")
+                        + ": it keeps serving its current configuration and rejects changes until they are back");
             } else if (!now && isolated) {
                 info.accept(self + " reaches a majority of the cluster again");
             }

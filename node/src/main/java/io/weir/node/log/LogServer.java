@@ -215,7 +215,7 @@ public final class LogServer {
         boolean news = peers.heard(from);
         if (from.history().replaces(store.history())) {
             LOG.warn(
-                    "{} has formed the cluster anew. This node gives up its log, with the changes that {} lacks",
+                    "{} belongs to a cluster that was formed anew. This node gives up its log, with the changes that {} lacks",
                     from.name(),
                     from.name());
             store.keepCopy();

@@ -86,7 +86,8 @@ final class LogJoin {
             forced = false;
             CoreLog.get(system).formAlone();
         } else if (!led) {
-            report(awaited(status), waited > settings.formAfter().toNanos());
+            boolean lasts = waited > settings.formAfter().toNanos();
+            report(awaited(status, lasts), lasts);
         }
     }
 
@@ -112,7 +113,8 @@ final class LogJoin {
                         + String.join(", ", others) + "; empty it to join them, or correct weir.cluster.seeds");
     }
 
-    static String awaited(LogStatus status) {
+    /** @param lasts running voters have had time to reply */
+    static String awaited(LogStatus status, boolean lasts) {
         List<String> away = status.voters().stream()
                 .filter(voter -> !voter.alive())
                 .map(LogStatus.Voting::name)
@@ -122,7 +124,7 @@ final class LogJoin {
             return "the disk: the log cannot be written (" + status.failure() + ")";
         }
         return "a majority of the voters" + (away.isEmpty() ? "" : ": no reply from " + String.join(", ", away))
-                + ". If they are lost for good, start this node with --form-cluster";
+                + (lasts ? ". If they are lost for good, start this node with --form-cluster" : "");
     }
 
     private void report(String reason, boolean logs) {

@@ -71,10 +71,13 @@ public final class ClusterResource implements AdminExtension {
         String name = call.segment("name");
         return ports.cluster()
                 .voters()
-                .thenCompose(
-                        voters -> voters.stream().anyMatch(voter -> voter.name().equals(name) && !voter.present())
-                                ? ports.cluster().removeVoter(name)
-                                : CompletableFuture.completedFuture(Removal.UNKNOWN))
+                .thenCompose(voters -> voters.stream()
+                        .filter(voter -> voter.name().equals(name))
+                        .findFirst()
+                        .map(voter -> voter.present()
+                                ? CompletableFuture.completedFuture(Removal.RUNNING)
+                                : ports.cluster().removeVoter(name))
+                        .orElseGet(() -> CompletableFuture.completedFuture(Removal.UNKNOWN)))
                 .thenCompose(removal -> {
                     if (removal == Removal.RUNNING) {
                         throw AdminException.of(

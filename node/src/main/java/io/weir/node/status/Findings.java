@@ -118,7 +118,9 @@ final class Findings {
                 found.add(ofNode("edge".equals(member.role()) ? WARNING : CRITICAL, name, "unreachable"));
             } else if (!member.status().equals("up")) {
                 found.add(ofNode(WARNING, name, member.status()));
-            } else if (revision != null && revision < newest) {
+            } else if (revision == null) {
+                found.add(ofNode(WARNING, name, "no reply: it is starting, overloaded, or of an earlier release"));
+            } else if (revision < newest) {
                 found.add(ofNode(WARNING, name, "runs revision " + revision + " instead of " + newest));
             }
         }
@@ -127,8 +129,12 @@ final class Findings {
                         ofNode(WARNING, name, "removed as unreachable: it may still serve with an old configuration")));
         lost.forEach((name, since) -> {
             if (!cluster.cutOff().contains(name)) {
-                found.add(new Finding(
-                        WARNING, "node", name, "lost: it stopped replying and was removed", since.toString(), ""));
+                boolean votes =
+                        cluster.voters().stream().anyMatch(voter -> voter.name().equals(name));
+                String text = votes
+                        ? "lost: it stopped replying, and " + stillVotes(name)
+                        : "lost: it stopped replying and was removed";
+                found.add(new Finding(WARNING, "node", name, text, since.toString(), ""));
             }
         });
         for (ClusterReport.Voter voter : cluster.voters()) {
@@ -137,11 +143,14 @@ final class Findings {
                 found.add(ofNode(WARNING, name, voter.problem()));
             } else if (!voter.present()
                     && found.stream().noneMatch(other -> other.name().equals(name))) {
-                found.add(ofNode(
-                        WARNING, name, "away: it still counts as a voter. Start it, or run weir delete node " + name));
+                found.add(ofNode(WARNING, name, "away: it " + stillVotes(name)));
             }
         }
         return found;
+    }
+
+    private static String stillVotes(String name) {
+        return "still counts as a voter. Start it, or run weir delete node " + name;
     }
 
     /** The nodes that use more than three quarters of something. From seven eighths they may reject new requests. */

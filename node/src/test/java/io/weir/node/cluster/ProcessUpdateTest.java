@@ -164,7 +164,7 @@ class ProcessUpdateTest {
             assertThat(get(cluster, 2, "/change", 0).body()).isEqualTo("moved");
 
             assertThat(cluster.delete(0, "/v1/cluster/cut-off/node-2").statusCode())
-                    .isEqualTo(404);
+                    .isEqualTo(409);
             cluster.node(2).terminate();
             Await.until(() -> "it is away", () -> cluster.get(0, "/v1/status").contains("weir delete node node-2"));
             Await.until(

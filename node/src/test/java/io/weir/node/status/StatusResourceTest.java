@@ -215,10 +215,13 @@ class StatusResourceTest {
                         "a isolated",
                         "b unreachable",
                         "c runs revision 1 instead of 2",
+                        "g no reply",
                         "e removed as unreachable",
                         "f lost",
                         "d cannot write the log",
                         "h away");
+        assertThat(Findings.ofCluster(cluster, Map.of("f", NOW)))
+                .anyMatch(finding -> finding.text().endsWith("weir delete node f"));
     }
 
     @ParameterizedTest

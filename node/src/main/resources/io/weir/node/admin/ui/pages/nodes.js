@@ -1,7 +1,7 @@
 // A picture of the cluster, and the checks of its nodes.
-import { html, useRef } from '../vendor/preact.js';
-import { get, may, path, send, useAction, useData } from '../lib/api.js';
-import { Badge, Card, Failure, Heading, Loaded, Meter, Table } from '../lib/components.js';
+import { html, useRef, useState } from '../vendor/preact.js';
+import { get, may, path, send, useData } from '../lib/api.js';
+import { Badge, Card, Dialog, Failure, Form, Heading, Loaded, Meter, Table } from '../lib/components.js';
 import * as format from '../lib/format.js';
 
 const CHECKS = { ports: 'Ports', clock: 'Clock', dns: 'DNS', 'cluster-tls': 'TLS', files: 'Files', disk: 'Disk' };
@@ -53,8 +53,8 @@ function View({ status, user }) {
   const cluster = useData(() => get('cluster'), [], 5, JSON.stringify(status?.members));
   const diagnostics = useData(() => get('diagnostics'), [], 60, status?.members.length);
   const load = useLoad();
-  const action = useAction();
-  const forget = (name) => action.run(() => send('DELETE', path`cluster/cut-off/${name}`).then(cluster.reload));
+  const [deleting, setDeleting] = useState();
+  const remove = () => send('DELETE', path`cluster/cut-off/${deleting}`).then(() => setDeleting()).then(cluster.reload);
   const checks = diagnostics.data?.checks ?? [];
   const failed = checks.filter((check) => check.status !== 'ok');
   const nodesOf = ({ members, cutOff, lost, voters = [] }) => [
@@ -72,7 +72,7 @@ function View({ status, user }) {
   const columns = [
     { title: 'Node', cell: (node) => html`<b>${node.name}</b><small>${node.gone ?? `${node.role}, ${node.address}`}</small>` },
     { title: 'State', cell: (node) => html`<${State} node=${node} />
-      ${node.gone && may(user, 'operator') && html`<button class="quiet" onClick=${() => forget(node.name)}>It has ended</button>`}` },
+      ${node.gone && may(user, 'operator') && html`<button class="quiet" onClick=${() => setDeleting(node.name)}>Delete</button>`}` },
     { title: 'Version', cell: (node) => node.load?.version ?? format.NONE },
     { title: 'Uptime', wide: true, number: true, cell: (node) => (node.load ? format.duration(node.load.uptimeMillis) : format.NONE) },
     { title: 'Requests', wide: true, number: true, cell: (node) => (node.load ? format.count(node.load.requests) : format.NONE) },
@@ -82,7 +82,12 @@ function View({ status, user }) {
   return html`
     <${Heading} title="Nodes" note=${status && `As seen by ${status.node}`} />
     ${status?.problems.filter(({ kind }) => kind === 'node').map(({ severity, name, text }) => html`<p class="notice ${severity}"><b>${name}</b>: ${text}</p>`)}
-    <${Failure} error=${action.error ?? diagnostics.error} />
+    <${Failure} error=${diagnostics.error} />
+    ${deleting && html`<${Dialog} title="Delete ${deleting}" onClose=${() => setDeleting()}>
+      <${Form} button="Delete node" onSubmit=${remove}>
+        <p>Do this only if the node has ended for good. It no longer counts as a voter, and changes no longer list it as missing.</p>
+      <//>
+    <//>`}
     <${Loaded} result=${cluster}>${(report) => html`
       <${Picture} nodes=${nodesOf(report)} />
       <${Card} title="Members and checks">
