@@ -380,7 +380,7 @@ public final class LogServer {
             release();
         }
         host.changed(status());
-        if (!ticking && !isSettled()) {
+        if (!ticking && (!isSettled() || isHidden())) {
             ticking = true;
             loop.schedule(this::tick, TICK_MILLIS);
         }
@@ -449,9 +449,22 @@ public final class LogServer {
                 && host.presence().majority();
     }
 
+    /** Nodes that start ask only the seeds. If none of those is with the leader, it has to find them. */
+    private boolean isHidden() {
+        if (!leads()) {
+            return false;
+        }
+        List<String> contacts = host.contacts();
+        return !contacts.isEmpty()
+                && !contacts.contains(network.self())
+                && peers.alive().stream()
+                        .noneMatch(peer -> contacts.contains(peer.address())
+                                && store.group().has(peer.id()));
+    }
+
     private void tick() {
         ticking = false;
-        if (!isSettled()) {
+        if (!isSettled() || isHidden() && loop.millis() - searchedMillis >= RETRY_MILLIS) {
             search();
         }
         changed();

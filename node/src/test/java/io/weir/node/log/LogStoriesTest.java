@@ -262,6 +262,26 @@ class LogStoriesTest {
         });
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void onlyVoterFindsTheSeedsThatReturnAlthoughItIsNoSeed(boolean formedAnew) {
+        story(3, world -> {
+            Machine survivor = world.leader();
+            List<Machine> seeds = world.followers();
+            world.isSeed = seeds::contains;
+            if (formedAnew) {
+                seeds.forEach(Machine::crash);
+                world.checks.formAlone(survivor);
+            } else {
+                seeds.forEach(seed -> stop(world, seed));
+            }
+            assertThat(writes(world, survivor)).isTrue();
+            world.run(LONG_MILLIS);
+            seeds.forEach(Machine::start);
+            await(world, () -> survivor.voters().size() == 3);
+        });
+    }
+
     @Test
     void nodeThatCannotFormAClusterOnAFullDiskVotesAgainLater() {
         story(3, world -> {

@@ -170,6 +170,7 @@ final class Machine {
             List<Machine> reached = world.machines.stream()
                     .filter(other -> other.runs() && other.run().presence.member() && other.realm.equals(realm))
                     .filter(other -> world.connects(Machine.this, other) && world.connects(other, Machine.this))
+                    .filter(other -> !core || world.isSeed.test(other) || other.run() == this || hasHeard(other))
                     .toList();
             if (core) {
                 join(reached);
@@ -181,6 +182,10 @@ final class Machine {
                 home = reached.isEmpty() ? null : world.any(reached);
                 client.repeat();
             }
+        }
+
+        private boolean hasHeard(Machine other) {
+            return status != null && status.heard().contains(other.run().incarnation);
         }
 
         private void join(List<Machine> reached) {
@@ -211,7 +216,10 @@ final class Machine {
 
         @Override
         public List<String> contacts() {
-            return world.cores().stream().map(other -> other.address).toList();
+            return world.cores().stream()
+                    .filter(world.isSeed)
+                    .map(other -> other.address)
+                    .toList();
         }
 
         @Override

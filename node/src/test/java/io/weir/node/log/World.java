@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /** Simulated time, network and machines, on one thread. All chance comes from the seed. */
@@ -34,6 +35,8 @@ final class World {
     double lateness;
     /** Sees each frame with its receiver, and returns whether it is dropped. */
     BiPredicate<Machine, Frame> drops = (to, frame) -> false;
+
+    Predicate<Machine> isSeed = machine -> true;
 
     private final PriorityQueue<Event> events =
             new PriorityQueue<>(Comparator.comparingLong(Event::millis).thenComparingLong(Event::number));
