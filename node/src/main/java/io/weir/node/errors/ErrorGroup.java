@@ -271,8 +271,10 @@ record ErrorGroup(
         return notes.stream().filter(note -> note.action() != Action.COMMENT).reduce((earlier, later) -> later);
     }
 
-    /** The note follows all that is known, even if this node's clock is behind. */
-    /** A comment that an edge node has sent to a second core node is kept once. */
+    /**
+     * The note follows all that is known, even if this node's clock is behind. A comment that an edge node has sent to a second core
+     * node is kept once.
+     */
     ErrorGroup noted(long now, String by, Action action, String text, Duration length) {
         if (action == Action.COMMENT
                 && notes.stream()
