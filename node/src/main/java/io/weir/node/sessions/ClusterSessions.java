@@ -53,6 +53,8 @@ public final class ClusterSessions implements SessionService, SessionQuery {
     /** After this time without a reply of the owner, a node without a copy asks the core nodes for theirs. */
     private static final Duration LOOKUP_AFTER = Duration.ofMillis(200);
 
+    private static final Duration NEXT_CORE_AFTER = Duration.ofMillis(400);
+
     private static final EntityTypeKey<SessionPartitionCommand> TYPE =
             EntityTypeKey.create(SessionPartitionCommand.class, "weir-session");
 
@@ -226,14 +228,31 @@ public final class ClusterSessions implements SessionService, SessionQuery {
         return first.orTimeout(MAX_WAIT.toMillis(), TimeUnit.MILLISECONDS);
     }
 
+    /** All nodes ask in the same order, so that one core node decides between simultaneous proposals. The others get its choice. */
     private void proposeToCores(SessionMessage.Session session, CompletableFuture<SessionMessage.Assigned> kept) {
-        agents.cores().forEach(core -> AskPattern.ask(
-                        core,
-                        (ActorRef<SessionMessage.Assigned> replyTo) ->
-                                new SessionDeskMessage.Lookup(session.upstream(), session.key(), session, replyTo),
-                        OWNER_BOUND,
-                        system.scheduler())
-                .thenAccept(kept::complete));
+        List<ActorRef<SessionDeskMessage>> cores = agents.coresInOrder(system.address());
+        for (int i = 0; i < cores.size(); i++) {
+            ActorRef<SessionDeskMessage> core = cores.get(i);
+            Runnable ask = () -> {
+                if (!kept.isDone()) {
+                    propose(core, session).thenAccept(kept::complete);
+                }
+            };
+            system.scheduler().scheduleOnce(NEXT_CORE_AFTER.multipliedBy(i), ask, system.executionContext());
+        }
+        kept.thenAccept(chosen -> cores.forEach(core -> propose(
+                core,
+                new SessionMessage.Session(
+                        session.upstream(), session.key(), chosen.endpoint(), session.idleMillis()))));
+    }
+
+    private CompletionStage<SessionMessage.Assigned> propose(
+            ActorRef<SessionDeskMessage> core, SessionMessage.Session session) {
+        return AskPattern.ask(
+                core,
+                replyTo -> new SessionDeskMessage.Lookup(session.upstream(), session.key(), session, replyTo),
+                OWNER_BOUND,
+                system.scheduler());
     }
 
     /** Falls back to the local cache, or else keeps the proposal there. */

@@ -45,6 +45,14 @@ record SessionNodes(List<ActorRef<SessionDeskMessage>> cores, List<ActorRef<Sess
         return all;
     }
 
+    /** The same order on all nodes. */
+    List<ActorRef<SessionDeskMessage>> coresInOrder(Address self) {
+        return cores.stream()
+                .sorted(Comparator.comparing(
+                        core -> (isRemote(core) ? core.path().address() : self).toString()))
+                .toList();
+    }
+
     /** Of the node that has this actor. */
     static long bit(ActorRef<?> actor) {
         return SessionTable.bit(actor.path().address());
