@@ -25,8 +25,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -36,6 +38,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
+import org.apache.pekko.cluster.Member;
 import org.apache.pekko.cluster.sharding.typed.javadsl.Entity;
 import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
 import org.jspecify.annotations.Nullable;
@@ -46,6 +49,7 @@ public final class ClusterSessions implements SessionService, SessionQuery {
     private static final Duration REPORT_USE = Duration.ofSeconds(1);
     private static final Duration EXPIRE = Duration.ofSeconds(5);
     private static final int MAX_CACHED = 200_000;
+    private static final int PARALLEL_PROPOSALS = 16;
     private static final Duration OWNER_BOUND = Duration.ofSeconds(1);
 
     /** For the owner, the copies, and the core nodes that keep a proposal. */
@@ -110,7 +114,27 @@ public final class ClusterSessions implements SessionService, SessionQuery {
             return CompletableFuture.completedFuture(owned.list(request.upstream(), request.max()));
         });
         saving.wake();
-        Members.onChange(system, () -> cache.setIsolated(Members.of(system).isIsolated()));
+        Members.onChange(system, this::onMembers);
+    }
+
+    private void onMembers() {
+        if (cache.setIsolated(Members.of(system).isIsolated())) {
+            Queue<SessionKey> guesses = new ConcurrentLinkedQueue<>(cache.guesses());
+            for (int i = 0; i < PARALLEL_PROPOSALS; i++) {
+                proposeNext(guesses);
+            }
+        }
+    }
+
+    /** The owner takes a guess only if it finds no copy. */
+    private void proposeNext(Queue<SessionKey> guesses) {
+        for (SessionKey key = guesses.poll(); key != null; key = guesses.poll()) {
+            String guess = cache.guessed(key, System.nanoTime());
+            if (guess != null) {
+                assign(key.upstream(), key.key(), guess, null, system.executionContext(), kept -> proposeNext(guesses));
+                return;
+            }
+        }
     }
 
     private boolean onUse() {
@@ -175,8 +199,8 @@ public final class ClusterSessions implements SessionService, SessionQuery {
         String guessed = cache.guessed(session, System.nanoTime());
         String wanted = before != null ? before.endpoint() : guessed != null && lost == null ? guessed : proposed;
         boolean isGuess = before == null && (lost == null || guessed != null);
-        Members members = Members.of(system);
-        if (!members.isCore() && members.isIsolated()) {
+        // An owner on this side may lack the copies of the other.
+        if (Members.of(system).isIsolated()) {
             String endpoint = withoutOwner(session, wanted, lost, isGuess);
             loop.execute(() -> then.accept(endpoint));
             return;
@@ -230,7 +254,8 @@ public final class ClusterSessions implements SessionService, SessionQuery {
 
     /** All nodes ask in the same order, so that one core node decides between simultaneous proposals. The others get its choice. */
     private void proposeToCores(SessionMessage.Session session, CompletableFuture<SessionMessage.Assigned> kept) {
-        List<ActorRef<SessionDeskMessage>> cores = agents.coresInOrder(system.address());
+        List<ActorRef<SessionDeskMessage>> cores = agents.coresInOrder(
+                system.address(), Members.of(system).oldestActiveCore().map(Member::address));
         for (int i = 0; i < cores.size(); i++) {
             ActorRef<SessionDeskMessage> core = cores.get(i);
             Runnable ask = () -> {

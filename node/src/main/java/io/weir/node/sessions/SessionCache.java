@@ -76,12 +76,21 @@ final class SessionCache {
         });
     }
 
-    /** An isolated node misses moves, so it revalidates all sessions when it returns. One call at a time. */
-    void setIsolated(boolean now) {
-        if (isolated && !now) {
+    /** An isolated node misses moves, so it revalidates all sessions when it returns. One call at a time; true for a return. */
+    boolean setIsolated(boolean now) {
+        boolean returns = isolated && !now;
+        if (returns) {
             entries.values().forEach(entry -> entry.doubted = true);
         }
         isolated = now;
+        return returns;
+    }
+
+    List<SessionKey> guesses() {
+        return entries.entrySet().stream()
+                .filter(entry -> entry.getValue().guessed)
+                .map(Map.Entry::getKey)
+                .toList();
     }
 
     /** The endpoint from {@link #guess}, or null. */

@@ -6,6 +6,7 @@ import io.weir.protocol.cluster.SessionDeskMessage;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.apache.pekko.actor.Address;
@@ -45,11 +46,13 @@ record SessionNodes(List<ActorRef<SessionDeskMessage>> cores, List<ActorRef<Sess
         return all;
     }
 
-    /** The same order on all nodes. */
-    List<ActorRef<SessionDeskMessage>> coresInOrder(Address self) {
+    /** The same order on all nodes. The oldest is first, because one that has just started is slow. */
+    List<ActorRef<SessionDeskMessage>> coresInOrder(Address self, Optional<Address> oldest) {
+        Comparator<Address> order = Comparator.comparing((Address address) -> !oldest.equals(Optional.of(address)))
+                .thenComparing(Address::toString);
         return cores.stream()
                 .sorted(Comparator.comparing(
-                        core -> (isRemote(core) ? core.path().address() : self).toString()))
+                        core -> isRemote(core) ? core.path().address() : self, order))
                 .toList();
     }
 

@@ -137,6 +137,25 @@ class ClusterSessionsTest {
     }
 
     @Test
+    void anIsolatedCoreNodeOnlyGuesses(@TempDir Path directory) {
+        try (InProcessCluster cluster = InProcessCluster.of(3, directory)) {
+            ClusterSessions alone = start(cluster, 0, directory);
+            cluster.silence(2);
+            cluster.silence(1);
+            Await.until(
+                    () -> "it is isolated", () -> Members.of(cluster.system(0)).isIsolated());
+
+            assertThat(assignAllOnce(alone, "a:1")).containsOnly("a:1");
+            assertThat(assignAllOnce(alone, "b:1")).containsOnly("a:1");
+
+            alone.save();
+            SessionKey key = new SessionKey("u", "new0");
+            assertThat(SessionFile.open(directory.resolve("sessions-0")).find(key, System.currentTimeMillis()))
+                    .isNull();
+        }
+    }
+
+    @Test
     void aNodeThatWasIsolatedAsksTheOwnersAgain(@TempDir Path directory) {
         try (InProcessCluster before = InProcessCluster.of(1, directory.resolve("before"));
                 InProcessCluster after = InProcessCluster.of(1, directory.resolve("after"))) {
