@@ -2,7 +2,6 @@ package io.weir.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.weir.cli.Command.Option;
-import java.io.Console;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -152,14 +151,9 @@ final class BackupCommands {
         return passphrase;
     }
 
-    @SuppressWarnings("SystemConsoleNull") // null before Java 22
     private static String prompt(Terminal terminal, String question) {
-        Console console = terminal.interactive() && terminal.screen() ? System.console() : null;
-        char[] typed = console == null ? null : console.readPassword("%s", question);
-        if (typed == null) {
-            throw new CliException("no passphrase: use --passphrase-file or " + VARIABLE);
-        }
-        return new String(typed);
+        return terminal.readSecret(question)
+                .orElseThrow(() -> new CliException("no passphrase: use --passphrase-file or " + VARIABLE));
     }
 
     /** The first and the last line of a backup. */

@@ -1,6 +1,5 @@
 package io.weir.cli;
 
-import java.io.Console;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.Files;
@@ -103,14 +102,10 @@ record Connection(String server, String token, Optional<SSLContext> tls) {
         return token;
     }
 
-    @SuppressWarnings("SystemConsoleNull") // null before Java 22
     private static String prompt(Terminal terminal, String server) {
-        Console console = terminal.interactive() && terminal.screen() ? System.console() : null;
-        char[] typed = console == null ? null : console.readPassword("Token for %s: ", server);
-        if (typed == null) {
-            throw new CliException("no token for " + server + ": use --token-file or WEIR_TOKEN_FILE");
-        }
-        return new String(typed);
+        return terminal.readSecret("Token for " + server + ": ")
+                .orElseThrow(
+                        () -> new CliException("no token for " + server + ": use --token-file or WEIR_TOKEN_FILE"));
     }
 
     /** The settings of the named or the current context; empty if there is neither. */

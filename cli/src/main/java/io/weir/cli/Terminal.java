@@ -2,6 +2,7 @@ package io.weir.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.io.Console;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;
@@ -42,6 +43,14 @@ public record Terminal(
             }
         }
         return safe.toString();
+    }
+
+    /** Asks without echo. Empty if there is no terminal to ask on. */
+    @SuppressWarnings("SystemConsoleNull") // null before Java 22
+    Optional<String> readSecret(String question) {
+        Console console = interactive && screen ? System.console() : null;
+        return Optional.ofNullable(console == null ? null : console.readPassword("%s", question))
+                .map(String::new);
     }
 
     /** One line of data. */
