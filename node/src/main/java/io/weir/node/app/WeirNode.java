@@ -25,6 +25,7 @@ import io.weir.node.certificates.CertificateWiring;
 import io.weir.node.certificates.NodeCertificates;
 import io.weir.node.cluster.ClusterCalls;
 import io.weir.node.cluster.ClusterView;
+import io.weir.node.cluster.CoreLog;
 import io.weir.node.cluster.DurableDataAge;
 import io.weir.node.cluster.EdgeLink;
 import io.weir.node.cluster.Members;
@@ -435,6 +436,7 @@ final class WeirNode implements RejoinLoop.Node {
         snapshots.onActivate(snapshot -> control.cache.live(snapshot.document().policies()));
         snapshots.onActivate(snapshot -> {
             if (snapshot.revision() > 0) {
+                CoreLog.get(own.system()).listening();
                 logListeners();
                 snapshot.document().upstreams().forEach(WeirNode::warnIfUnverified);
                 // Checking a large configuration is slow. The change may still be under way, and others may follow at

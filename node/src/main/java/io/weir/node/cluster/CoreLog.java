@@ -50,6 +50,7 @@ public final class CoreLog implements Extension {
     private final List<Consumer<LogStatus>> listeners = new CopyOnWriteArrayList<>();
     private volatile Optional<LogStatus> status = Optional.empty();
     private volatile boolean knowsCluster;
+    private volatile boolean listens;
 
     private CoreLog(ActorSystem<?> system) {
         this.system = system;
@@ -134,6 +135,14 @@ public final class CoreLog implements Extension {
         tell(own -> own.formAlone(System.currentTimeMillis()));
     }
 
+    /** Tells the other core nodes that this one takes traffic. */
+    public void listening() {
+        if (!listens) {
+            listens = true;
+            tell(LogServer::changed);
+        }
+    }
+
     /** Announces an orderly stop. The shutdown then waits until the other voters can do without this node. */
     public void stopping() {
         tell(LogServer::stopping);
@@ -164,7 +173,8 @@ public final class CoreLog implements Extension {
             return new Peer.Presence(
                     members.self().uniqueAddress().longUid(),
                     members.isServing(),
-                    members.isServing() && !members.isIsolated());
+                    members.isServing() && !members.isIsolated(),
+                    listens);
         }
 
         @Override

@@ -23,8 +23,9 @@ public record Peer(
      *
      * @param incarnation differs for each start
      * @param majority whether the members that it reaches are a majority of the voters
+     * @param listens whether it has opened the listeners of a configuration
      */
-    public record Presence(long incarnation, boolean member, boolean majority) {}
+    public record Presence(long incarnation, boolean member, boolean majority, boolean listens) {}
 
     /** The steps of an orderly stop. */
     public enum Phase {

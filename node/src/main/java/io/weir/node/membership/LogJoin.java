@@ -10,6 +10,7 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.Address;
@@ -35,6 +36,11 @@ final class LogJoin {
     /** With {@code --form-cluster}: time for a majority that runs to say so. */
     private static final long FORCE_NANOS = Duration.ofSeconds(3).toNanos();
 
+    /** Time for a voter that is still a member to follow a new leader. The others then join it, and it need not start over. */
+    private static final long FOLLOW_NANOS = Duration.ofSeconds(3).toNanos();
+    /** Time for another cluster to open its listeners, before this node closes its own to join it. */
+    private static final long RELIEF_NANOS = Duration.ofSeconds(20).toNanos();
+
     private final ActorSystem<?> system;
     private final NodeSettings.Cluster settings;
     private final Consumer<String> waiting;
@@ -42,6 +48,8 @@ final class LogJoin {
     /** The incarnations of the core nodes that are or were in this node's cluster. */
     private final Set<Long> fellowMembers = new HashSet<>();
 
+    private long lastWithoutLeadNanos = begunNanos;
+    private OptionalLong rivalsSince = OptionalLong.empty();
     private boolean forced;
     private String joining = "";
     private boolean warned;
@@ -58,8 +66,16 @@ final class LogJoin {
     void onStatus(LogStatus status) {
         Members members = Members.of(system);
         members.cores().forEach(core -> fellowMembers.add(core.uniqueAddress().longUid()));
-        if (members.isUp()) {
-            rival(status, members).ifPresent(this::startOver);
+        long now = System.nanoTime();
+        if (status.self().role() != Peer.Role.LEADER) {
+            lastWithoutLeadNanos = now;
+        }
+        List<Peer> rivals = members.isUp() ? rivals(status, members) : List.of();
+        rivalsSince = rivals.isEmpty() ? OptionalLong.empty() : OptionalLong.of(rivalsSince.orElse(now));
+        if (!rivals.isEmpty()) {
+            if (givesWay(status.self(), rivals, now - rivalsSince.getAsLong())) {
+                startOver(rivals.get(0));
+            }
         } else if (status.hasLog()
                 && members.self().status().equals(MemberStatus.removed())
                 && status.self().phase() == Peer.Phase.RUNNING) {
@@ -80,7 +96,8 @@ final class LogJoin {
             report(obstacle.get(), true);
         } else if (member.isPresent()) {
             join(member.get().address());
-        } else if (status.self().role() == Peer.Role.LEADER && (waited > LISTEN_NANOS || hasHeardAllSeeds(status))) {
+        } else if (mayForm(status, System.nanoTime() - lastWithoutLeadNanos)
+                && (waited > LISTEN_NANOS || hasHeardAllSeeds(status))) {
             join(status.self().address());
         } else if (forced && !led && waited > FORCE_NANOS) {
             forced = false;
@@ -94,10 +111,27 @@ final class LogJoin {
     /** A member without a majority is only joined by voters that make one together with it. */
     static Optional<Peer> memberToJoin(LogStatus status) {
         return status.fellows().stream()
-                .filter(peer -> peer.presence().member() && peer.phase() == Peer.Phase.RUNNING)
+                .filter(LogJoin::isRunningMember)
                 .filter(peer -> peer.presence().majority() || peer.role() != Peer.Role.APART)
                 .max(Comparator.comparing((Peer peer) -> peer.presence().majority())
                         .thenComparing(Peer::role));
+    }
+
+    /** @param ledNanos how long this node has been the leader */
+    static boolean mayForm(LogStatus status, long ledNanos) {
+        return status.self().role() == Peer.Role.LEADER
+                && (ledNanos > FOLLOW_NANOS || status.fellows().stream().noneMatch(LogJoin::isRunningMember));
+    }
+
+    private static boolean isRunningMember(Peer peer) {
+        return peer.presence().member() && peer.phase() == Peer.Phase.RUNNING;
+    }
+
+    /** The only node that takes traffic does not close its listeners before another one has opened them. */
+    static boolean givesWay(Peer self, List<Peer> rivals, long knownNanos) {
+        return !self.presence().listens()
+                || rivals.stream().anyMatch(rival -> rival.presence().listens())
+                || knownNanos > RELIEF_NANOS;
     }
 
     /** Of two clusters among the seeds, the larger or running one goes on. */
@@ -154,20 +188,18 @@ final class LogJoin {
         }
     }
 
-    /** A member of another cluster that has the voters on its side, while this node has not. */
-    private Optional<Peer> rival(LogStatus status, Members members) {
+    /** The members of another cluster that has the voters on its side, while this node has not. */
+    private List<Peer> rivals(LogStatus status, Members members) {
         boolean weak = members.isIsolated() || !status.votes();
         if (!weak || !members.all().stream().allMatch(member -> member.hasRole(Members.LOG_ROLE))) {
-            return Optional.empty();
+            return List.of();
         }
         return (status.hasLog() ? status.fellows() : status.alive())
                 .stream()
-                        .filter(peer -> peer.history().exists()
-                                && peer.presence().member()
-                                && peer.phase() == Peer.Phase.RUNNING)
+                        .filter(peer -> peer.history().exists() && isRunningMember(peer))
                         .filter(peer -> peer.presence().majority() || peer.role() == Peer.Role.LEADER)
                         .filter(peer -> !fellowMembers.contains(peer.presence().incarnation()))
-                        .findFirst();
+                        .toList();
     }
 
     private void startOver(Peer rival) {

@@ -131,7 +131,7 @@ final class Machine {
         private @Nullable LogServer server;
         private @Nullable LogStatus status;
         private @Nullable Machine home;
-        private Peer.Presence presence = new Peer.Presence(incarnation, false, false);
+        private Peer.Presence presence = new Peer.Presence(incarnation, false, false, false);
         private Map<Long, String> members = Map.of();
 
         private void begin() {
@@ -196,7 +196,10 @@ final class Machine {
                     .filter(voter -> now.containsKey(voter.incarnation()))
                     .count();
             Peer.Presence next = new Peer.Presence(
-                    incarnation, presence.member() || leads() || !reached.isEmpty(), 2 * present > voters.size());
+                    incarnation,
+                    presence.member() || leads() || !reached.isEmpty(),
+                    2 * present > voters.size(),
+                    false);
             if (!next.equals(presence) || !now.equals(members)) {
                 presence = next;
                 members = now;

@@ -85,7 +85,7 @@ class VoterPlanTest {
                     .findFirst()
                     .orElse(Peer.Phase.RUNNING);
             long stored = is.contains("new") ? 0 : is.contains("behind") ? 9 : 10;
-            Peer.Presence presence = new Peer.Presence(0, true, true);
+            Peer.Presence presence = new Peer.Presence(0, true, true, true);
             Peer peer =
                     new Peer(node, id.id(), id.name(), History.NONE, presence, phase, Peer.Role.FOLLOWER, stored, 0);
             heard.add(new VoterPlan.Heard(peer, !is.contains("away"), !is.contains("foreign")));

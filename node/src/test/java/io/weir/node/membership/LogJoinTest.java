@@ -1,0 +1,70 @@
+package io.weir.node.membership;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.weir.node.log.History;
+import io.weir.node.log.LogStatus;
+import io.weir.node.log.Peer;
+import io.weir.node.log.Peer.Phase;
+import io.weir.node.log.Peer.Presence;
+import io.weir.node.log.Peer.Role;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+/** Two of three nodes have crashed and start again, while the third one serves alone. */
+class LogJoinTest {
+    private static final long LONG_NANOS = Duration.ofMinutes(1).toNanos();
+    private static final Presence STARTING = new Presence(1, false, false, false);
+    private static final Presence ALONE = new Presence(2, true, false, true);
+    private static final Presence JOINED = new Presence(3, true, true, false);
+    private static final Presence SERVING = new Presence(4, true, true, true);
+
+    @Test
+    void aNewLeaderWaitsForTheSurvivorToFollowAndJoinsIt() {
+        LogStatus elected = leaderWith(peer(ALONE, Role.APART, Phase.RUNNING));
+        assertThat(LogJoin.memberToJoin(elected)).isEmpty();
+        assertThat(LogJoin.mayForm(elected, 0)).isFalse();
+
+        Peer follower = peer(ALONE, Role.FOLLOWER, Phase.RUNNING);
+        assertThat(LogJoin.memberToJoin(leaderWith(follower))).contains(follower);
+    }
+
+    @Test
+    void aNewLeaderFormsAClusterIfNoMemberFollows() {
+        assertThat(LogJoin.mayForm(leaderWith(peer(ALONE, Role.APART, Phase.RUNNING)), LONG_NANOS))
+                .isTrue();
+        assertThat(LogJoin.mayForm(leaderWith(peer(ALONE, Role.APART, Phase.STOPPING)), 0))
+                .isTrue();
+        assertThat(LogJoin.mayForm(leaderWith(peer(STARTING, Role.FOLLOWER, Phase.RUNNING)), 0))
+                .isTrue();
+    }
+
+    @Test
+    void theSurvivorKeepsItsListenersUntilTheOtherClusterHasOpenedItsOwn() {
+        Peer survivor = peer(ALONE, Role.FOLLOWER, Phase.RUNNING);
+        Peer leader = peer(JOINED, Role.LEADER, Phase.RUNNING);
+        Peer serving = peer(SERVING, Role.FOLLOWER, Phase.RUNNING);
+
+        assertThat(LogJoin.givesWay(survivor, List.of(leader), 0)).isFalse();
+        assertThat(LogJoin.givesWay(survivor, List.of(leader, serving), 0)).isTrue();
+        assertThat(LogJoin.givesWay(survivor, List.of(leader), LONG_NANOS)).isTrue();
+    }
+
+    @Test
+    void aNodeWithoutListenersGivesWayAtOnce() {
+        Peer silent = peer(new Presence(5, true, false, false), Role.APART, Phase.RUNNING);
+        assertThat(LogJoin.givesWay(silent, List.of(peer(JOINED, Role.LEADER, Phase.RUNNING)), 0))
+                .isTrue();
+    }
+
+    private static LogStatus leaderWith(Peer other) {
+        return new LogStatus(peer(STARTING, Role.LEADER, Phase.RUNNING), List.of(), List.of(other), Set.of(), "");
+    }
+
+    private static Peer peer(Presence presence, Role role, Phase phase) {
+        String name = "node-" + presence.incarnation();
+        return new Peer(name, name, name, new History("cluster", 1), presence, phase, role, 0, 0);
+    }
+}
