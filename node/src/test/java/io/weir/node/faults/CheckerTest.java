@@ -122,6 +122,26 @@ class CheckerTest {
     }
 
     @Test
+    void aClientThatGivesUpFreesItsSlot() {
+        assertThat(broken(oneSlotTooMany(0, 0))).isEmpty();
+        assertThat(broken(oneSlotTooMany(0, 200))).as("it got its response").containsExactly(Promise.SLOTS);
+        assertThat(broken(oneSlotTooMany(1_000, 0))).as("it was still waiting").containsExactly(Promise.SLOTS);
+    }
+
+    /** The backend has a request that was sent at that time, and then as many more as there are slots. */
+    private static Event[] oneSlotTooMany(long sent, int status) {
+        long timeout = Clients.TIMEOUT_MILLIS;
+        List<Event> events = new ArrayList<>(List.of(
+                new Request(sent, sent + timeout + 30, 0, E1, Route.SLOTS, "k", status, ""),
+                new Event.Forwarded(timeout - 300, timeout + 400, 0)));
+        for (int id = 1; id <= LimitChecks.SLOTS; id++) {
+            events.add(new Request(timeout, timeout + 800, id, E1, Route.SLOTS, "k", 200, ""));
+            events.add(new Event.Forwarded(timeout + id, timeout + 700, id));
+        }
+        return events.toArray(Event[]::new);
+    }
+
+    @Test
     void aReportHasTheFirstViolationWithTheFaultsBeforeIt() {
         History history = history(
                 change(0, C1, Operation.ADD, 201),

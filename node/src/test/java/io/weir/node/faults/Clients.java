@@ -31,7 +31,7 @@ final class Clients {
     static final String REFUSED = "(no connection)";
 
     /** Longer than any wait that the docs name. */
-    private static final int TIMEOUT_MILLIS = 25_000;
+    static final int TIMEOUT_MILLIS = 25_000;
 
     /** After any fault, these list its failed requests for 15 minutes, so that a status could never be "No problems." */
     private static final Set<String> ABOUT_EARLIER_REQUESTS = Set.of("error", "revision");

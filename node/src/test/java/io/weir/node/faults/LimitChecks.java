@@ -21,7 +21,14 @@ final class LimitChecks {
     static final int SLOTS = 4;
 
     /** The node admitted the request at some moment between its sending and its arrival at the backend. */
-    private record Admitted(Request request, Forwarded backend) {}
+    private record Admitted(Request request, Forwarded backend) {
+        /** A client that gives up frees its slot, although the backend goes on working. */
+        long slotEnd() {
+            return request.status() == 0
+                    ? Math.min(backend.end(), request.at() + Clients.TIMEOUT_MILLIS)
+                    : backend.end();
+        }
+    }
 
     private final History history;
     private final Timeline timeline;
@@ -110,9 +117,8 @@ final class LimitChecks {
     private static Optional<Violation> slots(List<Admitted> group) {
         List<Admitted> inFlight = new ArrayList<>();
         for (Admitted next : group) {
-            inFlight.removeIf(
-                    earlier -> earlier.backend().end() <= next.backend().at());
             inFlight.add(next);
+            inFlight.removeIf(one -> one.slotEnd() <= next.backend().at());
             if (inFlight.size() > SLOTS) {
                 return Optional.of(Violation.at(
                         next.backend().at(),
