@@ -19,10 +19,15 @@ public final class MessageParts {
 
     /** In order; one empty part if there are no items. */
     public static <T> List<List<T>> of(List<T> items, ToIntFunction<T> textBytes) {
+        return of(items, MAX_BYTES, textBytes);
+    }
+
+    /** With a smaller budget. */
+    public static <T> List<List<T>> of(List<T> items, int maxBytes, ToIntFunction<T> textBytes) {
         List<List<T>> parts = new ArrayList<>();
         int from = 0;
         do {
-            int to = end(items, from, textBytes);
+            int to = end(items, from, maxBytes, textBytes);
             parts.add(List.copyOf(items.subList(from, to)));
             from = to;
         } while (from < items.size());
@@ -31,15 +36,15 @@ public final class MessageParts {
 
     /** The first items, as many as fit. */
     public static <T> List<T> first(List<T> items, ToIntFunction<T> textBytes) {
-        return List.copyOf(items.subList(0, end(items, 0, textBytes)));
+        return List.copyOf(items.subList(0, end(items, 0, MAX_BYTES, textBytes)));
     }
 
-    private static <T> int end(List<T> items, int from, ToIntFunction<T> textBytes) {
+    private static <T> int end(List<T> items, int from, int maxBytes, ToIntFunction<T> textBytes) {
         long bytes = 0;
         int to = from;
         while (to < items.size()) {
             bytes += FIELDS + textBytes.applyAsInt(items.get(to));
-            if (bytes > MAX_BYTES && to > from) {
+            if (bytes > maxBytes && to > from) {
                 return to;
             }
             to++;

@@ -48,6 +48,7 @@ public final class ClusterSessions implements SessionService, SessionQuery {
     private static final Duration SAVE_EVERY = Duration.ofMinutes(1);
     private static final Duration REPORT_USE = Duration.ofSeconds(1);
     private static final Duration EXPIRE = Duration.ofSeconds(5);
+    private static final Duration SUPPLY_AGAIN = Duration.ofSeconds(5);
     private static final int MAX_CACHED = 200_000;
     private static final int PARALLEL_PROPOSALS = 16;
     private static final Duration OWNER_BOUND = Duration.ofSeconds(1);
@@ -76,6 +77,7 @@ public final class ClusterSessions implements SessionService, SessionQuery {
     private final ActorRef<SessionAgent.Command> agent;
     private final OnDemandTask saving;
     private final OnDemandTask expiring;
+    private final OnDemandTask supplying;
     private final ActorRef<PartitionEnvelope> region;
     private final SessionFile file;
 
@@ -92,6 +94,7 @@ public final class ClusterSessions implements SessionService, SessionQuery {
             return false;
         });
         expiring = Periodic.onDemand(system, "session-expiry", EXPIRE, this::expire);
+        supplying = Periodic.onDemand(system, "session-supply", SUPPLY_AGAIN, this::supply);
         cache = new SessionCache(MAX_CACHED, Periodic.onDemand(system, "session-use", REPORT_USE, this::onUse)::wake);
         owned = new OwnedSessions(expiring::wake);
         copies = new SessionCopies(calls, cache, file);
@@ -118,12 +121,18 @@ public final class ClusterSessions implements SessionService, SessionQuery {
     }
 
     private void onMembers() {
+        supply();
         if (cache.setIsolated(Members.of(system).isIsolated())) {
             Queue<SessionKey> guesses = new ConcurrentLinkedQueue<>(cache.guesses());
             for (int i = 0; i < PARALLEL_PROPOSALS; i++) {
                 proposeNext(guesses);
             }
         }
+    }
+
+    private boolean supply() {
+        copies.supplyNewCores(system.executionContext(), supplying::wake);
+        return false;
     }
 
     /** The owner takes a guess only if it finds no copy. */
@@ -244,7 +253,7 @@ public final class ClusterSessions implements SessionService, SessionQuery {
             } else {
                 copy.thenAccept(found -> {
                     if (found.isEmpty()) {
-                        proposeToCores(proposal, first);
+                        proposeToCores(proposal).thenAccept(first::complete);
                     }
                 });
             }
@@ -253,7 +262,8 @@ public final class ClusterSessions implements SessionService, SessionQuery {
     }
 
     /** All nodes ask in the same order, so that one core node decides between simultaneous proposals. The others get its choice. */
-    private void proposeToCores(SessionMessage.Session session, CompletableFuture<SessionMessage.Assigned> kept) {
+    private CompletionStage<SessionMessage.Assigned> proposeToCores(SessionMessage.Session session) {
+        CompletableFuture<SessionMessage.Assigned> kept = new CompletableFuture<>();
         List<ActorRef<SessionDeskMessage>> cores = agents.coresInOrder(
                 system.address(), Members.of(system).oldestActiveCore().map(Member::address));
         for (int i = 0; i < cores.size(); i++) {
@@ -269,6 +279,7 @@ public final class ClusterSessions implements SessionService, SessionQuery {
                 core,
                 new SessionMessage.Session(
                         session.upstream(), session.key(), chosen.endpoint(), session.idleMillis()))));
+        return kept;
     }
 
     private CompletionStage<SessionMessage.Assigned> propose(

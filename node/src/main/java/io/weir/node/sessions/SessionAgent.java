@@ -97,7 +97,7 @@ final class SessionAgent {
         cache.partitions().forEach(partition -> owners.accept(partition, new SessionMessage.Refresh(List.of(), self)));
     }
 
-    private static int textBytes(Session session) {
+    static int textBytes(Session session) {
         return MessageParts.bytes(session.upstream())
                 + MessageParts.bytes(session.key())
                 + MessageParts.bytes(session.endpoint());

@@ -109,6 +109,16 @@ final class SessionCache {
         put(key, new Entry(endpoint, false, idleNanos, nowNanos));
     }
 
+    /** Keeps another node's copy, if there is room and this cache has none. The owner is asked before it is used. */
+    void adopt(SessionKey key, String endpoint, long idleNanos, long usedNanos) {
+        Entry copy = new Entry(endpoint, false, idleNanos, usedNanos);
+        copy.doubted = true;
+        if (entries.size() < capacity) {
+            entries.merge(key, copy, (own, other) -> own.guessed ? other : own);
+            onUse.run();
+        }
+    }
+
     private void put(SessionKey key, Entry entry) {
         if (entries.size() >= capacity && !entries.containsKey(key)) {
             dropAny();

@@ -1,32 +1,54 @@
 package io.weir.node.sessions;
 
+import io.weir.node.cluster.MessageParts;
 import io.weir.node.cluster.NodeCalls;
 import io.weir.node.sessions.decide.SessionTable.SessionKey;
 import io.weir.protocol.cluster.SessionMessage.Session;
+import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The copies of assignments, in the caches of the nodes and in their files from before a restart. Each core node gets a copy of
- * each assignment. Thread-safe, never blocks.
+ * each assignment, also of those from before its start. Thread-safe, never blocks.
  */
 final class SessionCopies {
-    private static final Duration TIMEOUT = Duration.ofSeconds(1);
+    /** Longer than a request waits: an owner keeps its proposal, so that later requests get the same endpoint. */
+    private static final Duration TIMEOUT = Duration.ofSeconds(8);
 
     /** How long the other core nodes are awaited if a majority has no copy. */
     private static final long STRAGGLER_MILLIS = 200;
 
+    /** How long a majority is awaited if there is a copy. */
+    private static final long MAJORITY_MILLIS = 1_000;
+
     private static final NodeCalls.Topic<Request, Reply> FIND =
             new NodeCalls.Topic<>("sessions-find", Request.class, Reply.class);
+
+    private static final NodeCalls.Topic<Supply, Boolean> SUPPLY =
+            new NodeCalls.Topic<>("sessions-supply", Supply.class, Boolean.class);
+
+    /** Within the bound of a request. */
+    private static final int SUPPLY_BYTES = 128 * 1024;
+
+    record Supply(List<Aged> sessions) {}
+
+    record Aged(Session session, long ageMillis) {}
 
     record Request(String upstream, String key) {}
 
@@ -38,6 +60,8 @@ final class SessionCopies {
     private final NodeCalls calls;
     private final SessionCache cache;
     private final SessionFile file;
+    /** The ids of the core nodes that have got this node's copies, or are getting them. */
+    private final Set<String> supplied = ConcurrentHashMap.newKeySet();
 
     SessionCopies(NodeCalls calls, SessionCache cache, SessionFile file) {
         this.calls = calls;
@@ -47,6 +71,60 @@ final class SessionCopies {
                 FIND,
                 request -> CompletableFuture.completedFuture(
                         new Reply(local(new SessionKey(request.upstream(), request.key())))));
+        calls.serve(SUPPLY, supply -> {
+            supply.sessions().forEach(this::adopt);
+            return CompletableFuture.completedFuture(true);
+        });
+    }
+
+    /** Sends the cached sessions to each core node that is new. After {@code onFailure}, the next call tries again. */
+    void supplyNewCores(Executor executor, Runnable onFailure) {
+        List<NodeCalls.Node> nodes = calls.nodes();
+        supplied.retainAll(nodes.stream().map(NodeCalls.Node::id).collect(Collectors.toSet()));
+        for (NodeCalls.Node node : nodes) {
+            if (calls.isCore()
+                    && node.core()
+                    && node.reachable()
+                    && !node.name().equals(calls.self())
+                    && supplied.add(node.id())) {
+                CompletableFuture.supplyAsync(this::cachedParts, executor)
+                        .thenCompose(parts -> send(node.name(), parts))
+                        .exceptionally(failure -> {
+                            supplied.remove(node.id());
+                            onFailure.run();
+                            return false;
+                        });
+            }
+        }
+    }
+
+    private List<List<Aged>> cachedParts() {
+        List<Aged> all = new ArrayList<>();
+        cache.forEach(System.nanoTime(), (session, ageMillis) -> all.add(new Aged(session, ageMillis)));
+        return all.isEmpty()
+                ? List.of()
+                : MessageParts.of(all, SUPPLY_BYTES, aged -> SessionAgent.textBytes(aged.session()));
+    }
+
+    private CompletionStage<Boolean> send(String node, List<List<Aged>> parts) {
+        CompletionStage<Boolean> sent = CompletableFuture.completedFuture(true);
+        for (List<Aged> part : parts) {
+            sent = sent.thenCompose(done -> calls.call(node, SUPPLY, new Supply(part), TIMEOUT));
+        }
+        return sent;
+    }
+
+    private void adopt(Aged aged) {
+        Session session = aged.session();
+        SessionKey key = new SessionKey(session.upstream(), session.key());
+        Copy own = local(key);
+        if (own == null || own.ageMillis() > aged.ageMillis()) {
+            cache.adopt(
+                    key,
+                    session.endpoint(),
+                    TimeUnit.MILLISECONDS.toNanos(session.idleMillis()),
+                    System.nanoTime() - TimeUnit.MILLISECONDS.toNanos(aged.ageMillis()));
+        }
     }
 
     void keep(Session session) {
@@ -61,27 +139,50 @@ final class SessionCopies {
         return cached != null ? cached : file.find(key, System.currentTimeMillis());
     }
 
-    /** The endpoint of the newest copy that a majority of the core nodes has. An older one has missed a move. Never fails. */
+    /**
+     * The endpoint of the newest copy that a majority of the core nodes has. An older one has missed a move. Fails if no copy is found
+     * and no majority has replied, because the others may have one.
+     */
     CompletionStage<Optional<String>> find(SessionKey key) {
         Request request = new Request(key.upstream(), key.key());
-        List<String> cores = calls.cores();
+        List<NodeCalls.Node> cores =
+                calls.nodes().stream().filter(NodeCalls.Node::core).toList();
+        List<String> reachable = cores.stream()
+                .filter(NodeCalls.Node::reachable)
+                .map(NodeCalls.Node::name)
+                .toList();
         Queue<Reply> replies = new ConcurrentLinkedQueue<>();
         CompletableFuture<Void> enough = new CompletableFuture<>();
-        calls.gather(cores, core -> calls.call(core, FIND, request, TIMEOUT).thenApply(reply -> {
+        calls.gather(reachable, core -> ask(core, request).thenApply(reply -> {
                     replies.add(reply);
                     if (replies.size() * 2 > cores.size()) {
                         if (newest(replies).isPresent()) {
                             enough.complete(null);
                         }
                         enough.completeOnTimeout(null, STRAGGLER_MILLIS, TimeUnit.MILLISECONDS);
+                    } else if (reply.copy() != null) {
+                        enough.completeOnTimeout(null, MAJORITY_MILLIS, TimeUnit.MILLISECONDS);
                     }
                     return reply;
                 }))
                 .thenRun(() -> enough.complete(null));
-        return enough.thenApply(done -> {
+        return enough.thenCompose(done -> {
+            boolean hasMajority = replies.size() * 2 > cores.size();
             replies.add(new Reply(local(key)));
-            return newest(replies);
+            Optional<String> found = newest(replies);
+            return found.isPresent() || hasMajority
+                    ? CompletableFuture.completedFuture(found)
+                    : CompletableFuture.failedFuture(new IOException("no majority of the core nodes has replied"));
         });
+    }
+
+    /** A node of release 0.3.0 rejects the call. Owners get its copies when they start. */
+    private CompletionStage<Reply> ask(String core, Request request) {
+        return calls.call(core, FIND, request, TIMEOUT)
+                .exceptionallyCompose(
+                        failure -> failure instanceof TimeoutException || failure.getCause() instanceof TimeoutException
+                                ? CompletableFuture.failedFuture(failure)
+                                : CompletableFuture.completedFuture(new Reply(null)));
     }
 
     private static Optional<String> newest(Queue<Reply> replies) {

@@ -169,13 +169,17 @@ final class SessionPartition {
             searching.put(key, new ArrayList<>(List.of(assign)));
             context.pipeToSelf(
                     copies.find(key),
-                    (found, failure) ->
-                            new SessionPartitionCommand.Searched(key, found == null ? Optional.empty() : found));
+                    (found, failure) -> new SessionPartitionCommand.Searched(
+                            key, found != null, found == null ? Optional.empty() : found));
         }
     }
 
     private Behavior<SessionPartitionCommand> searched(SessionPartitionCommand.Searched result) {
-        for (SessionMessage.Assign assign : Objects.requireNonNull(searching.remove(result.key()))) {
+        List<SessionMessage.Assign> proposals = Objects.requireNonNull(searching.remove(result.key()));
+        if (!result.complete()) {
+            return Behaviors.same(); // the proposers keep their guesses, and ask again
+        }
+        for (SessionMessage.Assign assign : proposals) {
             assign(
                     result.key(),
                     assign,
@@ -260,8 +264,12 @@ final class SessionPartition {
         /** A message from a node. */
         record Wire(SessionMessage message) implements SessionPartitionCommand {}
 
-        /** @param endpoint of the newest copy */
-        record Searched(SessionKey key, Optional<String> endpoint) implements SessionPartitionCommand {}
+        /**
+         * @param complete false if nodes that have not replied may have a copy
+         * @param endpoint of the newest copy
+         */
+        record Searched(SessionKey key, boolean complete, Optional<String> endpoint)
+                implements SessionPartitionCommand {}
 
         /** No other node confirmed its copy in time. */
         record NotRemembered(long number) implements SessionPartitionCommand {}

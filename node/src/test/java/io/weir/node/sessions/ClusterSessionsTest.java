@@ -111,6 +111,29 @@ class ClusterSessionsTest {
     }
 
     @Test
+    void aCoreNodeThatJoinsGetsTheSessionsFromBeforeItsStart(@TempDir Path directory) {
+        try (InProcessCluster cluster = InProcessCluster.of(1, directory)) {
+            ClusterSessions first = start(cluster, 0, directory);
+            // They need several messages.
+            String padding = "-".repeat(8_000);
+            for (int i = 0; i < SESSIONS; i++) {
+                assign(first, padding + i, "a:" + i, null);
+            }
+            cluster.grow();
+            ClusterSessions second = start(cluster, 1, directory);
+
+            Await.until(() -> "its file has them all", () -> {
+                second.save();
+                SessionFile file = SessionFile.open(directory.resolve("sessions-1"));
+                return IntStream.range(0, SESSIONS).allMatch(i -> {
+                    SessionCopies.Copy copy = file.find(new SessionKey("u", padding + i), System.currentTimeMillis());
+                    return copy != null && copy.endpoint().equals("a:" + i);
+                });
+            });
+        }
+    }
+
+    @Test
     void anEdgeNodeWithoutCoreNodesKeepsItsOwnChoicesAndPassesThemOn(@TempDir Path directory) {
         try (InProcessCluster before = InProcessCluster.of(1, directory.resolve("before"));
                 InProcessCluster after = InProcessCluster.of(1, directory.resolve("after"))) {

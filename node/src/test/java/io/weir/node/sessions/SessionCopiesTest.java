@@ -4,88 +4,99 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.node.sessions.decide.SessionTable.SessionKey;
 import io.weir.node.testkit.LocalCalls;
+import io.weir.protocol.cluster.SessionMessage.Session;
 import java.nio.file.Path;
-import java.util.Optional;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class SessionCopiesTest {
     private static final SessionKey KEY = new SessionKey("u", "k");
 
-    private final LocalCalls a = new LocalCalls("a");
-    private final LocalCalls b = a.join("b");
-    private final LocalCalls c = a.join("c");
+    private final LocalCalls one = new LocalCalls("one");
+    private final LocalCalls two = one.join("two");
 
     @TempDir
     private Path folder;
 
     @Test
-    void findsTheOnlyCopy() {
-        SessionCopies owner = empty(a);
-        empty(b);
-        assertThat(find(owner)).isEmpty();
+    void onlyAMajorityCanSayThatThereIsNoCopy() {
+        SessionCopies asking = copiesOn(one);
+        copiesOn(two).keep(session("a:1"));
+        two.reachable(false);
+        assertThat(asking.find(KEY)).isCompletedExceptionally();
 
-        cached(c, "x:1", 0);
-        assertThat(find(owner)).contains("x:1");
+        copiesOn(one.join("three"));
+        assertThat(asking.find(KEY).toCompletableFuture().join()).isEmpty();
+        two.reachable(true);
+        assertThat(asking.find(KEY).toCompletableFuture().join()).contains("a:1");
     }
 
     @Test
-    void prefersTheCopyThatWasUsedLast() {
-        SessionCopies owner = cached(a, "old:1", 20);
-        restored(b, "new:1", 10);
-        c.reachable(false);
-        assertThat(find(owner)).contains("new:1");
-
-        cached(b, "older:1", 30);
-        assertThat(find(owner)).contains("old:1");
+    void aNodeThatDoesNotKnowTheCallCountsAsHavingNoCopy() {
+        assertThat(copiesOn(one).find(KEY).toCompletableFuture().join()).isEmpty();
     }
 
     @Test
-    void anIsolatedNodeUsesItsOwnCopy() {
-        SessionCopies edge = restored(a.join("edge"), "x:1", 10);
-        assertThat(find(edge)).contains("x:1");
+    void aSessionOutlastsCrashesOfAllCoreNodesOneAfterTheOther() {
+        SessionCopies first = copiesOn(one);
+        first.keep(session("a:1"));
+        SessionCopies second = copiesOn(two);
+        first.supplyNewCores(Runnable::run, () -> {});
+
+        SessionCopies restarted = copiesOn(one.join("one"));
+        second.supplyNewCores(Runnable::run, () -> {});
+        two.remove();
+
+        assertThat(restarted.find(KEY).toCompletableFuture().join()).contains("a:1");
     }
 
     @Test
-    void aGuessIsNoCopyAndHoldsOnlyWhileTheNodeIsIsolated() {
-        SessionCache cache = new SessionCache(1, () -> {});
-        SessionCopies isolated = new SessionCopies(a, cache, SessionFile.open(folder.resolve("none")));
-        restored(b, "real:1", 10);
-        empty(c);
-        long now = System.nanoTime();
-        cache.setIsolated(true);
-        cache.guess(KEY, "guess:1", TimeUnit.HOURS.toNanos(1), now);
+    void aCopyIsSentOnceAndReplacesOnlyAGuess() {
+        SessionCopies sender = copiesOn(one);
+        sender.keep(session("a:1"));
+        SessionCopies moved = copiesOn(two);
+        moved.keep(session("moved:1"));
+        SessionCache guessing = new SessionCache(10, () -> {});
+        guessing.guess(KEY, "guess:1", Long.MAX_VALUE, System.nanoTime());
+        new SessionCopies(one.join("three"), guessing, SessionFile.open(folder.resolve("three")));
+        copiesOn(one.join("edge"));
 
-        assertThat(cache.useIfValidated(KEY, now + 1)).isEqualTo("guess:1");
-        assertThat(cache.usedSinceLastCall(now + 1)).isEmpty();
-        assertThat(cache.ofPartition(KEY.partition(), now + 1)).isEmpty();
-        assertThat(find(isolated)).contains("real:1");
-        cache.setIsolated(false);
-        assertThat(cache.useIfValidated(KEY, now + 2)).isNull();
+        sender.supplyNewCores(Runnable::run, () -> {});
+        sender.supplyNewCores(Runnable::run, () -> {});
+
+        assertThat(one.takeCalls()).containsExactlyInAnyOrder("sessions-supply two", "sessions-supply three");
+        assertThat(moved.local(KEY)).extracting(SessionCopies.Copy::endpoint).isEqualTo("moved:1");
+        assertThat(guessing.use(KEY, System.nanoTime())).isEqualTo("a:1");
+        assertThat(guessing.useIfValidated(KEY, System.nanoTime()))
+                .as("the owner is asked first")
+                .isNull();
     }
 
-    private static Optional<String> find(SessionCopies copies) {
-        return copies.find(KEY).toCompletableFuture().join();
+    @Test
+    void aNodeThatWasNotReadyForTheCopiesGetsThemLater() {
+        SessionCopies sender = copiesOn(one);
+        sender.keep(session("a:1"));
+        AtomicBoolean failed = new AtomicBoolean();
+        sender.supplyNewCores(Runnable::run, () -> failed.set(true));
+        assertThat(failed).isTrue();
+
+        SessionCopies late = copiesOn(two);
+        sender.supplyNewCores(Runnable::run, () -> {});
+        assertThat(late.local(KEY)).isNotNull();
     }
 
-    private SessionCopies empty(LocalCalls node) {
-        return new SessionCopies(node, new SessionCache(1, () -> {}), SessionFile.open(folder.resolve("none")));
+    @Test
+    void nothingIsSentWithoutSessions() {
+        copiesOn(one).supplyNewCores(Runnable::run, () -> {});
+        assertThat(one.takeCalls()).isEmpty();
     }
 
-    private SessionCopies cached(LocalCalls node, String endpoint, int minutesAgo) {
-        return new SessionCopies(node, cacheWith(endpoint, minutesAgo), SessionFile.open(folder.resolve("none")));
+    private SessionCopies copiesOn(LocalCalls node) {
+        return new SessionCopies(node, new SessionCache(10, () -> {}), SessionFile.open(folder.resolve(node.self())));
     }
 
-    private SessionCopies restored(LocalCalls node, String endpoint, int minutesAgo) {
-        Path file = folder.resolve(node.self());
-        SessionFile.open(file).save(cacheWith(endpoint, minutesAgo), System.nanoTime(), System.currentTimeMillis());
-        return new SessionCopies(node, new SessionCache(1, () -> {}), SessionFile.open(file));
-    }
-
-    private static SessionCache cacheWith(String endpoint, int minutesAgo) {
-        SessionCache cache = new SessionCache(1, () -> {});
-        cache.put(KEY, endpoint, TimeUnit.HOURS.toNanos(1), System.nanoTime() - TimeUnit.MINUTES.toNanos(minutesAgo));
-        return cache;
+    private static Session session(String endpoint) {
+        return new Session(KEY.upstream(), KEY.key(), endpoint, 3_600_000);
     }
 }
