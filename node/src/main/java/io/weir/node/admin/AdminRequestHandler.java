@@ -202,8 +202,10 @@ final class AdminRequestHandler {
             return AdminResponses.problem(refusal.report()).addHeaders(refusal.headers());
         }
         if (cause instanceof TimeoutException || cause instanceof NotReplicatedException) {
-            Problem problem = new Problem(
-                    503, "no-answer-in-time", "The cluster did not reply in time", "Try again in a few seconds.");
+            String advice = ports.cluster().isolated()
+                    ? "This node cannot reach a majority of the cluster. Use another node, or start the missing ones."
+                    : "Try again in a few seconds.";
+            Problem problem = new Problem(503, "no-answer-in-time", "The cluster did not reply in time", advice);
             attempt.rejected(problem.type());
             return AdminResponses.problem(ProblemReport.of(problem))
                     .addHeader(AdminResponses.header("Retry-After", "2"));

@@ -308,7 +308,11 @@ class AdminServerTest {
         assertThat(unavailable.headers().firstValue("Retry-After")).hasValue("5");
 
         node.outcome = CompletableFuture.failedFuture(new TimeoutException());
-        assertThat(send(put(FakeNode.DOCUMENT)).statusCode()).isEqualTo(503);
+        HttpResponse<String> late = send(put(FakeNode.DOCUMENT));
+        assertThat(late.statusCode()).isEqualTo(503);
+        assertThat(late.body()).contains("Try again");
+        node.isolated = true;
+        assertThat(send(put(FakeNode.DOCUMENT)).body()).contains("cannot reach a majority");
     }
 
     @Test

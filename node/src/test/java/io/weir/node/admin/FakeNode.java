@@ -101,6 +101,7 @@ public final class FakeNode implements LimitQuery, ClusterView, ConfigService, H
 
     volatile String failure = "";
     volatile String otherView = "00000000000000aa";
+    public volatile boolean isolated;
     public volatile CompletionStage<Outcome> outcome =
             CompletableFuture.completedFuture(new Outcome.Unavailable("unset"));
     volatile OptionalLong lastIfMatch = OptionalLong.empty();
@@ -181,7 +182,7 @@ public final class FakeNode implements LimitQuery, ClusterView, ConfigService, H
 
     @Override
     public boolean isolated() {
-        return false;
+        return isolated;
     }
 
     @Override
