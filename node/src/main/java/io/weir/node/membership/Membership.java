@@ -141,6 +141,7 @@ public final class Membership {
             downing.start(system, membership.pauses.overload);
         }
         EndedProcesses.watch(system);
+        StalledConnections.watch(system);
         boundTransportShutdown(system);
         MembersLog log = new MembersLog(
                 settings.name(),

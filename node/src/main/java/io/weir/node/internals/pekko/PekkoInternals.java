@@ -12,6 +12,7 @@ import org.apache.pekko.Version;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.ActorSelectionMessage;
 import org.apache.pekko.actor.ActorSystem;
+import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.Props;
 import org.apache.pekko.actor.SchedulerException;
@@ -31,6 +32,12 @@ import org.apache.pekko.cluster.sbr.DowningStrategy.Decision;
 import org.apache.pekko.cluster.sbr.SplitBrainResolver;
 import org.apache.pekko.cluster.sharding.ShardCoordinator.ActorSystemDependentAllocationStrategy;
 import org.apache.pekko.remote.DefaultFailureDetectorRegistry;
+import org.apache.pekko.remote.RemoteActorRefProvider;
+import org.apache.pekko.remote.RemoteTransport;
+import org.apache.pekko.remote.artery.ArteryTransport;
+import org.apache.pekko.remote.artery.Association;
+import org.apache.pekko.remote.artery.AssociationState;
+import org.apache.pekko.stream.SharedKillSwitch;
 import scala.Option;
 import scala.collection.immutable.Set;
 import scala.collection.immutable.SortedSet;
@@ -82,6 +89,19 @@ public final class PekkoInternals {
                 method(ActorSystemDependentAllocationStrategy.class, void.class, "start", ActorSystem.class),
                 method(ActorSelectionMessage.class, Object.class, "msg"),
                 constructor(SchedulerException.class, String.class),
+                // OutboundStreams
+                method(RemoteActorRefProvider.class, RemoteTransport.class, "transport"),
+                method(ArteryTransport.class, Set.class, "remoteAddresses"),
+                method(ArteryTransport.class, Association.class, "association", Address.class),
+                method(Association.class, AssociationState.class, "associationState"),
+                method(Association.class, int.class, "ControlQueueIndex"),
+                OutboundStreams.streams(),
+                OutboundStreams.setStopReason(),
+                method(Association.OutboundStreamMatValues.class, SharedKillSwitch.class, "streamKillSwitch"),
+                object(Association.OutboundStreamStopIdleSignal$.class),
+                method(AssociationState.class, boolean.class, "isQuarantined"),
+                method(AssociationState.class, Option.class, "uniqueRemoteAddress"),
+                method(AssociationState.class, SharedKillSwitch.class, "controlIdleKillSwitch"),
                 // ReachabilityReports
                 method(ReachabilityChanged.class, Reachability.class, "reachability"),
                 method(Reachability.class, Reachability.class, "empty"),
