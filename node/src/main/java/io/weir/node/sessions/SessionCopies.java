@@ -168,7 +168,6 @@ final class SessionCopies {
                 .thenRun(() -> enough.complete(null));
         return enough.thenCompose(done -> {
             boolean hasMajority = replies.size() * 2 > cores.size();
-            replies.add(new Reply(local(key)));
             Optional<String> found = newest(replies);
             return found.isPresent() || hasMajority
                     ? CompletableFuture.completedFuture(found)

@@ -32,6 +32,16 @@ class SessionCopiesTest {
         assertThat(asking.find(KEY).toCompletableFuture().join()).contains("a:1");
     }
 
+    /** The edge node then proposes its endpoint to them. Otherwise the next owner would choose another one. */
+    @Test
+    void aCopyThatOnlyAnEdgeNodeHasIsNotTakenForOneOfTheCoreNodes() {
+        copiesOn(one);
+        copiesOn(two);
+        SessionCopies edge = copiesOn(one.join("edge"));
+        edge.keep(session("a:1"));
+        assertThat(edge.find(KEY).toCompletableFuture().join()).isEmpty();
+    }
+
     @Test
     void aNodeThatDoesNotKnowTheCallCountsAsHavingNoCopy() {
         assertThat(copiesOn(one).find(KEY).toCompletableFuture().join()).isEmpty();
