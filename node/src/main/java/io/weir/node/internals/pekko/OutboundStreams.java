@@ -33,7 +33,8 @@ public final class OutboundStreams {
         }
         Association association = transport.association(address);
         AssociationState state = association.associationState();
-        if (!state.isQuarantined() && state.uniqueRemoteAddress().exists(peer -> peer.uid() == incarnation)) {
+        // Also those to a removed member: Artery keeps them while the log searches for that voter.
+        if (state.uniqueRemoteAddress().exists(peer -> peer.uid() == incarnation)) {
             abortMessageStreams(association);
             SharedKillSwitch control = state.controlIdleKillSwitch();
             if (control != null) {

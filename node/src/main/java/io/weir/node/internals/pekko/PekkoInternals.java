@@ -99,7 +99,6 @@ public final class PekkoInternals {
                 OutboundStreams.setStopReason(),
                 method(Association.OutboundStreamMatValues.class, SharedKillSwitch.class, "streamKillSwitch"),
                 object(Association.OutboundStreamStopIdleSignal$.class),
-                method(AssociationState.class, boolean.class, "isQuarantined"),
                 method(AssociationState.class, Option.class, "uniqueRemoteAddress"),
                 method(AssociationState.class, SharedKillSwitch.class, "controlIdleKillSwitch"),
                 // ReachabilityReports
