@@ -34,12 +34,13 @@ public interface ConfigService {
      *
      * @param retries after {@link Outcome.Stale} the caller proposes again at once, if only the live configuration; other nodes wait for that
      * @param waited counts against the deadline
+     * @param patience how long it may wait for the changes of other nodes without using up its deadline
      */
-    record Origin(String author, String message, boolean retries, Duration waited) {
+    record Origin(String author, String message, boolean retries, Duration waited, Duration patience) {
         public static final String AUTOMATIC_ROLLBACK = "automatic rollback";
 
         public Origin(String author, String message, boolean retries) {
-            this(author, message, retries, Duration.ZERO);
+            this(author, message, retries, Duration.ZERO, Duration.ZERO);
         }
     }
 

@@ -36,13 +36,18 @@ final class ChangeTurns {
         calls.serve(CLAIM, this::onClaim);
     }
 
-    /** Completes with false if others had the turn until the deadline. */
-    CompletionStage<Boolean> take(long untilNanos) {
-        long left = TimeUnit.NANOSECONDS.toMillis(untilNanos - System.nanoTime());
+    /**
+     * Completes with false if others had the turn until the deadline.
+     *
+     * @param longest the turn ends after this time, or else at the deadline
+     */
+    CompletionStage<Boolean> take(long untilNanos, Duration longest) {
+        long left = Math.min(longest.toMillis(), TimeUnit.NANOSECONDS.toMillis(untilNanos - System.nanoTime()));
         return left <= 0
                 ? CompletableFuture.completedFuture(false)
                 : claim(left)
-                        .thenCompose(granted -> granted ? CompletableFuture.completedFuture(true) : take(untilNanos));
+                        .thenCompose(granted ->
+                                granted ? CompletableFuture.completedFuture(true) : take(untilNanos, longest));
     }
 
     /** Ends this node's turn after the delay, unless it is taken again. */

@@ -174,9 +174,12 @@ public final class ConfigChanges {
             throw unavailable("this node cannot reach a majority of the cluster");
         }
         ChangeOptions options = batch.get(0).change.options();
-        // A whole text replaces later changes too, so it has one deadline from its arrival on.
-        Duration waited = Duration.ofNanos(
-                batch.get(0).change.target().isPresent() ? 0 : System.nanoTime() - batch.get(0).sinceNanos);
+        // A whole text replaces later changes too, so it has one deadline from its arrival on. An object can wait for
+        // its turn.
+        boolean isObject = batch.get(0).change.target().isPresent();
+        Duration age = Duration.ofNanos(System.nanoTime() - batch.get(0).sinceNanos);
+        Duration waited = isObject ? Duration.ZERO : age;
+        Duration patience = isObject && age.compareTo(MAX_WAIT) < 0 ? MAX_WAIT.minus(age) : Duration.ZERO;
         Live base = config.newest();
         List<Edited> edited = new ArrayList<>();
         Optional<Configuration> next = Optional.empty();
@@ -200,7 +203,7 @@ public final class ConfigChanges {
                         next.get(),
                         OptionalLong.of(options.revision().orElse(base.revision())),
                         options.dryRun(),
-                        new ConfigService.Origin(options.caller().name(), options.message(), retries, waited))
+                        new ConfigService.Origin(options.caller().name(), options.message(), retries, waited, patience))
                 .toCompletableFuture()
                 .join();
         if (outcome instanceof Outcome.Accepted accepted) {

@@ -123,19 +123,22 @@ final class ConfigProposer {
         final Proposal proposal;
         private final String text;
         private final String hash;
-        private final long untilNanos;
+        private final Duration timeout;
+        private volatile long untilNanos;
 
         Round(Proposal proposal) {
             this.proposal = proposal;
             text = proposal.configuration().text();
             hash = Sha256.hex(text);
             // Nodes must parse, compile and store the configuration.
-            Duration timeout = DECISION_TIMEOUT
+            timeout = DECISION_TIMEOUT
                     .plus(TIMEOUT_PER_MEBIBYTE.multipliedBy(text.length() >> 20))
                     .plus(PATIENCE_PER_CERTIFICATE.multipliedBy(
                             proposal.configuration().document().certificates().size()));
             untilNanos = System.nanoTime()
-                    + timeout.minus(proposal.origin().waited()).toNanos();
+                    + timeout.minus(proposal.origin().waited())
+                            .plus(proposal.origin().patience())
+                            .toNanos();
         }
 
         private Duration left() {
@@ -144,9 +147,16 @@ final class ConfigProposer {
 
         CompletionStage<Outcome> run() {
             liveState.propose(hash, proposal.configuration());
-            return turns.take(untilNanos)
-                    .thenCompose(taken -> taken ? attempt() : unavailable("the change timed out in the queue"))
+            return turns.take(untilNanos, timeout)
+                    .thenCompose(taken -> taken ? begin() : unavailable("the change timed out in the queue"))
                     .whenComplete((outcome, failure) -> liveState.withdraw(hash));
+        }
+
+        /** Patience that is left over does not prolong the turn. */
+        private CompletionStage<Outcome> begin() {
+            long now = System.nanoTime();
+            untilNanos = now + Math.min(timeout.toNanos(), untilNanos - now);
+            return attempt();
         }
 
         private CompletionStage<Outcome> attempt() {

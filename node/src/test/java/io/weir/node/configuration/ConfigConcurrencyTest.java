@@ -4,10 +4,13 @@ import static io.weir.node.configuration.ConfigNodes.document;
 import static io.weir.node.configuration.ConfigNodes.hash;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weir.node.admin.ConfigService;
 import io.weir.node.admin.ConfigService.Outcome;
 import io.weir.node.testkit.InProcessCluster;
+import io.weir.policy.api.testkit.Await;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -53,6 +56,29 @@ class ConfigConcurrencyTest {
             for (Map.Entry<Long, String> made : byRevision.entrySet()) {
                 assertThat(nodes.hashOnDisk("node-3", made.getKey())).isEqualTo(hash(made.getValue()));
             }
+        }
+    }
+
+    @Test
+    void aPatientChangeKeepsItsTimeWhileAnotherNodeHasTheTurn() throws IOException {
+        try (InProcessCluster cluster = InProcessCluster.of(2, directory)) {
+            ConfigNodes nodes = ConfigNodes.start(cluster, 2, directory, Optional.of(document("first")));
+            FakeStager slow = nodes.stagers.get(0);
+            int before = slow.staged.get();
+            slow.hangs = true;
+            CompletableFuture<Outcome> stuck = nodes.proposed(0, document("stuck"), OptionalLong.empty());
+            Await.until(() -> "it has the turn", () -> slow.staged.get() > before);
+            slow.hangs = false;
+
+            // It would have one second, and the other change keeps the turn for four.
+            var origin = new ConfigService.Origin("test", "", false, Duration.ofSeconds(3), Duration.ofMinutes(1));
+            Outcome patient = ConfigNodes.outcome(nodes.controls
+                    .get(1)
+                    .put(document("patient"), OptionalLong.empty(), false, origin)
+                    .toCompletableFuture());
+
+            assertThat(ConfigNodes.outcome(stuck)).isInstanceOf(Outcome.Unavailable.class);
+            assertThat(patient).isInstanceOf(Outcome.Accepted.class);
         }
     }
 
