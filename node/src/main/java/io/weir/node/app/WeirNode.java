@@ -232,7 +232,7 @@ final class WeirNode implements RejoinLoop.Node {
         CompletableFuture<?> ended = own.whenEnded().toCompletableFuture();
         ClusterCalls calls = ClusterCalls.start(own.system());
         if (settings.role() == NodeSettings.Role.CORE) {
-            JoinWatch.start(own.system(), calls, own.system()::terminate);
+            JoinWatch.start(own.system(), calls, () -> Membership.startOver(own.system()));
         }
         boolean joinsFirst = settings.role() == NodeSettings.Role.CORE && others.isPresent() && durable.mayBeOutdated();
         if (joinsFirst) {

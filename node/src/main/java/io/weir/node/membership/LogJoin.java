@@ -15,11 +15,9 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.AddressFromURIString;
-import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.cluster.MemberStatus;
 import org.apache.pekko.cluster.typed.Cluster;
-import org.apache.pekko.cluster.typed.Down;
 import org.apache.pekko.cluster.typed.Join;
 import org.apache.pekko.cluster.typed.JoinSeedNodes;
 import org.slf4j.Logger;
@@ -206,8 +204,7 @@ final class LogJoin {
         if (!ending) {
             ending = true;
             LOG.warn("the voters have formed a cluster around {} while they could not reach this node", rival.name());
-            Cluster.get(system).manager().tell(new Down(system.address()));
-            CoordinatedShutdown.get(system.classicSystem()).runAll(CoordinatedShutdown.clusterDowningReason());
+            Membership.startOver(system);
         }
     }
 }

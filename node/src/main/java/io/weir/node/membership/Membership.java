@@ -276,6 +276,12 @@ public final class Membership {
         });
     }
 
+    /** Ends a core node as one that the others have removed. An orderly leave would wait for members that do not know it. */
+    public static void startOver(ActorSystem<?> system) {
+        Cluster.get(system).manager().tell(new Down(system.address()));
+        CoordinatedShutdown.get(system.classicSystem()).runAll(CoordinatedShutdown.clusterDowningReason());
+    }
+
     /** The number of seeds, or of the nodes behind the discovery service. */
     public CompletionStage<Integer> countSeeds(NodeSettings.Cluster cluster) {
         return EdgeMembership.seeds(system, cluster, selfPort())
