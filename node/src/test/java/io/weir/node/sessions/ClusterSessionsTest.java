@@ -140,12 +140,16 @@ class ClusterSessionsTest {
             AtomicReference<Address> seed =
                     new AtomicReference<>(before.system(0).address());
             ActorSystem<Void> system = before.startEdge(() -> List.of(seed.get()));
+            SessionCache stored = new SessionCache(1, () -> {});
+            stored.put(new SessionKey("u", "stored"), "s:1", TimeUnit.HOURS.toNanos(1), 0);
+            SessionFile.open(directory.resolve("edge")).save(stored, 0, System.currentTimeMillis());
             ClusterSessions edge = ClusterSessions.start(
                     system, ClusterCalls.start(system), upstream -> 600_000, directory.resolve("edge"));
             Await.until(() -> "it has joined", () -> Members.of(system).count() == 2);
             before.silence(0);
             Await.until(() -> "it is isolated", () -> Members.of(system).isIsolated());
 
+            assertThat(assign(edge, "stored", "a:1", null)).isEqualTo("s:1");
             assertThat(assignAllOnce(edge, "a:1")).containsOnly("a:1");
             assertThat(assignAllOnce(edge, "b:1")).containsOnly("a:1");
 
@@ -153,7 +157,8 @@ class ClusterSessionsTest {
             seed.set(after.system(0).address());
             Await.until(() -> "the new owners have them", () -> {
                 assertThat(assignAllOnce(edge, "b:1")).containsOnly("a:1");
-                return count(core) == SESSIONS;
+                assertThat(assign(edge, "stored", "b:1", null)).isEqualTo("s:1");
+                return count(core) == SESSIONS + 1;
             });
             assertThat(assignAllOnce(core, "c:1")).containsOnly("a:1");
         }

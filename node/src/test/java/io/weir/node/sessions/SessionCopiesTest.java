@@ -4,8 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.node.sessions.decide.SessionTable.SessionKey;
 import io.weir.node.testkit.LocalCalls;
-import io.weir.protocol.cluster.SessionMessage.Session;
 import java.nio.file.Path;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -13,71 +14,87 @@ import org.junit.jupiter.api.io.TempDir;
 class SessionCopiesTest {
     private static final SessionKey KEY = new SessionKey("u", "k");
 
-    private final LocalCalls one = new LocalCalls("one");
-    private final LocalCalls two = one.join("two");
+    private final LocalCalls a = new LocalCalls("a");
+    private final LocalCalls b = a.join("b");
+    private final LocalCalls c = a.join("c");
 
     @TempDir
     private Path folder;
 
     @Test
-    void onlyAMajorityCanSayThatThereIsNoCopy() {
-        SessionCopies asking = copiesOn(one);
-        copiesOn(two).keep(session("a:1"));
-        two.reachable(false);
-        assertThat(asking.find(KEY)).isCompletedExceptionally();
+    void findsTheOnlyCopy() {
+        SessionCopies owner = empty(a);
+        empty(b);
+        assertThat(find(owner)).isEmpty();
 
-        copiesOn(one.join("three"));
-        assertThat(asking.find(KEY).toCompletableFuture().join()).isEmpty();
-        two.reachable(true);
-        assertThat(asking.find(KEY).toCompletableFuture().join()).contains("a:1");
+        cached(c, "x:1", 0);
+        assertThat(find(owner)).contains("x:1");
+    }
+
+    @Test
+    void prefersTheCopyThatWasUsedLast() {
+        SessionCopies owner = cached(a, "old:1", 20);
+        restored(b, "new:1", 10);
+        c.reachable(false);
+        assertThat(find(owner)).contains("new:1");
+
+        cached(b, "older:1", 30);
+        assertThat(find(owner)).contains("old:1");
     }
 
     /** The edge node then proposes its endpoint to them. Otherwise the next owner would choose another one. */
     @Test
     void aCopyThatOnlyAnEdgeNodeHasIsNotTakenForOneOfTheCoreNodes() {
-        copiesOn(one);
-        copiesOn(two);
-        SessionCopies edge = copiesOn(one.join("edge"));
-        edge.keep(session("a:1"));
-        assertThat(edge.find(KEY).toCompletableFuture().join()).isEmpty();
+        SessionCopies edge = restored(a.join("edge"), "x:1", 10);
+        assertThat(edge.local(KEY)).extracting(SessionCopies.Copy::endpoint).isEqualTo("x:1");
+        assertThat(find(edge)).isEmpty();
+    }
+
+    @Test
+    void onlyAMajorityCanSayThatThereIsNoCopy() {
+        SessionCopies owner = empty(a);
+        cached(b, "x:1", 0);
+        empty(c);
+        b.reachable(false);
+        c.reachable(false);
+        assertThat(owner.find(KEY)).isCompletedExceptionally();
+
+        c.reachable(true);
+        assertThat(find(owner)).isEmpty();
     }
 
     @Test
     void aNodeThatDoesNotKnowTheCallCountsAsHavingNoCopy() {
-        assertThat(copiesOn(one).find(KEY).toCompletableFuture().join()).isEmpty();
+        assertThat(find(empty(a))).isEmpty();
     }
 
     @Test
     void aSessionOutlastsCrashesOfAllCoreNodesOneAfterTheOther() {
-        SessionCopies first = copiesOn(one);
-        first.keep(session("a:1"));
-        SessionCopies second = copiesOn(two);
-        first.supplyNewCores(Runnable::run, () -> {});
+        c.remove();
+        SessionCopies second = empty(b);
+        supply(cached(a, "x:1", 0));
+        SessionCopies restarted = empty(a.join("a"));
+        supply(second);
+        b.remove();
 
-        SessionCopies restarted = copiesOn(one.join("one"));
-        second.supplyNewCores(Runnable::run, () -> {});
-        two.remove();
-
-        assertThat(restarted.find(KEY).toCompletableFuture().join()).contains("a:1");
+        assertThat(find(restarted)).contains("x:1");
     }
 
     @Test
     void aCopyIsSentOnceAndReplacesOnlyAGuess() {
-        SessionCopies sender = copiesOn(one);
-        sender.keep(session("a:1"));
-        SessionCopies moved = copiesOn(two);
-        moved.keep(session("moved:1"));
+        SessionCopies sender = cached(a, "x:1", 0);
+        SessionCopies moved = cached(b, "moved:1", 10);
         SessionCache guessing = new SessionCache(10, () -> {});
-        guessing.guess(KEY, "guess:1", Long.MAX_VALUE, System.nanoTime());
-        new SessionCopies(one.join("three"), guessing, SessionFile.open(folder.resolve("three")));
-        copiesOn(one.join("edge"));
+        guessing.guess(KEY, "guess:1", TimeUnit.HOURS.toNanos(1), System.nanoTime());
+        new SessionCopies(c, guessing, SessionFile.open(folder.resolve("none")));
+        empty(a.join("edge"));
 
-        sender.supplyNewCores(Runnable::run, () -> {});
-        sender.supplyNewCores(Runnable::run, () -> {});
+        supply(sender);
+        supply(sender);
 
-        assertThat(one.takeCalls()).containsExactlyInAnyOrder("sessions-supply two", "sessions-supply three");
+        assertThat(a.takeCalls()).containsExactlyInAnyOrder("sessions-supply b", "sessions-supply c");
         assertThat(moved.local(KEY)).extracting(SessionCopies.Copy::endpoint).isEqualTo("moved:1");
-        assertThat(guessing.use(KEY, System.nanoTime())).isEqualTo("a:1");
+        assertThat(guessing.use(KEY, System.nanoTime())).isEqualTo("x:1");
         assertThat(guessing.useIfValidated(KEY, System.nanoTime()))
                 .as("the owner is asked first")
                 .isNull();
@@ -85,28 +102,65 @@ class SessionCopiesTest {
 
     @Test
     void aNodeThatWasNotReadyForTheCopiesGetsThemLater() {
-        SessionCopies sender = copiesOn(one);
-        sender.keep(session("a:1"));
+        SessionCopies sender = cached(a, "x:1", 0);
         AtomicBoolean failed = new AtomicBoolean();
         sender.supplyNewCores(Runnable::run, () -> failed.set(true));
         assertThat(failed).isTrue();
 
-        SessionCopies late = copiesOn(two);
-        sender.supplyNewCores(Runnable::run, () -> {});
+        SessionCopies late = empty(b);
+        supply(sender);
         assertThat(late.local(KEY)).isNotNull();
     }
 
     @Test
     void nothingIsSentWithoutSessions() {
-        copiesOn(one).supplyNewCores(Runnable::run, () -> {});
-        assertThat(one.takeCalls()).isEmpty();
+        supply(empty(a));
+        assertThat(a.takeCalls()).isEmpty();
     }
 
-    private SessionCopies copiesOn(LocalCalls node) {
-        return new SessionCopies(node, new SessionCache(10, () -> {}), SessionFile.open(folder.resolve(node.self())));
+    @Test
+    void aGuessIsNoCopyAndHoldsOnlyWhileTheNodeIsIsolated() {
+        SessionCache cache = new SessionCache(1, () -> {});
+        SessionCopies isolated = new SessionCopies(a, cache, SessionFile.open(folder.resolve("none")));
+        restored(b, "real:1", 10);
+        empty(c);
+        long now = System.nanoTime();
+        cache.setIsolated(true);
+        cache.guess(KEY, "guess:1", TimeUnit.HOURS.toNanos(1), now);
+
+        assertThat(cache.useIfValidated(KEY, now + 1)).isEqualTo("guess:1");
+        assertThat(cache.usedSinceLastCall(now + 1)).isEmpty();
+        assertThat(cache.ofPartition(KEY.partition(), now + 1)).isEmpty();
+        assertThat(find(isolated)).contains("real:1");
+        cache.setIsolated(false);
+        assertThat(cache.useIfValidated(KEY, now + 2)).isNull();
     }
 
-    private static Session session(String endpoint) {
-        return new Session(KEY.upstream(), KEY.key(), endpoint, 3_600_000);
+    private static void supply(SessionCopies copies) {
+        copies.supplyNewCores(Runnable::run, () -> {});
+    }
+
+    private static Optional<String> find(SessionCopies copies) {
+        return copies.find(KEY).toCompletableFuture().join();
+    }
+
+    private SessionCopies empty(LocalCalls node) {
+        return new SessionCopies(node, new SessionCache(1, () -> {}), SessionFile.open(folder.resolve("none")));
+    }
+
+    private SessionCopies cached(LocalCalls node, String endpoint, int minutesAgo) {
+        return new SessionCopies(node, cacheWith(endpoint, minutesAgo), SessionFile.open(folder.resolve("none")));
+    }
+
+    private SessionCopies restored(LocalCalls node, String endpoint, int minutesAgo) {
+        Path file = folder.resolve(node.self());
+        SessionFile.open(file).save(cacheWith(endpoint, minutesAgo), System.nanoTime(), System.currentTimeMillis());
+        return new SessionCopies(node, new SessionCache(1, () -> {}), SessionFile.open(file));
+    }
+
+    private static SessionCache cacheWith(String endpoint, int minutesAgo) {
+        SessionCache cache = new SessionCache(1, () -> {});
+        cache.put(KEY, endpoint, TimeUnit.HOURS.toNanos(1), System.nanoTime() - TimeUnit.MINUTES.toNanos(minutesAgo));
+        return cache;
     }
 }
