@@ -38,7 +38,6 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
-import org.apache.pekko.cluster.Member;
 import org.apache.pekko.cluster.sharding.typed.javadsl.Entity;
 import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
 import org.jspecify.annotations.Nullable;
@@ -58,8 +57,6 @@ public final class ClusterSessions implements SessionService, SessionQuery {
     /** After this time without a reply of the owner, a node without a copy asks the core nodes for theirs. */
     private static final Duration LOOKUP_AFTER = Duration.ofMillis(200);
 
-    private static final Duration NEXT_CORE_AFTER = Duration.ofMillis(400);
-
     private static final EntityTypeKey<SessionPartitionCommand> TYPE =
             EntityTypeKey.create(SessionPartitionCommand.class, "weir-session");
 
@@ -73,6 +70,7 @@ public final class ClusterSessions implements SessionService, SessionQuery {
     private final ToLongFunction<String> idleMillis;
     private final SessionCache cache;
     private final SessionCopies copies;
+    private final SessionArbiter arbiter;
     private final OwnedSessions owned;
     private final ActorRef<SessionAgent.Command> agent;
     private final OnDemandTask saving;
@@ -98,6 +96,7 @@ public final class ClusterSessions implements SessionService, SessionQuery {
         cache = new SessionCache(MAX_CACHED, Periodic.onDemand(system, "session-use", REPORT_USE, this::onUse)::wake);
         owned = new OwnedSessions(expiring::wake);
         copies = new SessionCopies(calls, cache, file);
+        arbiter = new SessionArbiter(system, () -> agents);
 
         Services.subscribe(system, SessionAgent.KEY, found -> agents = SessionNodes.of(found, Members.of(system)));
         this.region = Placement.sharded(
@@ -105,7 +104,7 @@ public final class ClusterSessions implements SessionService, SessionQuery {
                 Entity.of(
                                 TYPE,
                                 context -> SessionPartition.create(
-                                        Integer.parseInt(context.getEntityId()), owned, copies, () -> agents))
+                                        Integer.parseInt(context.getEntityId()), owned, copies, arbiter, () -> agents))
                         .withStopMessage(SessionPartition.STOP)
                         .withMessageExtractor(new PartitionExtractor<>(
                                 PartitionEnvelope::partition,
@@ -206,7 +205,8 @@ public final class ClusterSessions implements SessionService, SessionQuery {
         long idle = idleMillis.applyAsLong(upstream);
         SessionCopies.Copy before = lost == null ? copies.local(session) : null;
         String guessed = cache.guessed(session, System.nanoTime());
-        String wanted = before != null ? before.endpoint() : guessed != null && lost == null ? guessed : proposed;
+        String unconfirmed = guessed != null && lost == null ? guessed : proposed;
+        String wanted = before != null ? before.endpoint() : unconfirmed;
         boolean isGuess = before == null && (lost == null || guessed != null);
         // An owner on this side may lack the copies of the other.
         if (Members.of(system).isIsolated()) {
@@ -224,7 +224,7 @@ public final class ClusterSessions implements SessionService, SessionQuery {
         var proposal = new SessionMessage.Session(upstream, key, wanted, idle);
         (unknown ? orCopy(reply, session, proposal) : reply).whenComplete((assigned, failure) -> {
             if (failure == null) {
-                cache.put(session, assigned.endpoint(), TimeUnit.MILLISECONDS.toNanos(idle), System.nanoTime());
+                cache.put(session, assigned.endpoint(), idleNanos(session), System.nanoTime());
             }
             String endpoint = failure == null ? assigned.endpoint() : withoutOwner(session, wanted, lost, isGuess);
             loop.execute(() -> then.accept(endpoint));
@@ -237,7 +237,7 @@ public final class ClusterSessions implements SessionService, SessionQuery {
         SessionService.super.learn(upstream, key, endpoint, loop, then);
     }
 
-    /** If neither the owner nor a copy is found, the core nodes keep the first proposal for the next owner. */
+    /** If neither the owner nor a copy is found, the arbiter decides without the owner. */
     private CompletionStage<SessionMessage.Assigned> orCopy(
             CompletionStage<SessionMessage.Assigned> owner, SessionKey key, SessionMessage.Session proposal) {
         CompletableFuture<Optional<String>> copy = new CompletableFuture<>();
@@ -253,42 +253,16 @@ public final class ClusterSessions implements SessionService, SessionQuery {
             } else {
                 copy.thenAccept(found -> {
                     if (found.isEmpty()) {
-                        proposeToCores(proposal).thenAccept(first::complete);
+                        arbiter.choose(proposal).thenAccept(chosen -> {
+                            arbiter.announce(new SessionMessage.Session(
+                                    key.upstream(), key.key(), chosen, proposal.idleMillis()));
+                            first.complete(new SessionMessage.Assigned(chosen));
+                        });
                     }
                 });
             }
         });
         return first.orTimeout(MAX_WAIT.toMillis(), TimeUnit.MILLISECONDS);
-    }
-
-    /** All nodes ask in the same order, so that one core node decides between simultaneous proposals. The others get its choice. */
-    private CompletionStage<SessionMessage.Assigned> proposeToCores(SessionMessage.Session session) {
-        CompletableFuture<SessionMessage.Assigned> kept = new CompletableFuture<>();
-        List<ActorRef<SessionDeskMessage>> cores = agents.coresInOrder(
-                system.address(), Members.of(system).oldestActiveCore().map(Member::address));
-        for (int i = 0; i < cores.size(); i++) {
-            ActorRef<SessionDeskMessage> core = cores.get(i);
-            Runnable ask = () -> {
-                if (!kept.isDone()) {
-                    propose(core, session).thenAccept(kept::complete);
-                }
-            };
-            system.scheduler().scheduleOnce(NEXT_CORE_AFTER.multipliedBy(i), ask, system.executionContext());
-        }
-        kept.thenAccept(chosen -> cores.forEach(core -> propose(
-                core,
-                new SessionMessage.Session(
-                        session.upstream(), session.key(), chosen.endpoint(), session.idleMillis()))));
-        return kept;
-    }
-
-    private CompletionStage<SessionMessage.Assigned> propose(
-            ActorRef<SessionDeskMessage> core, SessionMessage.Session session) {
-        return AskPattern.ask(
-                core,
-                replyTo -> new SessionDeskMessage.Lookup(session.upstream(), session.key(), session, replyTo),
-                OWNER_BOUND,
-                system.scheduler());
     }
 
     /** Falls back to the local cache, or else keeps the proposal there. */

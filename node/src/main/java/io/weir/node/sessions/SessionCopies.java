@@ -3,6 +3,7 @@ package io.weir.node.sessions;
 import io.weir.node.cluster.MessageParts;
 import io.weir.node.cluster.NodeCalls;
 import io.weir.node.sessions.decide.SessionTable.SessionKey;
+import io.weir.node.support.Failures;
 import io.weir.protocol.cluster.SessionMessage.Session;
 import java.io.IOException;
 import java.time.Duration;
@@ -37,7 +38,7 @@ final class SessionCopies {
     /** How long a majority is awaited if there is a copy. */
     private static final long MAJORITY_MILLIS = 1_000;
 
-    private static final NodeCalls.Topic<Request, Reply> FIND =
+    static final NodeCalls.Topic<Request, Reply> FIND =
             new NodeCalls.Topic<>("sessions-find", Request.class, Reply.class);
 
     private static final NodeCalls.Topic<Supply, Boolean> SUPPLY =
@@ -79,21 +80,22 @@ final class SessionCopies {
 
     /** Sends the cached sessions to each core node that is new. After {@code onFailure}, the next call tries again. */
     void supplyNewCores(Executor executor, Runnable onFailure) {
+        if (!calls.isCore()) {
+            return;
+        }
         List<NodeCalls.Node> nodes = calls.nodes();
         supplied.retainAll(nodes.stream().map(NodeCalls.Node::id).collect(Collectors.toSet()));
+        CompletionStage<List<List<Aged>>> cached = null;
         for (NodeCalls.Node node : nodes) {
-            if (calls.isCore()
-                    && node.core()
-                    && node.reachable()
-                    && !node.name().equals(calls.self())
-                    && supplied.add(node.id())) {
-                CompletableFuture.supplyAsync(this::cachedParts, executor)
-                        .thenCompose(parts -> send(node.name(), parts))
-                        .exceptionally(failure -> {
-                            supplied.remove(node.id());
-                            onFailure.run();
-                            return false;
-                        });
+            if (node.core() && node.reachable() && !node.name().equals(calls.self()) && supplied.add(node.id())) {
+                if (cached == null) {
+                    cached = CompletableFuture.supplyAsync(this::cachedParts, executor);
+                }
+                cached.thenCompose(parts -> send(node.name(), parts)).exceptionally(failure -> {
+                    supplied.remove(node.id());
+                    onFailure.run();
+                    return false;
+                });
             }
         }
     }
@@ -179,9 +181,13 @@ final class SessionCopies {
     private CompletionStage<Reply> ask(String core, Request request) {
         return calls.call(core, FIND, request, TIMEOUT)
                 .exceptionallyCompose(
-                        failure -> failure instanceof TimeoutException || failure.getCause() instanceof TimeoutException
+                        failure -> Failures.unwrap(failure) instanceof TimeoutException || !isReachable(core)
                                 ? CompletableFuture.failedFuture(failure)
                                 : CompletableFuture.completedFuture(new Reply(null)));
+    }
+
+    private boolean isReachable(String name) {
+        return calls.nodes().stream().anyMatch(node -> node.name().equals(name) && node.reachable());
     }
 
     private static Optional<String> newest(Queue<Reply> replies) {

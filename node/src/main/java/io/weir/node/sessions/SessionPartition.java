@@ -16,6 +16,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -47,6 +49,7 @@ final class SessionPartition {
     private final int partition;
     private final OwnedSessions owned;
     private final SessionCopies copies;
+    private final SessionArbiter arbiter;
     private final Supplier<SessionNodes> agents;
     private final ActorContext<SessionPartitionCommand> context;
     private final long startNanos = System.nanoTime();
@@ -58,7 +61,7 @@ final class SessionPartition {
     /** By address, because a node replies with another actor than the one that edge nodes are reached by. */
     private final Set<Address> recalling = new HashSet<>();
 
-    /** The proposals that wait for a search for copies. */
+    /** The proposals that wait for a copy or the arbiter. */
     private final Map<SessionKey, List<SessionMessage.Assign>> searching = new HashMap<>();
 
     private final Map<Long, PendingReply> pendingReplies = new HashMap<>();
@@ -68,6 +71,7 @@ final class SessionPartition {
             int partition,
             OwnedSessions owned,
             SessionCopies copies,
+            SessionArbiter arbiter,
             Supplier<SessionNodes> agents,
             ActorContext<SessionPartitionCommand> context,
             TimerScheduler<SessionPartitionCommand> timers,
@@ -77,6 +81,7 @@ final class SessionPartition {
         this.partition = partition;
         this.owned = owned;
         this.copies = copies;
+        this.arbiter = arbiter;
         this.context = context;
         this.agents = agents;
 
@@ -85,11 +90,16 @@ final class SessionPartition {
 
     /** @param agents supplies the session agents of all nodes */
     static Behavior<SessionPartitionCommand> create(
-            int partition, OwnedSessions owned, SessionCopies copies, Supplier<SessionNodes> agents) {
+            int partition,
+            OwnedSessions owned,
+            SessionCopies copies,
+            SessionArbiter arbiter,
+            Supplier<SessionNodes> agents) {
         return Behaviors.withStash(
                 MAX_WAITING,
-                stash -> Behaviors.setup(context -> Behaviors.withTimers(timers ->
-                        new SessionPartition(partition, owned, copies, agents, context, timers, stash).start())));
+                stash -> Behaviors.setup(context -> Behaviors.withTimers(timers -> new SessionPartition(
+                                partition, owned, copies, arbiter, agents, context, timers, stash)
+                        .start())));
     }
 
     private Behavior<SessionPartitionCommand> start() {
@@ -163,30 +173,32 @@ final class SessionPartition {
         List<SessionMessage.Assign> earlier = searching.get(key);
         if (earlier != null) {
             earlier.add(assign);
-        } else if (table.has(key, now) || now - startNanos > TimeUnit.MILLISECONDS.toNanos(assign.idleMillis())) {
+        } else if (table.has(key, now)) {
             assign(key, assign, assign.proposed());
         } else {
             searching.put(key, new ArrayList<>(List.of(assign)));
             context.pipeToSelf(
-                    copies.find(key),
-                    (found, failure) -> new SessionPartitionCommand.Searched(
-                            key, found != null, found == null ? Optional.empty() : found));
+                    search(key, assign, now),
+                    (endpoint, failure) -> new SessionPartitionCommand.Searched(key, Optional.ofNullable(endpoint)));
         }
     }
 
+    private CompletionStage<String> search(SessionKey key, SessionMessage.Assign assign, long now) {
+        var proposal = new SessionMessage.Session(key.upstream(), key.key(), assign.proposed(), assign.idleMillis());
+        if (now - startNanos > TimeUnit.MILLISECONDS.toNanos(assign.idleMillis())) {
+            return arbiter.choose(proposal);
+        }
+        return copies.find(key)
+                .thenCompose(copy ->
+                        copy.isPresent() ? CompletableFuture.completedFuture(copy.get()) : arbiter.choose(proposal));
+    }
+
+    /** Without a result, the proposers keep their guesses and ask again. */
     private Behavior<SessionPartitionCommand> searched(SessionPartitionCommand.Searched result) {
         List<SessionMessage.Assign> proposals = Objects.requireNonNull(searching.remove(result.key()));
-        if (!result.complete()) {
-            return Behaviors.same(); // the proposers keep their guesses, and ask again
-        }
-        for (SessionMessage.Assign assign : proposals) {
-            assign(
-                    result.key(),
-                    assign,
-                    result.endpoint()
-                            .filter(found -> !found.equals(assign.lost()))
-                            .orElse(assign.proposed()));
-        }
+        result.endpoint()
+                .ifPresent(found -> proposals.forEach(assign ->
+                        assign(result.key(), assign, found.equals(assign.lost()) ? assign.proposed() : found)));
         return Behaviors.same();
     }
 
@@ -264,12 +276,8 @@ final class SessionPartition {
         /** A message from a node. */
         record Wire(SessionMessage message) implements SessionPartitionCommand {}
 
-        /**
-         * @param complete false if nodes that have not replied may have a copy
-         * @param endpoint of the newest copy
-         */
-        record Searched(SessionKey key, boolean complete, Optional<String> endpoint)
-                implements SessionPartitionCommand {}
+        /** @param endpoint of the newest copy, or the arbiter's choice; empty if too few nodes have replied */
+        record Searched(SessionKey key, Optional<String> endpoint) implements SessionPartitionCommand {}
 
         /** No other node confirmed its copy in time. */
         record NotRemembered(long number) implements SessionPartitionCommand {}

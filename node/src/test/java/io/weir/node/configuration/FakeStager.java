@@ -19,8 +19,10 @@ public final class FakeStager implements Stager {
         if (!refusal.isEmpty()) {
             return CompletableFuture.failedStage(new StagingException(refusal));
         }
+        // A test may reset it as soon as it sees the count.
+        boolean hangsNow = hangs;
         staged.incrementAndGet();
-        if (hangs) {
+        if (hangsNow) {
             return new CompletableFuture<>();
         }
         return CompletableFuture.completedStage(new Staged() {

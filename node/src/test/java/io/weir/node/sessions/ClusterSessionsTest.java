@@ -11,6 +11,7 @@ import io.weir.node.state.EndpointStatus.EndpointStatuses;
 import io.weir.node.testkit.InProcessCluster;
 import io.weir.node.testkit.Logged;
 import io.weir.policy.api.testkit.Await;
+import io.weir.protocol.cluster.SessionMessage;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -107,6 +108,45 @@ class ClusterSessionsTest {
             // New sessions keep their first endpoint as well.
             List<String> first = assignAllOnce(edge, "c:1");
             assertThat(assignAllOnce(core, "d:1")).isEqualTo(first).containsOnly("c:1");
+        }
+    }
+
+    /** A node for which the owner is late asks the arbiter, just after the owner's search has found no copy. */
+    @Test
+    void theOwnerFollowsAChoiceThatWasMadeWithoutIt(@TempDir Path directory) {
+        List<ClusterSessions> nodes = new ArrayList<>();
+        try (InProcessCluster cluster = InProcessCluster.of(2, directory, system -> {
+            ClusterCalls calls = ClusterCalls.start(system);
+            nodes.add(ClusterSessions.start(
+                    system, calls, upstream -> 60_000, directory.resolve("sessions-" + nodes.size())));
+            calls.serve(
+                    SessionCopies.FIND, request -> CompletableFuture.completedFuture(new SessionCopies.Reply(null)));
+        })) {
+            AtomicReference<SessionNodes> agents = new AtomicReference<>(SessionNodes.NONE);
+            for (int i = 0; i < 2; i++) {
+                ActorSystem<?> system = cluster.system(i);
+                AtomicReference<SessionNodes> known = i == 0 ? agents : new AtomicReference<>(SessionNodes.NONE);
+                Services.subscribe(
+                        system, SessionAgent.KEY, found -> known.set(SessionNodes.of(found, Members.of(system))));
+                Await.until(
+                        () -> "both agents are known", () -> known.get().cores().size() == 2);
+            }
+            // An owner that starts later would collect the choice from the cache.
+            int partition = new SessionKey("u", "k").partition();
+            String neighbour = IntStream.iterate(0, i -> i + 1)
+                    .mapToObj(i -> "other" + i)
+                    .filter(key -> new SessionKey("u", key).partition() == partition)
+                    .findFirst()
+                    .orElseThrow();
+            assign(nodes.get(0), neighbour, "a:1", null);
+            Await.until(() -> "the owner runs", () -> count(nodes.get(0)) == 1);
+
+            new SessionArbiter(cluster.system(0), agents::get)
+                    .choose(new SessionMessage.Session("u", "k", "first:1", 60_000))
+                    .toCompletableFuture()
+                    .join();
+
+            assertThat(assign(nodes.get(1), "k", "second:1", null)).isEqualTo("first:1");
         }
     }
 
