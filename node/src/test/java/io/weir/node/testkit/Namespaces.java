@@ -206,8 +206,11 @@ public final class Namespaces implements AutoCloseable {
         rules.clear();
     }
 
-    /** One process changes all rules, so that they take effect together. */
+    /** One process changes all rules, so that they take effect together. A cut within an earlier one has none. */
     private static void change(String verb, List<String> rules) {
+        if (rules.isEmpty()) {
+            return;
+        }
         shell(List.of(), "printf 'rule " + verb + " %s\\n' '" + String.join("' '", rules) + "' | ip -batch -");
     }
 
