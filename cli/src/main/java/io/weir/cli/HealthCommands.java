@@ -92,6 +92,14 @@ final class HealthCommands {
             }
             terminal.print("");
             Kind.NODES.table().print(call, status.path("members"), Kind.NODES::isBad);
+            JsonNode spare = status.path("survivesFailures");
+            if (spare.isInt() && status.path("members").size() > 1) {
+                terminal.print(
+                        spare.asInt() == 0
+                                ? "The cluster survives no further failure of a core node."
+                                : "The cluster survives the failure of " + spare.asInt() + " more core node"
+                                        + (spare.asInt() == 1 ? "." : "s."));
+            }
             terminal.print("");
             if (!status.path("rollouts").isEmpty()) {
                 new Table("ROLLOUT=route from to share REQUESTS=canary/requests ERRORS=canary/errors detail")

@@ -20,6 +20,11 @@ public final class ControlPlaneConfig {
      * addresses and directories from the node settings.
      */
     public static Config pekkoConfig(NodeSettings settings) {
+        return pekkoConfig(settings, settings.role() != NodeSettings.Role.EDGE);
+    }
+
+    /** @param startsAsCore false for a node that may be an edge node */
+    public static Config pekkoConfig(NodeSettings settings, boolean startsAsCore) {
         Map<String, Object> own = new LinkedHashMap<>();
         own.put(
                 "pekko.remote.artery.canonical.hostname",
@@ -33,9 +38,11 @@ public final class ControlPlaneConfig {
                 settings.dataDir().resolve("durable").toAbsolutePath().toString());
         Config ofRole =
                 settings.role() == NodeSettings.Role.EDGE ? SettingLayers.resource("edge.conf") : ConfigFactory.empty();
+        Config ofStart = startsAsCore ? ConfigFactory.empty() : SettingLayers.resource("not-core.conf");
         return ConfigFactory.load(ConfigFactory.parseMap(own, "weir settings")
                 .withFallback(settings.pekko())
                 .withFallback(ofRole)
+                .withFallback(ofStart)
                 .withFallback(SettingLayers.resource("pekko.conf")));
     }
 }

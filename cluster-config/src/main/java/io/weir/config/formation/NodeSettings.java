@@ -99,7 +99,9 @@ public record NodeSettings(
                 Duration.ZERO,
                 cluster.tls,
                 cluster.secretFile,
-                cluster.peerPort);
+                cluster.peerPort,
+                cluster.cores,
+                cluster.replaceAfter);
         return new NodeSettings(
                 profile,
                 transport,
@@ -208,6 +210,8 @@ public record NodeSettings(
      * @param tls empty for plaintext between nodes
      * @param secretFile holds the cluster secret; without it secrets cannot be stored or replicated
      * @param peerPort the peer cache port on the same host; 0 is ephemeral
+     * @param cores the least number of core nodes
+     * @param replaceAfter how long a core node may be gone before another node takes its place
      */
     public record Cluster(
             HostPort address,
@@ -216,12 +220,14 @@ public record NodeSettings(
             Duration formAfter,
             Optional<ClusterTls> tls,
             Optional<Path> secretFile,
-            int peerPort) {
+            int peerPort,
+            int cores,
+            Duration replaceAfter) {
         public Cluster {
             seeds = List.copyOf(seeds);
         }
 
-        /** With an ephemeral peer cache port. */
+        /** With an ephemeral peer cache port, and three core nodes. */
         public Cluster(
                 HostPort address,
                 List<HostPort> seeds,
@@ -229,7 +235,7 @@ public record NodeSettings(
                 Duration formAfter,
                 Optional<ClusterTls> tls,
                 Optional<Path> secretFile) {
-            this(address, seeds, discoveryService, formAfter, tls, secretFile, 0);
+            this(address, seeds, discoveryService, formAfter, tls, secretFile, 0, 3, Duration.ofMinutes(1));
         }
     }
 
@@ -345,6 +351,8 @@ public record NodeSettings(
             boolean proxyProtocol) {}
 
     public enum Role {
+        /** The cluster chooses one of the other two. */
+        AUTO,
         /** Votes, owns shards and keeps the cluster's data. */
         CORE,
         /** Serves traffic, and depends on core nodes for the rest. */

@@ -113,9 +113,9 @@ public final class NodeSettingsReader {
     private void checkEdge(NodeSettings.Cluster cluster) {
         if (cluster.seeds().contains(cluster.address())) {
             problems.add(
-                    "weir.cluster.seeds: lists this edge node, " + cluster.address() + " (expected core nodes only)");
+                    "weir.cluster.seeds: lists this edge node, " + cluster.address() + " (expected other nodes only)");
         } else if (cluster.seeds().isEmpty() && cluster.discoveryService().isEmpty()) {
-            problems.add("weir.cluster.seeds: is missing (weir.node.role = edge expects host:port of some core nodes)");
+            problems.add("weir.cluster.seeds: is missing (weir.node.role = edge expects host:port of some members)");
         }
     }
 
@@ -175,6 +175,10 @@ public final class NodeSettingsReader {
         Optional<String> service = reader.value(
                 "weir.cluster.discovery.service", ValueParsers::host, "a DNS name such as weir.default.svc");
         Duration formAfter = reader.duration("weir.cluster.discovery.form-after");
+        Duration replaceAfter = reader.duration("weir.cluster.replace-after");
+        if (replaceAfter.toSeconds() < 5) {
+            problems.add("weir.cluster.replace-after: is too short (expected a duration from 5s)");
+        }
         if (profile == Profile.STATIC && seeds.isEmpty()) {
             problems.add("weir.cluster.seeds: is missing (the profile static expects host:port of some members)");
         }
@@ -189,7 +193,9 @@ public final class NodeSettingsReader {
                 formAfter,
                 clusterTls(reader, profile, problems),
                 reader.value("weir.cluster.secret-file", NodeSettingsReader::path, "a file"),
-                reader.integer("weir.cluster.peer-port", 0, 65_535));
+                reader.integer("weir.cluster.peer-port", 0, 65_535),
+                reader.integer("weir.cluster.cores", 1, 9),
+                replaceAfter);
     }
 
     private static Optional<String> reachable(String text) {

@@ -191,6 +191,8 @@ final class SettingLayers {
                 "weir.cluster.port",
                 "weir.cluster.peer-port",
                 "weir.cluster.seeds",
+                "weir.cluster.cores",
+                "weir.cluster.replace-after",
                 "weir.cluster.discovery.service",
                 "weir.cluster.discovery.form-after",
                 "weir.cluster.tls.certificate",

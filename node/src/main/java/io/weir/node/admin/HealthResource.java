@@ -97,6 +97,9 @@ final class HealthResource {
         }
         return checks.readyResult().thenApply(result -> {
             List<String> missing = missing(result);
+            if (missing.isEmpty() && !opened.cluster().up()) {
+                missing.add("a cluster: this node is no member");
+            }
             missing.addAll(own);
             return response(missing);
         });

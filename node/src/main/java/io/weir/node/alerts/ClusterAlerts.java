@@ -119,12 +119,14 @@ public final class ClusterAlerts implements AutoCloseable {
 
     /** Returns what to call after each change of the rules. Edge nodes evaluate nothing. */
     public Runnable start() {
-        if (!calls.isCore()) {
-            return () -> {};
-        }
-        started = true;
-        calls.onChange(timer::wake);
-        return timer::wake;
+        Runnable wake = () -> {
+            if (calls.isCore()) {
+                started = true;
+                timer.wake();
+            }
+        };
+        calls.onChange(wake);
+        return wake;
     }
 
     /** One evaluation, with the results of its attempts stored. */

@@ -21,6 +21,7 @@ import io.weir.node.certificates.CertificateService;
 import io.weir.node.certificates.CertificateWiring;
 import io.weir.node.cluster.ClusterCalls;
 import io.weir.node.cluster.ClusterLog;
+import io.weir.node.cluster.CoreRole;
 import io.weir.node.cluster.EdgeLink;
 import io.weir.node.cluster.EdgeRoster;
 import io.weir.node.cluster.Members;
@@ -223,9 +224,8 @@ final class ControlWiring {
         ConfigControl config = ConfigControl.start(
                 system, calls, settings.dataDir(), alerts.checkingReceivers(checkingPlugins(stager)), document);
         config.watch(usage);
-        if (settings.role() == NodeSettings.Role.CORE) {
-            EdgeRoster.announce(system, () -> config.live().revision());
-        }
+        CoreRole.onTake(
+                system, () -> EdgeRoster.announce(system, () -> config.live().revision()));
         config.watchStartFile(settings);
         membership.watch(new PauseDetector(
                 snapshots.freshness(),
@@ -308,6 +308,11 @@ final class ControlWiring {
         }
         admin.open(ports);
         telemetry.watchAdmin(admin::wrongCredentials);
+    }
+
+    /** Fetches what core nodes keep outside of the log. */
+    CompletionStage<?> catchUpAsCore() {
+        return usage.catchUp().thenCompose(done -> alerts.errors().catchUp()).thenCompose(done -> traffic.catchUp());
     }
 
     /** Called on shutdown to release callers waiting for synchronization with the cluster. */

@@ -64,7 +64,7 @@ final class NodeCommand implements Callable<Integer> {
                     NodeSettingsReader.read(SettingSources.ofProcess(Optional.ofNullable(config), sets));
             if (formCluster && settings.role() == NodeSettings.Role.EDGE) {
                 System.err.println(
-                        "weir: --form-cluster: an edge node cannot form a cluster (expected weir.node.role = core)");
+                        "weir: --form-cluster: an edge node cannot form a cluster (expected weir.node.role = auto or core)");
                 return CALLED_WRONGLY;
             }
             if (settings.pluginsDir().isPresent()) {

@@ -1,7 +1,14 @@
 package io.weir.node.app;
 
 import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Runs a node and starts a new one whenever it is removed from the cluster. A stop request also takes effect between
@@ -20,6 +27,16 @@ final class RejoinLoop {
         default void reopenLogs() {}
     }
 
+    private static final long RECENT_NANOS = Duration.ofMinutes(2).toNanos();
+
+    /** Faults of the network often come in pairs. */
+    private static final int WITHOUT_PAUSE = 2;
+
+    private static final int MAX_DOUBLINGS = 3;
+    private static final Logger LOG = LoggerFactory.getLogger(RejoinLoop.class);
+
+    private final Deque<Long> removedNanos = new ArrayDeque<>();
+    private final CompletableFuture<Void> stopRequest = new CompletableFuture<>();
     private volatile Node current;
     private final boolean rejoins;
     private volatile boolean stopped;
@@ -33,7 +50,10 @@ final class RejoinLoop {
     /** @return 0 if stopped on request, otherwise the last node's exit status */
     int run(Supplier<Node> next) throws IOException {
         int ended = current.run();
-        while (ended == WeirNode.REMOVED_BY_OTHERS && rejoins && !stopped) {
+        while ((ended == WeirNode.REMOVED_BY_OTHERS && rejoins || ended == WeirNode.REPLACED) && !stopped) {
+            if (ended == WeirNode.REMOVED_BY_OTHERS) {
+                backOff();
+            }
             Node again = next.get();
             current = again;
             if (stopped) { // the stop may have gone to the previous node
@@ -44,9 +64,34 @@ final class RejoinLoop {
         return stopped ? 0 : ended;
     }
 
+    /** A start takes CPU from the other nodes, and its lack is the usual reason for one removal after the other. */
+    private void backOff() {
+        long now = System.nanoTime();
+        removedNanos.removeIf(earlier -> now - earlier > RECENT_NANOS);
+        removedNanos.add(now);
+        Duration pause = pause(removedNanos.size());
+        if (!pause.isZero()) {
+            LOG.warn(
+                    "removed {} times within two minutes: this node joins again in {} s",
+                    removedNanos.size(),
+                    pause.toSeconds());
+            stopRequest
+                    .copy()
+                    .completeOnTimeout(null, pause.toMillis(), TimeUnit.MILLISECONDS)
+                    .join();
+        }
+    }
+
+    static Duration pause(int recentRemovals) {
+        return recentRemovals <= WITHOUT_PAUSE
+                ? Duration.ZERO
+                : Duration.ofSeconds(2L << Math.min(MAX_DOUBLINGS, recentRemovals - WITHOUT_PAUSE - 1));
+    }
+
     /** Any thread. */
     void stop() {
         stopped = true;
+        stopRequest.complete(null);
         current.leave();
     }
 

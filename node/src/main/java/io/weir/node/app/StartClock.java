@@ -7,8 +7,15 @@ final class StartClock {
     /** A start that takes this many times its CPU time is still usual. */
     private static final int USUAL_SLOWDOWN = 3;
 
-    private final long begunNanos = System.nanoTime();
+    private long begunNanos = System.nanoTime();
     private final Duration begunCpu = cpu();
+
+    /** Leaves the time of this wait out. */
+    void without(Runnable wait) {
+        long before = System.nanoTime();
+        wait.run();
+        begunNanos += System.nanoTime() - before;
+    }
 
     boolean isStarved() {
         return isStarved(Duration.ofNanos(System.nanoTime() - begunNanos), cpu().minus(begunCpu));

@@ -26,6 +26,7 @@ import io.weir.node.certificates.NodeCertificates;
 import io.weir.node.cluster.ClusterCalls;
 import io.weir.node.cluster.ClusterView;
 import io.weir.node.cluster.CoreLog;
+import io.weir.node.cluster.CoreRole;
 import io.weir.node.cluster.DurableDataAge;
 import io.weir.node.cluster.EdgeLink;
 import io.weir.node.cluster.Members;
@@ -40,6 +41,7 @@ import io.weir.node.dataplane.tls.TlsEngine;
 import io.weir.node.dataplane.tls.TlsResources;
 import io.weir.node.internals.netty.NettyInternals;
 import io.weir.node.internals.pekko.PrivateActors;
+import io.weir.node.log.FileDisk;
 import io.weir.node.membership.JoinWatch;
 import io.weir.node.membership.Membership;
 import io.weir.node.membership.ReleaseGuard;
@@ -89,6 +91,9 @@ final class WeirNode implements RejoinLoop.Node {
     private static final Duration NOTIFY_INTERVAL = Duration.ofMillis(250);
     /** Returned by {@link #run} when the node may rejoin. */
     static final int REMOVED_BY_OTHERS = 3;
+
+    /** Returned by {@link #run} when the node is to start again, as an edge node. */
+    static final int REPLACED = 4;
 
     private static final int REVOCATIONS_BOUND_SECONDS = 20;
     private static final Duration ADMIN_LOOK_AGAIN = Duration.ofSeconds(5);
@@ -191,6 +196,10 @@ final class WeirNode implements RejoinLoop.Node {
                 LOG.debug("stopped or removed while it started", e);
             }
             own.awaitEnd();
+            if (own.wasReplaced() && !stopRequested.get()) {
+                new FileDisk(settings.dataDir()).delete();
+                return REPLACED;
+            }
         }
         return exitStatus();
     }
@@ -230,11 +239,14 @@ final class WeirNode implements RejoinLoop.Node {
         others.ifPresent(they -> lifecycle.starting("a cluster: this node has not joined " + they + " yet"));
         Membership.seedAliasWarning(settings.cluster()).ifPresent(LOG::warn);
         CompletableFuture<?> ended = own.whenEnded().toCompletableFuture();
-        ClusterCalls calls = ClusterCalls.start(own.system());
-        if (settings.role() == NodeSettings.Role.CORE) {
-            JoinWatch.start(own.system(), calls, () -> Membership.startOver(own.system()));
+        awaitRole(own, ended);
+        if (ended.isDone()) {
+            return;
         }
-        boolean joinsFirst = settings.role() == NodeSettings.Role.CORE && others.isPresent() && durable.mayBeOutdated();
+        ClusterCalls calls = ClusterCalls.start(own.system());
+        CoreRole.onTake(
+                own.system(), () -> JoinWatch.start(own.system(), calls, () -> Membership.startOver(own.system())));
+        boolean joinsFirst = Members.of(own.system()).isCore() && others.isPresent() && durable.mayBeOutdated();
         if (joinsFirst) {
             join(own, ended);
             if (!ended.isDone() && own.hasOutdated(durable)) {
@@ -251,13 +263,14 @@ final class WeirNode implements RejoinLoop.Node {
                 calls,
                 new Upgrade.Node(
                         settings.dataDir(),
-                        () -> forced ? CompletableFuture.completedFuture(0) : own.countSeeds(settings.cluster()),
+                        () -> forced ? CompletableFuture.completedFuture(0) : own.countSeeds(),
                         reason -> {
                             if (!lifecycle.isServing()) {
                                 lifecycle.starting(reason);
                             }
                         },
                         control.alerts::oldEntries));
+        own.allowPromotion(calls, lifecycle::isServing, control::catchUpAsCore);
         if (!joinsFirst) {
             join(own, ended);
         }
@@ -266,7 +279,7 @@ final class WeirNode implements RejoinLoop.Node {
             DataPlane dataPlane = open(own, control, telemetry, admin);
             control.tokens.announce(settings.name(), listening.token().digest());
             lifecycle.started();
-            PrivateActors.checkPaths(own.system(), settings.role() == NodeSettings.Role.CORE);
+            PrivateActors.checkPaths(own.system(), Members.of(own.system()).isCore());
             EdgeLink.setStarved(own.system(), false);
             if (settings.isolated() == IsolationMode.SERVE) { // the other modes must notice isolation at once
                 EdgeLink.allowRest(own.system(), dataPlane::pollIdle, () -> snapshots
@@ -303,8 +316,14 @@ final class WeirNode implements RejoinLoop.Node {
         onStop = notifying::wake;
     }
 
+    /** The wait for other nodes is no sign of scarce CPU. */
+    private void awaitRole(Membership own, CompletableFuture<?> ended) {
+        startClock.without(() -> CompletableFuture.anyOf(own.chooseRole(forced).toCompletableFuture(), ended)
+                .join());
+    }
+
     private void join(Membership own, CompletableFuture<?> ended) {
-        if (settings.role() == NodeSettings.Role.EDGE && startClock.isStarved()) {
+        if (!Members.of(own.system()).isCore() && startClock.isStarved()) {
             LOG.info("this node is short of CPU, and joins after other such nodes have started");
             EdgeLink.setStarved(own.system(), true);
         }
@@ -316,9 +335,7 @@ final class WeirNode implements RejoinLoop.Node {
     }
 
     private void recordContact(Membership own) {
-        if (settings.role() == NodeSettings.Role.CORE
-                && own.view().up()
-                && !own.view().isolated()) {
+        if (Members.of(own.system()).isCore() && own.view().up() && !own.view().isolated()) {
             DataDirectory.recordContact(settings.dataDir(), Instant.now());
         }
     }

@@ -48,7 +48,7 @@ public final class ClusterAudit implements AuditLog {
     private static final int SHARE_OF_REFUSALS = 5;
 
     private final String node;
-    private final boolean isCore;
+    private final ActorSystem<?> system;
     private final AuditJournal journal;
     private final ExecutionContextExecutor blocking;
     private final Scheduler scheduler;
@@ -64,7 +64,7 @@ public final class ClusterAudit implements AuditLog {
 
     ClusterAudit(ActorSystem<?> system, String node, AuditJournal journal, Duration retryAfter) {
         this.node = node;
-        this.isCore = Members.of(system).isCore();
+        this.system = system;
         this.scheduler = system.scheduler();
         this.retryAfter = retryAfter;
         this.journal = journal;
@@ -103,7 +103,7 @@ public final class ClusterAudit implements AuditLog {
         if (held.size() > MAX_ENTRIES + MAX_ENTRIES / 10) {
             Set<String> gone = toEvict(held, MAX_ENTRIES);
             gone.forEach(held::remove);
-            if (isCore) {
+            if (Members.of(system).isCore()) {
                 entries.forget(gone);
             }
         }

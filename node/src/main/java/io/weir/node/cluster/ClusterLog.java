@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -80,11 +81,10 @@ public final class ClusterLog implements Extension {
                 created.join().receive(toClient);
             }
         });
-        boolean isCore = Members.of(system).isCore();
-        client = new LogClient(isCore ? new OnCore() : new OnEdge(), new ActorLoop(), network, new SecureRandom());
+        client = new LogClient(new Host(), new ActorLoop(), network, new SecureRandom());
         created.complete(client);
         Members.onChange(system, this::checkConnection);
-        if (!isCore) {
+        if (!Members.of(system).isCore()) {
             Home.get(system).onRepair(client::sync);
             Home.get(system)
                     .onChange(() -> actor.tell(() -> {
@@ -285,6 +285,15 @@ public final class ClusterLog implements Extension {
         writable = open;
     }
 
+    /** Until this node is a core node, the listener gets the address of each voter that looks for the others here. */
+    public void onSearch(Consumer<String> listener) {
+        server = frame -> {
+            if (frame instanceof Frame.Hello hello && hello.from().history().exists()) {
+                listener.accept(hello.from().address());
+            }
+        };
+    }
+
     void setServer(Consumer<Frame.ToServer> own) {
         server = own;
     }
@@ -303,9 +312,8 @@ public final class ClusterLog implements Extension {
 
     private void connect() {
         Members members = Members.of(system);
-        boolean now = members.isCore()
-                ? admitted && members.isServing() && !members.isIsolated()
-                : Home.get(system).address().isPresent();
+        boolean now = Home.get(system).address().isPresent()
+                || members.isCore() && admitted && members.isServing() && !members.isIsolated();
         if (!now) {
             attempt++;
             covered = NEVER;
@@ -328,27 +336,32 @@ public final class ClusterLog implements Extension {
                 }));
     }
 
-    private final class OnCore implements LogClient.Host {
+    /** A node that is being promoted uses its home until it votes. */
+    private final class Host implements LogClient.Host {
         @Override
         public Optional<String> server() {
-            return Optional.of(network.self());
+            Optional<String> home = Home.get(system).address().map(Address::toString);
+            return Members.of(system).isCore() && (admitted || home.isEmpty()) ? Optional.of(network.self()) : home;
+        }
+
+        @Override
+        public Optional<String> otherServer() {
+            Members members = Members.of(system);
+            List<String> others = members.active().stream()
+                    .filter(member -> !members.isCore() && Members.isCore(member) && member.hasRole(Members.LOG_ROLE))
+                    .map(core -> core.address().toString())
+                    .filter(core -> !Home.get(system).is(core))
+                    .toList();
+            return others.isEmpty()
+                    ? Optional.empty()
+                    : Optional.of(others.get(ThreadLocalRandom.current().nextInt(others.size())));
         }
 
         @Override
         public Collection<String> followers() {
-            return EdgeRoster.edgesOf(system).stream().map(Address::toString).toList();
-        }
-    }
-
-    private final class OnEdge implements LogClient.Host {
-        @Override
-        public Optional<String> server() {
-            return Home.get(system).address().map(Address::toString);
-        }
-
-        @Override
-        public Collection<String> followers() {
-            return List.of();
+            return Members.of(system).isCore()
+                    ? EdgeRoster.edgesOf(system).stream().map(Address::toString).toList()
+                    : List.of();
         }
     }
 

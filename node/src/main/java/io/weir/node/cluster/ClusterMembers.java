@@ -44,7 +44,8 @@ public final class ClusterMembers implements ClusterView {
                         members.isReachable(member) && !members.ended().contains(Members.id(member)),
                         members.isSelf(member),
                         members.isLeader(member),
-                        Members.isCore(member)))
+                        Members.isCore(member),
+                        Members.zone(member)))
                 .sorted(Comparator.comparing(ClusterView.Node::address))
                 .toList();
     }
@@ -150,8 +151,9 @@ public final class ClusterMembers implements ClusterView {
         }
 
         private void compare(ClusterView.Node member, ClusterView.@org.jspecify.annotations.Nullable Node before) {
-            if (before == null) {
-                info.accept(describe(member) + " has joined the cluster");
+            if (before == null || member.core() && !before.core()) {
+                info.accept(
+                        describe(member) + (before == null ? " has joined the cluster" : " has become a core node"));
                 if (member.core() && !lost.containsKey(member.name())) {
                     // A replacement may have another name. The lost node then is listed as a voter that is away.
                     lost.entrySet().stream()

@@ -55,6 +55,7 @@ public interface ClusterView {
      * @param reachable whether it replies to heartbeats from this node or its other monitors
      * @param self whether it is this node
      * @param leader whether it is the cluster leader
+     * @param zone empty if it has none
      */
     record Node(
             String name,
@@ -63,5 +64,6 @@ public interface ClusterView {
             boolean reachable,
             boolean self,
             boolean leader,
-            boolean core) {}
+            boolean core,
+            String zone) {}
 }

@@ -51,6 +51,7 @@ public final class CoreLog implements Extension {
     private volatile Optional<LogStatus> status = Optional.empty();
     private volatile boolean knowsCluster;
     private volatile boolean listens;
+    private volatile Peer.Candidacy candidacy = Peer.Candidacy.ANY_SEAT;
 
     private CoreLog(ActorSystem<?> system) {
         this.system = system;
@@ -135,6 +136,23 @@ public final class CoreLog implements Extension {
         tell(own -> own.formAlone(System.currentTimeMillis()));
     }
 
+    /** Sets whether and in whose place this node asks to become a voter. By default it does. */
+    public void setCandidacy(Peer.Candidacy next) {
+        candidacy = next;
+        tell(LogServer::changed);
+    }
+
+    public Peer.Candidacy candidacy() {
+        return candidacy;
+    }
+
+    /** See {@link LogServer#meet}. Does nothing on an edge node. */
+    public void meet(List<String> addresses) {
+        if (server.isDone()) {
+            tell(own -> own.meet(addresses));
+        }
+    }
+
     /** Tells the other core nodes that this one takes traffic. */
     public void listening() {
         if (!listens) {
@@ -170,11 +188,13 @@ public final class CoreLog implements Extension {
         @Override
         public Peer.Presence presence() {
             Members members = Members.of(system);
+            boolean isMember = members.isCore() && members.isServing();
             return new Peer.Presence(
                     members.self().uniqueAddress().longUid(),
-                    members.isServing(),
-                    members.isServing() && !members.isIsolated(),
-                    listens);
+                    isMember,
+                    isMember && !members.isIsolated(),
+                    listens,
+                    candidacy);
         }
 
         @Override
@@ -186,6 +206,12 @@ public final class CoreLog implements Extension {
                                 contacts = found.stream().map(Address::toString).toList());
             }
             return contacts;
+        }
+
+        @Override
+        public boolean hasEdgeContact() {
+            return Members.of(system).edges().stream()
+                    .anyMatch(edge -> contacts.contains(edge.address().toString()));
         }
 
         /** Nodes of release 0.3.0 have no log. */

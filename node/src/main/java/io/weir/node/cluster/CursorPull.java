@@ -3,6 +3,7 @@ package io.weir.node.cluster;
 import io.weir.node.cluster.NodeCalls.Node;
 import io.weir.node.cluster.NodeCalls.Topic;
 import io.weir.node.support.OnDemandTask;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -122,6 +123,19 @@ public final class CursorPull<C> {
                 .thenApply(NodeCalls.Replies::missing);
     }
 
+    /** For a node that has become a core node: pulls all that the others have, and saves it. Fails if none of them replies. */
+    public CompletionStage<?> catchUp() {
+        List<String> others = calls.nodes().stream()
+                .filter(node -> node.core() && node.reachable() && !node.name().equals(calls.self()))
+                .map(Node::name)
+                .toList();
+        return calls.gather(others, node -> peer(node).pullToEnd())
+                .thenCompose(pulled -> pulled.byNode().isEmpty()
+                        ? CompletableFuture.failedFuture(
+                                new IOException("no core node has sent its " + settings.name()))
+                        : store.save().thenApply(saved -> true));
+    }
+
     /** Makes all core nodes store this node's changes now, and completes with those for which that failed. Never fails. */
     public CompletionStage<List<String>> handOver() {
         CompletionStage<Boolean> saved = store.save().handle((any, failure) -> failure == null);
@@ -229,6 +243,7 @@ public final class CursorPull<C> {
         private final String node;
         private CompletableFuture<Boolean> last = done();
         private C cursor = settings.start();
+        private volatile boolean unfinished;
 
         // Only used by tick().
         String id = "";
@@ -237,6 +252,10 @@ public final class CursorPull<C> {
         Peer(String node) {
             this.node = node;
             announcement = new Duty(() -> calls.call(node, changedTopic, calls.self(), settings.timeout()));
+        }
+
+        CompletionStage<Boolean> pullToEnd() {
+            return pull().thenCompose(any -> unfinished ? pullToEnd() : done());
         }
 
         /** One round at a time. */
@@ -249,7 +268,8 @@ public final class CursorPull<C> {
         }
 
         private CompletionStage<Boolean> page(int index) {
-            if (index == MAX_PAGES) {
+            unfinished = index == MAX_PAGES;
+            if (unfinished) {
                 catchUp.due.set(true);
                 wake();
                 return done();

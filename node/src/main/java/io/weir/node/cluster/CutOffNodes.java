@@ -83,7 +83,7 @@ public final class CutOffNodes implements Extension {
         Members members = Members.of(system);
         silentEdges.stream()
                 .filter(edge -> !members.all().contains(edge))
-                .forEach(edge -> known.put(edgeId(edge, EDGE_NOTED), CutOff.of(edge)));
+                .forEach(edge -> known.put(edgeId(Members.id(edge), EDGE_NOTED), CutOff.of(edge)));
         silentEdges = members.edges().stream()
                 .filter(edge -> !members.isReachable(edge))
                 .toList();
@@ -113,14 +113,24 @@ public final class CutOffNodes implements Extension {
     }
 
     void add(Member member) {
-        String id = Members.isCore(member) ? Members.id(member) : edgeId(member, EDGE_LISTED);
+        String id = Members.isCore(member) ? Members.id(member) : edgeId(Members.id(member), EDGE_LISTED);
         CutOff cutOff = CutOff.of(member);
         known.put(id, cutOff); // changes may come before the entry does
         entries.publish(id, cutOff.text());
     }
 
-    private static String edgeId(Member edge, Duration listed) {
-        return EDGE_ID + (System.currentTimeMillis() + listed.toMillis()) + ' ' + Members.id(edge);
+    /** Another node has taken the place of this core node. From now on it is listed as long as an edge node would be. */
+    public void replaced(String name) {
+        Map.copyOf(known).forEach((id, node) -> {
+            if (node.name.equals(name) && !id.startsWith(EDGE_ID)) {
+                entries.publish(edgeId(id, EDGE_LISTED), node.text());
+                entries.forget(List.of(id));
+            }
+        });
+    }
+
+    private static String edgeId(String id, Duration listed) {
+        return EDGE_ID + (System.currentTimeMillis() + listed.toMillis()) + ' ' + id;
     }
 
     private static boolean isExpired(String id) {

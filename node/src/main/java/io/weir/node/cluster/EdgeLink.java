@@ -60,25 +60,36 @@ public final class EdgeLink {
     /**
      * Call once.
      *
-     * @param seeds addresses of core nodes; must not block
+     * @param seeds addresses of nodes that may be core nodes; must not block
      */
     public static void join(ActorSystem<?> system, Supplier<CompletionStage<List<Address>>> seeds) {
         EdgeLink link = new EdgeLink(system, seeds);
         EdgeReplica.get(system);
         SystemActors.receive(
                 system, WIRE, link.actor, (EdgeMessage message) -> link.state.onMessage(message, System.nanoTime()));
-        Periodic.start(
+        Periodic.repeat(
                 system,
                 "edge-heartbeat",
-                Duration.ZERO,
                 LinkState.HEARTBEAT,
-                () -> link.actor.tell(link::tick),
+                () -> {
+                    boolean goesOn = !link.home.outgrown;
+                    link.actor.tell(goesOn ? link::tick : link::close);
+                    return goesOn;
+                },
                 system.dispatchers().lookup(SystemActors.membershipDispatcher(system)));
         CoordinatedShutdown.get(system.classicSystem())
                 .addTask(CoordinatedShutdown.PhaseClusterLeave(), "weir-edge-leave", () -> {
+                    if (link.home.outgrown) {
+                        return CompletableFuture.completedFuture(Done.getInstance());
+                    }
                     link.actor.tell(link::leave);
                     return link.left.completeOnTimeout(Done.getInstance(), 2, TimeUnit.SECONDS);
                 });
+    }
+
+    /** Ends the link of a node that has become a core node and a voter. */
+    public static void end(ActorSystem<?> system) {
+        Home.get(system).outgrown = true;
     }
 
     /** Sets what runs when this node has a home again after it may have been left out of changes. It must not block. */
@@ -117,6 +128,13 @@ public final class EdgeLink {
                 member.uniqueAddress(), PrivateValues.upNumber(member), status, member.roles(), member.appVersion());
     }
 
+    private void close() {
+        state.leave();
+        home.resting = false;
+        home.revision = 0;
+        home.set(Optional.empty());
+    }
+
     private void tick() {
         state.tick(System.nanoTime());
         home.resting = state.isResting();
@@ -129,7 +147,7 @@ public final class EdgeLink {
         all.add(gone);
         Set<Member> unreachable =
                 all.stream().filter(member -> !last.isReachable(member)).collect(Collectors.toSet());
-        Members.extend(system, new Members(gone, all, unreachable, null));
+        Members.setHomeView(system, new Members(gone, all, unreachable, null));
         state.leave();
     }
 
@@ -161,8 +179,10 @@ public final class EdgeLink {
 
         @Override
         public void search() {
-            List<Address> known =
-                    Members.of(system).cores().stream().map(Member::address).toList();
+            List<Address> known = Members.of(system).cores().stream()
+                    .filter(core -> !core.equals(self))
+                    .map(Member::address)
+                    .toList();
             known.forEach(EdgeLink.this::ask);
             seeds.get().thenAccept(found -> found.stream()
                     .filter(seed -> !known.contains(seed) && !seed.equals(self.address()))
@@ -185,7 +205,7 @@ public final class EdgeLink {
 
         @Override
         public boolean isIdle() {
-            return home.idle.getAsBoolean();
+            return home.idle.getAsBoolean() && !Members.of(system).isCore();
         }
 
         @Override
@@ -231,7 +251,7 @@ public final class EdgeLink {
                     }
                 }
             }
-            Members.extend(
+            Members.setHomeView(
                     system,
                     new Members(self, all, unreachable, leader == null ? null : AddressFromURIString.parse(leader)));
         }
@@ -239,7 +259,7 @@ public final class EdgeLink {
         @Override
         public void isolated() {
             Members last = Members.of(system);
-            Members.extend(system, new Members(self, last.all(), Set.copyOf(last.others()), null));
+            Members.setHomeView(system, new Members(self, last.all(), Set.copyOf(last.others()), null));
             home.set(Optional.empty());
         }
 

@@ -56,6 +56,8 @@ public final class EdgeReplica implements Replica, Extension {
     /** By key. Changed by the actor only. */
     private final Map<String, Copy> copies = new ConcurrentHashMap<>();
 
+    private volatile @Nullable Consumer<ReplicaMessage> server;
+
     private static final class Copy {
         final Encoded key;
         final List<Consumer<Encoded>> listeners = new ArrayList<>();
@@ -74,7 +76,20 @@ public final class EdgeReplica implements Replica, Extension {
         SystemActors.receive(system, ReplicaServer.WIRE, actor, this::onMessage);
         Runnable followAll = () -> actor.tell(() -> follow(List.copyOf(copies.values())));
         home.onChange(followAll);
-        Periodic.start(system, "edge-values", REPAIR, followAll);
+        Periodic.onDemand(system, "edge-values", REPAIR, () -> {
+                    followAll.run();
+                    return !home.outgrown;
+                })
+                .wake();
+    }
+
+    /** On a node that has been an edge node, both sides have the same address. Returns false on any other. */
+    static boolean share(ActorSystem<?> system, Consumer<ReplicaMessage> server) {
+        if (!system.hasExtension(ID)) {
+            return false;
+        }
+        get(system).server = server;
+        return true;
     }
 
     static EdgeReplica get(ActorSystem<?> system) {
@@ -172,7 +187,10 @@ public final class EdgeReplica implements Replica, Extension {
     }
 
     private void onMessage(ReplicaMessage message) {
-        if (message instanceof ReplicaMessage.Changed changed && home.is(changed.core())) {
+        Consumer<ReplicaMessage> own = server;
+        if (own != null && Members.of(system).isCore() && !(message instanceof ReplicaMessage.Changed)) {
+            own.accept(message);
+        } else if (message instanceof ReplicaMessage.Changed changed && home.is(changed.core())) {
             hold(changed.key(), changed.value());
         } else if (message instanceof ReplicaMessage.Refresh refresh) {
             refresh(refresh);

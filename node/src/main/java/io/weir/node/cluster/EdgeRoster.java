@@ -134,7 +134,8 @@ public final class EdgeRoster implements Extension {
 
     private RosterState.Cores cores() {
         Members members = Members.of(system);
-        Optional<String> obstacle = members.isUp() ? Optional.empty() : Optional.of("it is starting or stopping");
+        Optional<String> obstacle =
+                members.isCore() && members.isUp() ? Optional.empty() : Optional.of("it is starting or stopping");
         return new RosterState.Cores(
                 members.cores().stream()
                         .map(core -> node(core, members.isReachable(core)))
@@ -176,7 +177,7 @@ public final class EdgeRoster implements Extension {
                 .filter(entry -> !entry.edge().reachable())
                 .map(entry -> member(entry.edge()))
                 .collect(Collectors.toSet());
-        Members.extend(system, new Members(Members.of(system).self(), edges, unreachable, null));
+        Members.setRoster(system, new Members(Members.of(system).self(), edges, unreachable, null));
         state.hold(entries, System.nanoTime());
     }
 

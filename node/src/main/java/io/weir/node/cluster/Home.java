@@ -27,6 +27,10 @@ public final class Home implements Extension {
 
     volatile boolean starved;
     volatile boolean resting;
+
+    /** This node has become a core node, and needs no home any more. */
+    volatile boolean outgrown;
+
     volatile BooleanSupplier idle = () -> false;
     volatile LongSupplier ownRevision = () -> 0;
     volatile Runnable onReconnect = () -> {};

@@ -8,12 +8,16 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.Cancellable;
@@ -37,7 +41,8 @@ import scala.jdk.javaapi.CollectionConverters;
  * order of the addresses. Immutable.
  *
  * <p>Only core nodes are members of Pekko's cluster. Edge nodes are reached by {@link SystemActors}, but have no sharding,
- * singletons, receptionist or remote death watch of their own: use {@link Placement} and {@link Services}.
+ * singletons, receptionist or remote death watch of their own: use {@link Placement} and {@link Services}. An edge node can become a
+ * core node while it runs, and keeps its {@link #id}: see {@link CoreRole}.
  */
 public final class Members {
     /** A member's name travels as one of its roles. */
@@ -56,6 +61,9 @@ public final class Members {
 
     /** Members without it are core nodes. */
     public static final String EDGE_ROLE = "edge";
+
+    /** The cluster chooses whether the member is a core node. While it is none, {@link #EDGE_ROLE} is added outside of Pekko. */
+    public static final String AUTO_ROLE = "auto";
 
     private static final ExtensionId<Watch> WATCH = new ExtensionId<>() {
         @Override
@@ -104,9 +112,22 @@ public final class Members {
         return system.registerExtension(WATCH).current();
     }
 
-    /** Sets what Pekko does not know: the edge nodes on a core node, and all members on an edge node. */
-    static void extend(ActorSystem<?> system, Members known) {
-        system.registerExtension(WATCH).extend(known);
+    /** Sets all members, as an edge node has them from its home. */
+    static void setHomeView(ActorSystem<?> system, Members known) {
+        Watch watch = system.registerExtension(WATCH);
+        watch.extend(before -> new Extra(known, before.roster(), before.joins()));
+    }
+
+    /** Sets the edge nodes, as a core node has them from the others. */
+    static void setRoster(ActorSystem<?> system, Members edges) {
+        Watch watch = system.registerExtension(WATCH);
+        watch.extend(before -> new Extra(before.homeView(), edges, before.joins()));
+    }
+
+    /** Makes this node a core node: at once, or if it runs as an edge node, when it is up in Pekko's cluster. */
+    static void becomeCore(ActorSystem<?> system) {
+        Watch watch = system.registerExtension(WATCH);
+        watch.extend(before -> new Extra(before.homeView(), before.roster(), true));
     }
 
     /** Sets {@link #ended}. */
@@ -328,6 +349,35 @@ public final class Members {
         return member.status().equals(status);
     }
 
+    /**
+     * The view of a core node. A node that is being promoted is in both lists, and counts as an edge node until it is up as a core
+     * node. So it never seems to join or to leave.
+     */
+    static Members merge(Member self, Members cores, Members edges) {
+        List<Member> all = new ArrayList<>();
+        Set<Member> unreachable = new HashSet<>();
+        BiConsumer<Members, Member> add = (source, member) -> {
+            all.add(member);
+            if (!source.isReachable(member)) {
+                unreachable.add(member);
+            }
+        };
+        cores.members.stream()
+                .filter(core ->
+                        !is(core, MemberStatus.joining()) || !edges.edges().contains(core))
+                .forEach(core -> add.accept(cores, core));
+        Set<Member> taken = Set.copyOf(all);
+        edges.edges().stream().filter(edge -> !taken.contains(edge)).forEach(edge -> add.accept(edges, edge));
+        return new Members(self, all, unreachable, cores.leader);
+    }
+
+    /**
+     * What Pekko does not know.
+     *
+     * @param joins this node is to become a core node
+     */
+    private record Extra(@Nullable Members homeView, @Nullable Members roster, boolean joins) {}
+
     /** Holds the current view and calls the listeners. */
     private static final class Watch implements Extension {
         private static final Duration FIRST_CHECK = Duration.ofMillis(10);
@@ -336,18 +386,20 @@ public final class Members {
         private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
         private final ActorSystem<?> system;
         private final Cluster cluster;
-        private volatile @Nullable Members extension;
+        private final AtomicReference<Extra> extension = new AtomicReference<>(new Extra(null, null, false));
+        private volatile boolean core;
         private volatile Set<String> ended = Set.of();
         private volatile List<Long> voters = List.of();
         private volatile @Nullable Built built;
         private @Nullable Members announced;
         private Cancellable nextCheck = Cancellable.alreadyCancelled();
 
-        private record Built(CurrentClusterState state, @Nullable Members extension, Members view) {}
+        private record Built(CurrentClusterState state, Extra extension, Members view) {}
 
         Watch(ActorSystem<?> system) {
             this.system = system;
             cluster = Cluster.get(system);
+            core = isCore(cluster.selfMember()) && !cluster.selfMember().hasRole(AUTO_ROLE);
             onEvent(system, "weir-members", ClusterDomainEvent.class, event -> checkAfterEvent(FIRST_CHECK));
         }
 
@@ -356,7 +408,7 @@ public final class Members {
         Members current() {
             Built last = built;
             CurrentClusterState state = cluster.state();
-            Members more = extension;
+            Extra more = Objects.requireNonNull(extension.get());
             Set<String> gone = ended;
             List<Long> voting = voters;
             if (last == null
@@ -374,23 +426,33 @@ public final class Members {
             return last.view;
         }
 
-        private Members build(CurrentClusterState state, @Nullable Members more) {
-            if (more != null && !more.isCore()) {
-                return more;
-            }
-            List<Member> all = new ArrayList<>(CollectionConverters.asJava(state.members()));
-            Set<Member> unreachable = new HashSet<>(state.getUnreachable());
+        private Members build(CurrentClusterState state, Extra more) {
+            List<Member> all = List.copyOf(CollectionConverters.asJava(state.members()));
             Member own = cluster.selfMember();
             Member self = all.stream().filter(own::equals).findFirst().orElse(own);
-            if (more != null && !all.isEmpty()) {
-                all.addAll(more.members);
-                unreachable.addAll(more.unreachable);
+            Members homeView = more.homeView();
+            if (more.joins() && (homeView == null || all.contains(self) && serves(self))) {
+                core = true;
             }
-            return new Members(self, all, unreachable, state.getLeader());
+            if (!core) {
+                return homeView != null ? homeView : new Members(asEdge(self), List.of(), Set.of(), null);
+            }
+            Members cores = new Members(self, all, Set.copyOf(state.getUnreachable()), state.getLeader());
+            Members edges = more.roster() != null ? more.roster() : homeView;
+            return edges == null || all.isEmpty() ? cores : merge(self, cores, edges);
         }
 
-        void extend(Members known) {
-            extension = known;
+        private static Member asEdge(Member member) {
+            return PrivateValues.member(
+                    member.uniqueAddress(),
+                    PrivateValues.upNumber(member),
+                    member.status(),
+                    member.roles().incl(EDGE_ROLE),
+                    member.appVersion());
+        }
+
+        void extend(UnaryOperator<Extra> change) {
+            extension.updateAndGet(change);
             check();
         }
 

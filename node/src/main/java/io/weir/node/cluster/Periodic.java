@@ -51,6 +51,12 @@ public final class Periodic {
         };
     }
 
+    /** Runs the task now, and after each interval until it returns false. */
+    public static void repeat(
+            ActorSystem<?> system, String name, Duration interval, BooleanSupplier task, ExecutionContext executor) {
+        new OnDemandTask(name, interval, scheduler(system, executor), task).wakeAfter(Duration.ZERO);
+    }
+
     /** For a short task that does not block. The first run is after one interval. */
     public static void start(ActorSystem<?> system, String name, Duration interval, Runnable task) {
         start(system, name, interval, interval, task, system.executionContext());

@@ -1,6 +1,8 @@
 package io.weir.node.cluster;
 
 import com.typesafe.config.ConfigFactory;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -13,6 +15,7 @@ import org.apache.pekko.cluster.sharding.typed.javadsl.Entity;
 import org.apache.pekko.cluster.typed.ClusterSingleton;
 import org.apache.pekko.cluster.typed.ClusterSingletonSettings;
 import org.apache.pekko.cluster.typed.SingletonActor;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Starts sharded entities and singletons on the core nodes. An edge node sends its messages for them to its {@link Home}, which
@@ -48,15 +51,22 @@ public final class Placement {
 
     private static <M> ActorRef<M> onCores(ActorSystem<?> system, String name, Supplier<ActorRef<M>> start) {
         String relay = name + "-relay";
-        if (Members.of(system).isCore()) {
+        AtomicReference<@Nullable ActorRef<M>> local = new AtomicReference<>();
+        CoreRole.onTake(system, () -> {
             ActorRef<M> target = start.get();
             system.systemActorOf(SystemActors.forwarding(target, (M message) -> message), relay, Props.empty());
-            return target;
-        }
+            local.set(target);
+        });
         Home home = Home.get(system);
+        ActorRef<M> started = local.get();
+        if (started != null && Members.of(system).isCore()) {
+            return started;
+        }
         Behavior<M> proxy = Behaviors.receiveMessage(message -> {
             home.address()
-                    .ifPresent(core -> SystemActors.on(system, core, relay).tell(message));
+                    .map(core -> SystemActors.<M>on(system, core, relay))
+                    .or(() -> Optional.ofNullable(local.get()))
+                    .ifPresent(target -> target.tell(message));
             return Behaviors.same();
         });
         return system.systemActorOf(proxy, name + "-proxy", Props.empty());

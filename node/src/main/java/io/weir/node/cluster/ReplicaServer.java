@@ -54,7 +54,9 @@ final class ReplicaServer {
 
     static void start(ActorSystem<?> system) {
         ReplicaServer server = new ReplicaServer(system);
-        SystemActors.receive(system, WIRE, server.actor, server::onMessage);
+        if (!EdgeReplica.share(system, message -> server.actor.tell(() -> server.onMessage(message)))) {
+            SystemActors.receive(system, WIRE, server.actor, server::onMessage);
+        }
     }
 
     private void onMessage(ReplicaMessage message) {

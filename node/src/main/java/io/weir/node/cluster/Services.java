@@ -4,6 +4,8 @@ import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
@@ -24,9 +26,7 @@ public final class Services {
 
     /** Once for each key and node. */
     public static <T> void register(ActorSystem<?> system, ServiceKey<T> key, ActorRef<T> service) {
-        if (Members.of(system).isCore()) {
-            system.receptionist().tell(Receptionist.register(key, service));
-        }
+        CoreRole.onTake(system, () -> system.receptionist().tell(Receptionist.register(key, service)));
         system.systemActorOf(SystemActors.forwarding(service, (T message) -> message), name(key), Props.empty());
     }
 
@@ -37,11 +37,11 @@ public final class Services {
             directory.listed(listing.getServiceInstances(key));
             return Behaviors.same();
         });
-        if (Members.of(system).isCore()) {
+        CoreRole.onTake(system, () -> {
             String name = key.id() + "-listings-" + SUBSCRIBERS.incrementAndGet();
             system.receptionist()
                     .tell(Receptionist.subscribe(key, system.systemActorOf(listings, name, Props.empty())));
-        }
+        });
         Members.onChange(system, directory::publish);
     }
 
@@ -53,6 +53,9 @@ public final class Services {
         private final ActorSystem<?> system;
         private final ServiceKey<T> key;
         private final Consumer<Set<ActorRef<T>>> listener;
+        /** Also those that have become core nodes. */
+        private final Set<Member> edges = new HashSet<>();
+
         private Set<ActorRef<T>> listed = Set.of();
         private Set<ActorRef<T>> published = Set.of();
 
@@ -69,10 +72,18 @@ public final class Services {
 
         synchronized void publish() {
             Members members = Members.of(system);
+            edges.retainAll(members.all());
+            edges.addAll(members.edges());
+            boolean wasEdge = edges.contains(members.self());
             Set<ActorRef<T>> all = new HashSet<>(listed);
+            Set<Address> found = listed.stream()
+                    .map(service -> service.path().address())
+                    .map(address -> address.hasGlobalScope() ? address : system.address())
+                    .collect(Collectors.toSet());
             for (Member member : members.serving()) {
-                boolean isListed = members.isCore() && Members.isCore(member);
-                if (!isListed && members.isReachable(member)) {
+                // A node that has just been promoted is not listed yet, and has no listing.
+                boolean byName = wasEdge || edges.contains(member);
+                if (byName && !found.contains(member.address()) && members.isReachable(member)) {
                     all.add(SystemActors.on(system, member.address(), name(key)));
                 }
             }

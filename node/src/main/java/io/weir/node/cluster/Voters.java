@@ -22,6 +22,9 @@ import org.apache.pekko.actor.typed.ExtensionId;
 
 /** The voters of the log, for operators. Thread-safe, never blocks. */
 public final class Voters implements Extension {
+    /** The beginning of the problem of a voter that does not count for a majority. */
+    public static final String CANNOT_WRITE = "cannot write the log: ";
+
     private static final NodeCalls.Topic<Boolean, View> VIEW =
             new NodeCalls.Topic<>("voters", Boolean.class, View.class);
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
@@ -98,7 +101,7 @@ public final class Voters implements Extension {
 
     private static String problem(LogStatus log) {
         if (!log.failure().isEmpty()) {
-            return "cannot write the log: " + log.failure();
+            return CANNOT_WRITE + log.failure();
         }
         List<String> others = log.strangers().stream().map(Peer::name).sorted().toList();
         return others.isEmpty()

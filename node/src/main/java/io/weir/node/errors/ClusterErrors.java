@@ -100,7 +100,7 @@ public final class ClusterErrors implements AutoCloseable {
         this.clock = clock;
         this.revision = revision;
         PrivateFiles.open(folder);
-        store = new ErrorStore(folder, calls.self(), calls.isCore());
+        store = new ErrorStore(folder, calls.self(), calls::isCore);
         worker.executor().execute(store::load);
         calls.serve(CHANGES, fetch -> worker.call(() -> (fetch.collect() ? collect() : store).since(fetch.cursor())));
         copies = new CursorPull<>(COPY, calls, worker.scheduler(), new Copy());
@@ -167,6 +167,11 @@ public final class ClusterErrors implements AutoCloseable {
     /** Stores this node's groups on all core nodes, and returns those that are missing. Never fails. */
     public CompletionStage<List<String>> handOver() {
         return copies.handOver();
+    }
+
+    /** See {@link CursorPull#catchUp}. */
+    public CompletionStage<?> catchUp() {
+        return copies.catchUp();
     }
 
     /** Includes every request that had ended before the call, on all nodes that are not missing. */

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /** This node's copy of all groups, in memory and in 16 files by the first digit of the id. Used by one thread. */
@@ -40,7 +41,7 @@ final class ErrorStore {
 
     private final Path folder;
     private final String node;
-    private final boolean isCore;
+    private final BooleanSupplier isCore;
     private final String run = UUID.randomUUID().toString();
     private final Map<ErrorGroup.Key, Entry> entries = new HashMap<>();
     private final Set<Character> unsaved = new HashSet<>();
@@ -55,7 +56,7 @@ final class ErrorStore {
 
     private final Map<String, Notes> logged = new HashMap<>();
 
-    ErrorStore(Path folder, String node, boolean isCore) {
+    ErrorStore(Path folder, String node, BooleanSupplier isCore) {
         this.isCore = isCore;
         this.folder = folder;
         this.node = node;
@@ -92,7 +93,9 @@ final class ErrorStore {
 
     void add(ErrorCollector.Batch batch) {
         Entry known = entries.get(batch.key());
-        String id = isCore ? origin : ErrorGroup.edgeOrigin(origin, batch.last().time());
+        String id = isCore.getAsBoolean()
+                ? origin
+                : ErrorGroup.edgeOrigin(origin, batch.last().time());
         Tally own = known == null ? Tally.NONE : known.group().tallies().getOrDefault(id, Tally.NONE);
         merge(new ErrorGroup(
                 batch.key(),

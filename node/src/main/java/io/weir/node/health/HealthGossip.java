@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 
 /**
@@ -26,7 +27,7 @@ final class HealthGossip {
 
     private final String self;
     private final String name;
-    private final boolean core;
+    private final BooleanSupplier core;
     private final BiConsumer<String, HealthMessage> send;
     private final Map<String, NodeHealth> reports = new HashMap<>();
     private final Map<String, NodeLoad> loads = new HashMap<>();
@@ -37,7 +38,7 @@ final class HealthGossip {
     private int turn;
 
     /** @param send to the member of that id; messages may get lost */
-    HealthGossip(String self, String name, boolean core, BiConsumer<String, HealthMessage> send) {
+    HealthGossip(String self, String name, BooleanSupplier core, BiConsumer<String, HealthMessage> send) {
         this.core = core;
         this.self = self;
         this.name = name;
@@ -71,7 +72,7 @@ final class HealthGossip {
             if (before.containsKey(node)) {
                 return;
             }
-            if (core) {
+            if (core.getAsBoolean()) {
                 send.accept(node, digest(List.of(node), false));
             } else if (peer.core()) {
                 // An edge node learns of the others from the core nodes, so that it needs no connection to each.

@@ -124,7 +124,7 @@ final class HealthMonitor extends AbstractBehavior<HealthCommand> {
         this.log = new EndpointLog(healthResults::nameOf, LOG::info, LOG::warn);
         this.self = Members.id(Members.of(context.getSystem()).self());
         this.gossip = new HealthGossip(
-                self, ports.nodeName(), Members.of(context.getSystem()).isCore(), this::send);
+                self, ports.nodeName(), () -> Members.of(context.getSystem()).isCore(), this::send);
         outliers = new OutlierDetection(self, this::send);
         outlierTimer = Periodic.onDemand(context, "health-outliers", OUTLIER_INTERVAL, Tick.OUTLIERS);
         probeTimer = Periodic.onDemand(context, "health-probes", PROBE_INTERVAL, Tick.PROBES);

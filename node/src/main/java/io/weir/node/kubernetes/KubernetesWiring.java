@@ -4,6 +4,7 @@ import io.weir.config.controller.Controller;
 import io.weir.config.controller.ControllerProblem;
 import io.weir.config.formation.NodeSettings;
 import io.weir.config.model.Endpoint;
+import io.weir.node.cluster.CoreRole;
 import io.weir.node.cluster.Members;
 import io.weir.node.cluster.Periodic;
 import io.weir.node.configuration.ConfigControl;
@@ -99,9 +100,10 @@ public final class KubernetesWiring {
 
     /** Call once the node is a member. */
     public void open(ConfigControl config) {
-        if (settings.role() == NodeSettings.Role.EDGE) {
-            return;
-        }
+        CoreRole.onTake(system, () -> standForElection(config));
+    }
+
+    private void standForElection(ConfigControl config) {
         OnDemandTask election = Periodic.onDemandBlocking(system, "kubernetes-election", RETRY, () -> elect(config));
         Members.onChange(system, () -> election.wakeAfter(Duration.ZERO));
         config.onActivate(() -> {

@@ -20,6 +20,16 @@ public final class FileDisk implements LogDisk {
         file = dataDir.resolve("log").resolve("entries");
     }
 
+    /** Whether this node has been admitted to a log. */
+    public boolean exists() {
+        return Files.exists(file);
+    }
+
+    /** For a node that is no core node any more. */
+    public void delete() throws IOException {
+        Files.deleteIfExists(file);
+    }
+
     @Override
     public long size() throws IOException {
         return Files.exists(file) ? Files.size(file) : 0;

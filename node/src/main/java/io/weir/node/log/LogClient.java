@@ -53,12 +53,18 @@ public final class LogClient {
     private long lastId;
     private long nextSyncMillis = Long.MIN_VALUE;
     private long syncPauseMillis = PUSH_MILLIS;
+    private boolean syncsElsewhere;
     private boolean ticking;
 
     /** Called on the loop; must not block. */
     public interface Host {
         /** The core node that takes this node's requests. */
         Optional<String> server();
+
+        /** A core node to fetch changes from while that one may hang. */
+        default Optional<String> otherServer() {
+            return Optional.empty();
+        }
 
         /** The nodes that get their changes from this one. */
         Collection<String> followers();
@@ -219,7 +225,11 @@ public final class LogClient {
     }
 
     private void request(Frame.Call call) {
-        host.server().ifPresent(server -> network.send(server, new Frame.Request(network.self(), 0, call)));
+        host.server().ifPresent(server -> send(server, call));
+    }
+
+    private void send(String server, Frame.Call call) {
+        network.send(server, new Frame.Request(network.self(), 0, call));
     }
 
     private CompletableFuture<Frame> ask(LongConsumer send, Duration timeout) {
@@ -291,6 +301,7 @@ public final class LogClient {
         }
         apply(whole ? replacing(update.changes()) : update.changes());
         position = to;
+        syncsElsewhere = false;
         nextSyncMillis = Long.MIN_VALUE;
         syncPauseMillis = PUSH_MILLIS;
         // A follower that needs everything asks for it.
@@ -351,7 +362,11 @@ public final class LogClient {
         if (loop.millis() >= nextSyncMillis) {
             syncPauseMillis = Math.min(2 * syncPauseMillis, waiters.isEmpty() ? REPEAT_MILLIS : MAX_SYNC_PAUSE_MILLIS);
             nextSyncMillis = loop.millis() + syncPauseMillis;
-            request(new Frame.Sync(position));
+            // A server that has not sent a change which other nodes have may be frozen.
+            syncsElsewhere =
+                    !syncsElsewhere && !waiters.isEmpty() && position.history().exists();
+            Optional<String> server = syncsElsewhere ? host.otherServer().or(host::server) : host.server();
+            server.ifPresent(core -> send(core, new Frame.Sync(position)));
         }
     }
 

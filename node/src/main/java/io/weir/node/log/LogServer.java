@@ -74,6 +74,11 @@ public final class LogServer {
         /** The core nodes in this node's cluster of actor systems: their addresses, by incarnation. */
         Map<Long, String> members();
 
+        /** Whether one of the {@link #contacts} is an edge node, which names the voters to a node that asks. */
+        default boolean hasEdgeContact() {
+            return false;
+        }
+
         void changed(LogStatus status);
     }
 
@@ -116,6 +121,11 @@ public final class LogServer {
         stepping = false;
         leadersGroup = Group.NONE;
         changed();
+    }
+
+    /** Asks core nodes that are not among the contacts who they are. */
+    public void meet(List<String> addresses) {
+        addresses.stream().filter(address -> peers.at(address).isEmpty()).forEach(address -> greet(address, true));
     }
 
     /** Announces an orderly stop. */
@@ -457,6 +467,7 @@ public final class LogServer {
         List<String> contacts = host.contacts();
         return !contacts.isEmpty()
                 && !contacts.contains(network.self())
+                && !host.hasEdgeContact()
                 && peers.alive().stream()
                         .noneMatch(peer -> contacts.contains(peer.address())
                                 && store.group().has(peer.id()));

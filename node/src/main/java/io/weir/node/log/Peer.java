@@ -25,7 +25,20 @@ public record Peer(
      * @param majority whether the members that it reaches are a majority of the voters
      * @param listens whether it has opened the listeners of a configuration
      */
-    public record Presence(long incarnation, boolean member, boolean majority, boolean listens) {}
+    public record Presence(long incarnation, boolean member, boolean majority, boolean listens, Candidacy candidacy) {
+        public Presence(long incarnation, boolean member, boolean majority, boolean listens) {
+            this(incarnation, member, majority, listens, Candidacy.ANY_SEAT);
+        }
+    }
+
+    /**
+     * @param stands whether it wants to be admitted as a voter now
+     * @param succeeds the name of a voter that it replaces as soon as that one does not run; may be empty
+     */
+    public record Candidacy(boolean stands, String succeeds) {
+        public static final Candidacy NONE = new Candidacy(false, "");
+        public static final Candidacy ANY_SEAT = new Candidacy(true, "");
+    }
 
     /** The steps of an orderly stop. */
     public enum Phase {

@@ -62,7 +62,8 @@ record VoterPlan(String self, Group group, List<Heard> heard) {
         List<VoterId> oldestFirst = group.members();
         return oldestFirst.stream()
                 .filter(this::isAlive)
-                .flatMap(successor -> away(name(successor))
+                .flatMap(successor -> of(successor)
+                        .flatMap(one -> predecessor(one.peer()))
                         .filter(former -> oldestFirst.indexOf(former) < oldestFirst.indexOf(successor))
                         .stream())
                 .findFirst()
@@ -81,17 +82,25 @@ record VoterPlan(String self, Group group, List<Heard> heard) {
         return Optional.empty();
     }
 
-    /** One at a time. Each first takes the place of its former self, or else of a voter that was stopped in order. */
+    /** One at a time. Each first takes the place of its predecessor, or else of a voter that was stopped in order. */
     private Optional<Step> forNewcomers() {
         Optional<Peer> newcomer = heard.stream()
-                .filter(one -> one.alive() && one.admissible() && learners().isEmpty())
+                .filter(one -> one.alive()
+                        && one.admissible()
+                        && one.peer().presence().candidacy().stands()
+                        && learners().isEmpty())
                 .map(Heard::peer)
                 .filter(peer -> peer.stored() == 0 && peer.phase() == Peer.Phase.RUNNING && !group.has(peer.id()))
                 .min(Comparator.comparing(Peer::name));
-        return newcomer.map(peer -> away(peer.name())
+        return newcomer.map(peer -> predecessor(peer)
                 .or(this::stoppedInOrder)
                 .map(former -> new Step(Action.REMOVE, former))
                 .orElseGet(() -> new Step(Action.ADMIT, new VoterId(peer.id(), peer.name()))));
+    }
+
+    /** Its former self, or the voter that it was appointed to replace. */
+    private Optional<VoterId> predecessor(Peer peer) {
+        return away(peer.name()).or(() -> away(peer.presence().candidacy().succeeds()));
     }
 
     /** The voter with this name, if it does not run. */

@@ -3,6 +3,7 @@ package io.weir.node.membership;
 import com.typesafe.config.Config;
 import io.weir.node.cluster.Members;
 import io.weir.node.cluster.SystemActors;
+import io.weir.node.cluster.decide.Silence;
 import io.weir.node.internals.pekko.PrivateActors;
 import io.weir.node.internals.pekko.PrivateValues;
 import io.weir.node.internals.pekko.ReachabilityReports;
@@ -98,7 +99,12 @@ final class EndedProcesses {
         watched.values().forEach(PortWatch::close);
     }
 
-    private void onEnded(Member member) {
+    private void onEnded(Member watchedAs) {
+        // It may have become a core node since.
+        Member member = Members.of(system).all().stream()
+                .filter(watchedAs::equals)
+                .findFirst()
+                .orElse(watchedAs);
         ended.add(member);
         publish();
         if (isActiveCore(member)) {
@@ -166,15 +172,23 @@ final class EndedProcesses {
                 > cores;
     }
 
-    /** Pekko's failure detector, which can also be told that the process has ended. Named in {@code pekko.conf}. Thread-safe. */
+    /** Pekko's failure detector, which can also be told that the process has ended, and accuses nobody while this node is late itself. Named in {@code pekko.conf}. Thread-safe. */
     public static final class Detector implements FailureDetector, FailureDetectorWithAddress {
+        /** As {@code unreachable-nodes-reaper-interval}, at which Pekko asks. */
+        private static final Duration CHECKS = Duration.ofMillis(500);
+
         private final PhiAccrualFailureDetector heartbeats;
+        private final Silence silence = new Silence(CHECKS, System.nanoTime());
+        private final Duration bound;
         private volatile boolean ended;
         private volatile long endedNanos;
 
         /** Pekko calls it. */
         public Detector(Config settings, EventStream events) {
             heartbeats = new PhiAccrualFailureDetector(settings, events);
+            bound = settings.getDuration("heartbeat-interval")
+                    .plus(settings.getDuration("acceptable-heartbeat-pause"))
+                    .plus(CHECKS);
         }
 
         void end() {
@@ -183,8 +197,9 @@ final class EndedProcesses {
         }
 
         @Override
-        public boolean isAvailable() {
-            return !ended && heartbeats.isAvailable();
+        public synchronized boolean isAvailable() {
+            boolean excused = silence.isExcused(bound, System.nanoTime());
+            return !ended && (excused || heartbeats.isAvailable());
         }
 
         @Override
@@ -194,7 +209,8 @@ final class EndedProcesses {
 
         /** One that was not already on its way shows that the process runs after all. */
         @Override
-        public void heartbeat() {
+        public synchronized void heartbeat() {
+            silence.heard(System.nanoTime());
             if (ended && System.nanoTime() - endedNanos > SETTLE.toNanos()) {
                 ended = false;
             }

@@ -92,6 +92,9 @@ final class LogJoin {
         Optional<String> obstacle = obstacle(status);
         if (obstacle.isPresent() && !forced) {
             report(obstacle.get(), true);
+        } else if (status.self().stored() == 0
+                && !status.self().presence().candidacy().stands()) {
+            report("its role: this node is no voter any more", false);
         } else if (member.isPresent()) {
             join(member.get().address());
         } else if (mayForm(status, System.nanoTime() - lastWithoutLeadNanos)

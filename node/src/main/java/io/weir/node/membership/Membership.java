@@ -10,16 +10,14 @@ import io.weir.node.cluster.ClusterMembers;
 import io.weir.node.cluster.ClusterMembers.MembersLog;
 import io.weir.node.cluster.ClusterView;
 import io.weir.node.cluster.CoreLog;
+import io.weir.node.cluster.CoreRole;
 import io.weir.node.cluster.DurableDataAge;
 import io.weir.node.cluster.EdgeLink;
-import io.weir.node.cluster.EdgeRoster;
 import io.weir.node.cluster.Members;
+import io.weir.node.cluster.NodeCalls;
 import io.weir.node.cluster.Periodic;
 import io.weir.node.internals.pekko.PekkoInternals;
 import io.weir.node.internals.pekko.PrivateActors;
-import io.weir.node.log.FileDisk;
-import io.weir.node.log.LogStatus;
-import io.weir.node.membership.DnsDiscovery.DnsNames;
 import io.weir.node.plugins.Plugins;
 import io.weir.node.support.OnDemandTask;
 import java.net.InetAddress;
@@ -37,20 +35,17 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.CoordinatedShutdown;
-import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.DispatcherSelector;
-import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.cluster.typed.Cluster;
 import org.apache.pekko.cluster.typed.Down;
-import org.apache.pekko.cluster.typed.Join;
 import org.apache.pekko.remote.RemoteTransportException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -63,6 +58,9 @@ public final class Membership {
 
     /** Time beyond the drain grace period for closing listeners, handing over shards and leaving. */
     private static final Duration LEAVE_TIMEOUT = Duration.ofSeconds(30);
+
+    /** For the promotion of other nodes, if this one's stop would end the majority. */
+    private static final Duration HAND_OVER_TIMEOUT = Duration.ofSeconds(20);
 
     /** With {@code weir.isolated = stop}. The core nodes get time to remove a failed one of their own, before an edge node gives up. */
     private static final Duration EDGE_STOP_AFTER = Duration.ofSeconds(5);
@@ -78,32 +76,13 @@ public final class Membership {
     private final ClusterMembers members;
     private final CoreLog log;
     private final PauseTimer pauses;
-    /** Completes when a core node has read its log. */
-    private final CompletableFuture<?> logOpened;
-    /** Present if seeds are configured. */
-    private final Optional<ActorRef<SeedBootstrap.Command>> forming;
+    private final Joining joining;
+    private volatile boolean replaced;
 
-    private Membership(ActorSystem<Void> system, NodeSettings settings) {
+    private Membership(ActorSystem<Void> system, NodeSettings settings, DurableDataAge durable, KnownCores known) {
         this.system = system;
         this.log = CoreLog.get(system);
-        NodeSettings.Cluster wanted = settings.cluster();
-        boolean isCore = settings.role() == NodeSettings.Role.CORE;
-        if (isCore) {
-            EdgeRoster.start(system);
-        }
-
-        logOpened = isCore
-                ? log.start(
-                        settings.name(),
-                        new FileDisk(settings.dataDir()),
-                        () -> EdgeMembership.seeds(system, wanted, selfPort()))
-                : CompletableFuture.completedFuture(null);
-        this.forming = !isCore
-                        || settings.profile() == Profile.KUBERNETES
-                        || wanted.seeds().isEmpty()
-                ? Optional.empty()
-                : Optional.of(SeedBootstrap.start(
-                        system, new HostPort(wanted.address().host(), selfPort()), wanted.seeds(), wanted.formAfter()));
+        this.joining = new Joining(system, settings, durable, known);
         this.members = new ClusterMembers(system);
         this.pauses = new PauseTimer(system);
     }
@@ -121,7 +100,10 @@ public final class Membership {
     /** @param durable the age of the data on this node's disk */
     public static Membership start(NodeSettings settings, DurableDataAge durable) {
         PekkoInternals.check();
-        Config plain = Notifications.bounded(ControlPlaneConfig.pekkoConfig(settings), settings.role());
+        KnownCores known = KnownCores.read(settings.dataDir());
+        Config plain = Notifications.bounded(
+                ControlPlaneConfig.pekkoConfig(settings, Joining.startsAsCore(settings, durable, known)),
+                settings.role());
         Config pekko = settings.cluster()
                 .tls()
                 .map(tls -> ClusterTls.config(tls, plain.getDuration("pekko.remote.artery.ssl.weir.look-again")))
@@ -136,10 +118,8 @@ public final class Membership {
                             + " can join the cluster and read its secrets",
                     settings.cluster().address());
         }
-        Membership membership = new Membership(system, settings);
-        if (settings.role() == NodeSettings.Role.CORE) {
-            downing.start(system, membership.pauses.overload);
-        }
+        Membership membership = new Membership(system, settings, durable, known);
+        CoreRole.onTake(system, () -> downing.start(system, membership.pauses.overload));
         EndedProcesses.watch(system);
         StalledConnections.watch(system);
         boundTransportShutdown(system);
@@ -186,7 +166,10 @@ public final class Membership {
         if (settings.kubernetes().isPresent()) {
             roles.add(Members.KUBERNETES_ROLE);
         }
-        roles.add(settings.role() == NodeSettings.Role.CORE ? durable.role() : Members.EDGE_ROLE);
+        roles.add(settings.role() == NodeSettings.Role.EDGE ? Members.EDGE_ROLE : durable.role());
+        if (settings.role() == NodeSettings.Role.AUTO) {
+            roles.add(Members.AUTO_ROLE);
+        }
         Duration drainBound = settings.shutdownGrace().plusSeconds(1);
         return ConfigFactory.parseMap(
                         Map.of(
@@ -206,6 +189,30 @@ public final class Membership {
         members.onRemoved = listener;
     }
 
+    /**
+     * Completes when this node has its role. Start the features after that.
+     *
+     * @param forced {@code --form-cluster}
+     */
+    public CompletionStage<Void> chooseRole(boolean forced) {
+        return joining.chooseRole(forced);
+    }
+
+    /**
+     * Lets the cluster promote edge nodes, this one included.
+     *
+     * @param serves whether this node has started and does not stop
+     * @param catchUp fetches what core nodes keep outside of the log
+     */
+    public void allowPromotion(NodeCalls calls, BooleanSupplier serves, Supplier<CompletionStage<?>> catchUp) {
+        joining.serve(calls, new Promotion.Node(serves, catchUp));
+    }
+
+    /** Whether this node has ended because another one has taken its place as a core node. */
+    public boolean wasReplaced() {
+        return replaced;
+    }
+
     /** Joins without reporting what it waits for. */
     public void join(NodeSettings settings) {
         join(settings, false, reason -> {});
@@ -219,50 +226,23 @@ public final class Membership {
      * @throws java.util.concurrent.CompletionException if the log cannot be read
      */
     public void join(NodeSettings settings, boolean forced, Consumer<String> waiting) {
-        Cluster cluster = Cluster.get(system);
-        NodeSettings.Cluster wanted = settings.cluster();
         if (settings.isolated() == NodeSettings.IsolationMode.STOP) {
-            stopWhenIsolated(settings.role());
+            stopWhenIsolated();
         }
-        if (settings.role() == NodeSettings.Role.EDGE) {
-            EdgeLink.onReconnect(system, pauses::reconnected);
-            EdgeMembership.join(system, settings, selfPort());
-            return;
-        }
-        logOpened.join();
-
-        log.onChange(new LogJoin(system, wanted, forced, waiting)::onStatus);
-        Founding.start(system);
-        if (log.status().filter(LogStatus::hasLog).isPresent()) {
-            return;
-        }
-        if (forced) {
-            cluster.manager().tell(Join.create(cluster.selfMember().address()));
-        } else if (settings.profile() == Profile.KUBERNETES) {
-            String service = wanted.discoveryService().orElseThrow();
-            DnsDiscovery discovery = new DnsDiscovery(
-                    new HostPort(wanted.address().host(), selfPort()),
-                    new DnsNames(service, system.dispatchers().lookup(DispatcherSelector.blocking())),
-                    wanted.formAfter(),
-                    log::knowsCluster);
-            system.systemActorOf(discovery.behavior(), "weir-discovery", Props.empty());
-        } else if (wanted.seeds().isEmpty()) {
-            cluster.manager().tell(Join.create(cluster.selfMember().address()));
-        } else {
-            forming.ifPresent(actor -> actor.tell(SeedBootstrap.Command.Own.BEGIN));
-        }
+        EdgeLink.onReconnect(system, pauses::reconnected);
+        joining.join(forced, waiting, () -> {
+            LOG.info("another node has taken this one's place as a core node; it starts again as an edge node");
+            replaced = true;
+            leave();
+        });
     }
 
     /** A node that has just formed a cluster is alone until the other voters have joined it. */
-    private void stopWhenIsolated(NodeSettings.Role role) {
+    private void stopWhenIsolated() {
         AtomicBoolean hadMajority = new AtomicBoolean();
-        Duration delay = role == NodeSettings.Role.CORE ? CORE_STOP_AFTER : EDGE_STOP_AFTER;
-        OnDemandTask stop = Periodic.onDemand(system, "isolation", delay, () -> {
+        OnDemandTask stop = Periodic.onDemand(system, "isolation", CORE_STOP_AFTER, () -> {
             if (Members.of(system).isIsolated()) {
-                if (role == NodeSettings.Role.CORE) {
-                    Cluster.get(system).manager().tell(new Down(system.address()));
-                }
-                CoordinatedShutdown.get(system.classicSystem()).runAll(CoordinatedShutdown.clusterDowningReason());
+                startOver(system);
             }
             return false;
         });
@@ -271,30 +251,25 @@ public final class Membership {
             if (!now.isIsolated()) {
                 hadMajority.compareAndSet(false, now.isUp());
             } else if (hadMajority.get()) {
-                stop.wake();
+                stop.wakeAfter(now.isCore() ? CORE_STOP_AFTER : EDGE_STOP_AFTER);
             }
         });
     }
 
-    /** Ends a core node as one that the others have removed. An orderly leave would wait for members that do not know it. */
+    /** Ends a node as one that the others have removed. An orderly leave would wait for members that do not know it. */
     public static void startOver(ActorSystem<?> system) {
         Cluster.get(system).manager().tell(new Down(system.address()));
         CoordinatedShutdown.get(system.classicSystem()).runAll(CoordinatedShutdown.clusterDowningReason());
     }
 
     /** The number of seeds, or of the nodes behind the discovery service. */
-    public CompletionStage<Integer> countSeeds(NodeSettings.Cluster cluster) {
-        return EdgeMembership.seeds(system, cluster, selfPort())
-                .thenApply(seeds -> Set.copyOf(seeds).size());
+    public CompletionStage<Integer> countSeeds() {
+        return joining.contacts.seeds().thenApply(seeds -> Set.copyOf(seeds).size());
     }
 
     static Address addressOf(HostPort member) {
         String host = member.host().indexOf(':') >= 0 ? "[" + member.host() + "]" : member.host();
         return new Address("pekko", ControlPlaneConfig.SYSTEM_NAME, host, member.port());
-    }
-
-    private int selfPort() {
-        return (Integer) Cluster.get(system).selfMember().address().port().get();
     }
 
     public ActorSystem<Void> system() {
@@ -377,7 +352,14 @@ public final class Membership {
         announceStop();
         CoordinatedShutdown shutdown = CoordinatedShutdown.get(system.classicSystem());
         long boundMillis = shutdown.timeout(DRAIN).toMillis() + LEAVE_TIMEOUT.toMillis();
-        return shutdown.runAll(Leaving.INSTANCE).toCompletableFuture().orTimeout(boundMillis, TimeUnit.MILLISECONDS);
+        CompletableFuture<Void> relieved = joining.keeper
+                .handOver()
+                .toCompletableFuture()
+                .completeOnTimeout(null, HAND_OVER_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+        return CompletableFuture.anyOf(relieved, whenEnded().toCompletableFuture())
+                .thenCompose(any -> shutdown.runAll(Leaving.INSTANCE)
+                        .toCompletableFuture()
+                        .orTimeout(boundMillis, TimeUnit.MILLISECONDS));
     }
 
     /** Tells the other voters that this node is about to {@link #leave}. */

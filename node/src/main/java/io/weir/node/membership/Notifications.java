@@ -32,7 +32,7 @@ final class Notifications {
                 pekko = pekko.withoutPath(path);
             }
         }
-        if (role == Role.CORE) { // nothing subscribes to the replicators of an edge node
+        if (role != Role.EDGE) { // nothing subscribes to the replicators of an edge node
             pekko = atMost(pekko, "pekko.cluster" + INTERVAL, ReplicatedValue.NOTIFY_INTERVAL);
             pekko = atMost(pekko, "pekko.cluster.typed.receptionist" + INTERVAL, MAX_RECEPTIONIST_INTERVAL);
         }

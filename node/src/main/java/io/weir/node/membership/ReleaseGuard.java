@@ -1,6 +1,7 @@
 package io.weir.node.membership;
 
 import io.weir.node.cluster.CoreLog;
+import io.weir.node.cluster.CoreRole;
 import io.weir.node.cluster.Members;
 import java.util.List;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -28,7 +29,7 @@ public final class ReleaseGuard {
         tooOld(system).stream().findFirst().ifPresent(member -> {
             throw new IllegalStateException(problem(member));
         });
-        if (Members.of(system).isCore()) {
+        CoreRole.onTake(system, () -> {
             Members.onChange(system, () -> tooOld(system).forEach(member -> {
                 LOG.error("{}. It is removed from the cluster", problem(member));
                 Cluster.get(system).manager().tell(new Down(member.address()));
@@ -42,7 +43,7 @@ public final class ReleaseGuard {
                                 Members.name(member));
                         Cluster.get(system).manager().tell(new Down(member.address()));
                     }));
-        }
+        });
     }
 
     private static List<Member> tooOld(ActorSystem<?> system) {

@@ -1,7 +1,6 @@
 package io.weir.node.membership;
 
 import io.weir.config.model.HostPort;
-import io.weir.node.cluster.CoreLog;
 import io.weir.node.cluster.CutOffNodes;
 import io.weir.node.cluster.SystemActors;
 import io.weir.protocol.cluster.SeedMessage;
@@ -15,8 +14,10 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.ActorIdentity;
 import org.apache.pekko.actor.ActorSelection;
+import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.Identify;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -55,7 +56,8 @@ final class SeedBootstrap extends AbstractBehavior<SeedBootstrap.Command> {
     private static final Logger LOG = LoggerFactory.getLogger(SeedBootstrap.class);
 
     private final Cluster cluster;
-    private final CoreLog log;
+    private final Contacts contacts;
+    private final Runnable onElected;
     private final HostPort self;
     private final List<HostPort> seeds;
     private final List<HostPort> others;
@@ -73,7 +75,9 @@ final class SeedBootstrap extends AbstractBehavior<SeedBootstrap.Command> {
     private long askedNanos;
     private boolean candidate;
     private boolean formed;
-    private boolean joining;
+    private boolean mayJoin;
+    private boolean looking;
+    private List<Address> joining = List.of();
     private boolean warned;
 
     record Heard(ClusterFormation.Seed state, long atNanos) {
@@ -100,8 +104,12 @@ final class SeedBootstrap extends AbstractBehavior<SeedBootstrap.Command> {
         record Looked(HostPort seed, boolean ended) implements Command {}
 
         enum Own implements Command {
+            /** The node has no role yet. It takes part in choosing the founder, and joins nothing. */
+            ELECT,
             /** The node is ready to join. */
             BEGIN,
+            /** The node is an edge node. */
+            END,
             LOOK
         }
     }
@@ -111,10 +119,13 @@ final class SeedBootstrap extends AbstractBehavior<SeedBootstrap.Command> {
             TimerScheduler<Command> timers,
             HostPort self,
             List<HostPort> seeds,
-            Duration formAfter) {
+            Duration formAfter,
+            Contacts contacts,
+            Runnable onElected) {
         super(context);
         this.timers = timers;
-        this.log = CoreLog.get(context.getSystem());
+        this.contacts = contacts;
+        this.onElected = onElected;
         this.cluster = Cluster.get(context.getSystem());
         this.blocking = context.getSystem().dispatchers().lookup(DispatcherSelector.blocking());
         this.self = self;
@@ -129,11 +140,18 @@ final class SeedBootstrap extends AbstractBehavior<SeedBootstrap.Command> {
      * the search for a cluster.
      *
      * @param self this node's advertised address
+     * @param onElected runs when this node is to form the cluster
      */
-    static ActorRef<Command> start(ActorSystem<?> system, HostPort self, List<HostPort> seeds, Duration formAfter) {
+    static ActorRef<Command> start(
+            ActorSystem<?> system,
+            HostPort self,
+            List<HostPort> seeds,
+            Duration formAfter,
+            Contacts contacts,
+            Runnable onElected) {
         ActorRef<Command> forming = system.systemActorOf(
-                Behaviors.setup(context ->
-                        Behaviors.withTimers(timers -> new SeedBootstrap(context, timers, self, seeds, formAfter))),
+                Behaviors.setup(context -> Behaviors.withTimers(
+                        timers -> new SeedBootstrap(context, timers, self, seeds, formAfter, contacts, onElected))),
                 "weir-forming",
                 Props.empty());
         Behavior<SeedMessage> wire = SystemActors.forwarding(forming, Command.Wire::new);
@@ -141,12 +159,24 @@ final class SeedBootstrap extends AbstractBehavior<SeedBootstrap.Command> {
         return forming;
     }
 
-    private void begin() {
-        if (others.isEmpty()) {
-            form();
-            return;
+    private void elect() {
+        if (seeds.contains(self)) {
+            look();
         }
-        begun = System.nanoTime();
+    }
+
+    private void begin() {
+        mayJoin = true;
+        if (formed) {
+            joinSelf();
+        } else {
+            look();
+        }
+    }
+
+    private void look() {
+        begun = looking ? begun : System.nanoTime();
+        looking = true;
         timers.startTimerWithFixedDelay(Command.Own.LOOK, Duration.ZERO, LOOK);
     }
 
@@ -154,6 +184,8 @@ final class SeedBootstrap extends AbstractBehavior<SeedBootstrap.Command> {
     public Receive<Command> createReceive() {
         return newReceiveBuilder()
                 .onMessageEquals(Command.Own.BEGIN, () -> then(this::begin))
+                .onMessageEquals(Command.Own.ELECT, () -> then(this::elect))
+                .onMessageEquals(Command.Own.END, () -> then(timers::cancelAll))
                 .onMessageEquals(Command.Own.LOOK, () -> then(this::poll))
                 .onMessage(Command.Wire.class, wire -> then(() -> onQuery(wire.message())))
                 .onMessage(Command.Identified.class, identified -> then(() -> identified(identified)))
@@ -173,7 +205,7 @@ final class SeedBootstrap extends AbstractBehavior<SeedBootstrap.Command> {
 
     private void onQuery(SeedMessage message) {
         if (message instanceof SeedMessage.Ask ask) {
-            boolean clusterExists = isMember() || log.knowsCluster();
+            boolean clusterExists = isMember() || contacts.knowsCluster();
             boolean asksForVote = !ask.candidate().isEmpty() && !clusterExists;
             vote = asksForVote ? vote.ask(ask.candidate(), System.nanoTime()) : vote;
             String given = asksForVote && vote.candidate().equals(ask.candidate()) ? ask.candidate() : "";
@@ -281,10 +313,14 @@ final class SeedBootstrap extends AbstractBehavior<SeedBootstrap.Command> {
                         Map.Entry::getKey, one -> one.getValue().at(now)));
         Duration waited = Duration.ofNanos(now - begun);
         candidate = false;
-        if (known.containsValue(ClusterFormation.Seed.MEMBER) || known.containsValue(ClusterFormation.Seed.OLDER)) {
+        if (!contacts.referred().isEmpty()
+                || known.containsValue(ClusterFormation.Seed.MEMBER)
+                || known.containsValue(ClusterFormation.Seed.OLDER)) {
             join();
         }
-        switch (ClusterFormation.step(self, seeds, known, waited, formAfter)) {
+        switch (others.isEmpty()
+                ? ClusterFormation.Step.FORM
+                : ClusterFormation.step(self, seeds, known, waited, formAfter)) {
             case FORM -> form();
             case ASK_FOR_VOTES -> askForVotes(now);
             case WAIT -> warn(known, waited);
@@ -293,11 +329,14 @@ final class SeedBootstrap extends AbstractBehavior<SeedBootstrap.Command> {
 
     /** Not before there is a cluster: Pekko's attempts are costly, and seconds apart. It repeats them by itself. */
     private void join() {
-        if (!joining) {
-            joining = true;
-            cluster.manager()
-                    .tell(new JoinSeedNodes(
-                            others.stream().map(Membership::addressOf).toList()));
+        List<Address> members = Stream.concat(
+                        contacts.referred().stream(), others.stream().map(Membership::addressOf))
+                .filter(member -> !member.equals(Membership.addressOf(self)))
+                .distinct()
+                .toList();
+        if (mayJoin && !joining.containsAll(members)) {
+            joining = members;
+            cluster.manager().tell(new JoinSeedNodes(members));
         }
     }
 
@@ -318,12 +357,19 @@ final class SeedBootstrap extends AbstractBehavior<SeedBootstrap.Command> {
     }
 
     private void form() {
-        if (!isMember() && (others.isEmpty() || !log.knowsCluster())) {
+        if (!isMember() && !contacts.knowsCluster()) {
             formed = true;
             LOG.info("{} forms the cluster", self);
-            cluster.manager().tell(Join.create(cluster.selfMember().address()));
-            searching.forEach(node -> node.tell(new SeedMessage.Reply(self.toString(), true, "")));
+            onElected.run();
+            if (mayJoin) {
+                joinSelf();
+            }
         }
+    }
+
+    private void joinSelf() {
+        cluster.manager().tell(Join.create(cluster.selfMember().address()));
+        searching.forEach(node -> node.tell(new SeedMessage.Reply(self.toString(), true, "")));
     }
 
     private boolean hasMajority(Map<HostPort, ClusterFormation.Seed> known) {
@@ -335,7 +381,11 @@ final class SeedBootstrap extends AbstractBehavior<SeedBootstrap.Command> {
 
     private void warn(Map<HostPort, ClusterFormation.Seed> known, Duration waited) {
         boolean late = waited.compareTo(formAfter) >= 0;
-        if (!warned && late && !known.containsValue(ClusterFormation.Seed.MEMBER) && !hasMajority(known)) {
+        if (!warned
+                && late
+                && !contacts.knowsCluster()
+                && !known.containsValue(ClusterFormation.Seed.MEMBER)
+                && !hasMajority(known)) {
             warned = true;
             LOG.warn(
                     "too few of the other seeds ({}) can be reached: this node waits until a majority of weir.cluster.seeds can"

@@ -143,6 +143,7 @@ public final class ClusterResource implements AdminExtension {
                 node.self(),
                 node.leader(),
                 revision,
-                healthView);
+                healthView,
+                node.zone().isEmpty() ? null : node.zone());
     }
 }

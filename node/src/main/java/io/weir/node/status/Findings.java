@@ -3,6 +3,7 @@ package io.weir.node.status;
 import io.weir.config.parse.Parts;
 import io.weir.node.certificates.CertificateService;
 import io.weir.node.certificates.decide.ExpiryLevel;
+import io.weir.node.cluster.Voters;
 import io.weir.node.concurrency.HoldService;
 import io.weir.node.health.HealthService;
 import io.weir.node.state.NodeResources;
@@ -19,8 +20,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Decides what counts as wrong, and words it. Pure. */
 final class Findings {
@@ -146,7 +150,41 @@ final class Findings {
                 found.add(ofNode(WARNING, name, "away: it " + stillVotes(name)));
             }
         }
+        ofZones(cluster.members()).ifPresent(found::add);
         return found;
+    }
+
+    private static Optional<Finding> ofZones(List<ClusterReport.Member> members) {
+        Set<String> ofCores = zones(members.stream().filter(member -> "core".equals(member.role())));
+        Set<String> others = zones(members.stream());
+        others.removeAll(ofCores);
+        others.remove("");
+        if (ofCores.size() != 1 || ofCores.contains("") || others.isEmpty()) {
+            return Optional.empty();
+        }
+        String zone = ofCores.iterator().next();
+        return Optional.of(new Finding(
+                WARNING,
+                "zone",
+                zone,
+                "has all core nodes: its failure stops all changes. Replace a core node by one in "
+                        + String.join(" or ", others),
+                "",
+                ""));
+    }
+
+    private static Set<String> zones(Stream<ClusterReport.Member> members) {
+        return members.map(member -> Objects.requireNonNullElse(member.zone(), ""))
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    /** How many more voters may fail. Empty if the voters are not known, or those that work are no majority. */
+    static Optional<Integer> survivedFailures(ClusterReport cluster) {
+        int working = (int) cluster.voters().stream()
+                .filter(voter -> voter.present() && !voter.problem().startsWith(Voters.CANNOT_WRITE))
+                .count();
+        return Optional.of(working - cluster.voters().size() / 2 - 1)
+                .filter(spare -> spare >= 0 && !cluster.isolated());
     }
 
     private static String stillVotes(String name) {

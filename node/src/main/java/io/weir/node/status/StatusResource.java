@@ -217,7 +217,8 @@ public final class StatusResource implements AdminExtension {
                 lastMinute.latest.orElse(null),
                 known.stream()
                         .filter(rollout -> rollout.state().equals("running"))
-                        .toList());
+                        .toList(),
+                Findings.survivedFailures(members).orElse(null));
     }
 
     /** The last whole minute and the current one. */

@@ -24,6 +24,7 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.cluster.Member;
@@ -51,7 +52,7 @@ public final class ClusterTokens implements AdminTokens {
 
     private ClusterTokens(ActorSystem<?> system) {
         this.system = system;
-        ofNodes = new NodeTokens(() -> Members.ids(Members.of(system).edges()));
+        ofNodes = new NodeTokens(() -> Members.of(system).all());
         entries = SharedEntries.start(system, "admin-tokens", this::changed);
     }
 
@@ -61,7 +62,7 @@ public final class ClusterTokens implements AdminTokens {
     }
 
     /**
-     * Makes this node's file token valid on all nodes while it runs. That of a core node has a grace period.
+     * Makes this node's file token valid on all nodes while it is a member.
      *
      * @param digest SHA-256 of the token
      */
@@ -206,8 +207,8 @@ public final class ClusterTokens implements AdminTokens {
 
     /**
      * The nodes' file tokens ({@code weir.admin.token-file}). Each node announces a salted hash of its token every
-     * {@link #ANNOUNCED_EVERY}. A token expires {@link #KEPT} after its last announcement. That of an edge node is
-     * valid only while the node is a member. Thread-safe.
+     * {@link #ANNOUNCED_EVERY}. A token is valid while its node is a member, and its entry is removed
+     * {@link #KEPT} after the last announcement. Thread-safe.
      */
     static final class NodeTokens {
         static final Duration ANNOUNCED_EVERY = Duration.ofDays(1);
@@ -220,13 +221,12 @@ public final class ClusterTokens implements AdminTokens {
 
         private final Map<String, Announced> byId = new ConcurrentHashMap<>();
 
-        private final Supplier<Set<String>> edges;
+        private final Supplier<List<Member>> members;
 
         private record Announced(String edge, Token token, byte[] salt, byte[] hash) {}
 
-        /** @param edges the ids of the edge nodes that are members */
-        NodeTokens(Supplier<Set<String>> edges) {
-            this.edges = edges;
+        NodeTokens(Supplier<List<Member>> members) {
+            this.members = members;
         }
 
         static boolean isId(String id) {
@@ -236,7 +236,7 @@ public final class ClusterTokens implements AdminTokens {
         /**
          * The stored form. Older nodes ignore these entries because the second part is not a role.
          *
-         * @param edge the member id of an edge node; empty for a core node
+         * @param edge the member id of a node that starts as an edge node; release 0.3.0 expects none from a core node
          * @param digest SHA-256 of the token
          */
         static String text(String edge, byte[] digest, byte[] salt, Instant created, Instant now) {
@@ -295,11 +295,32 @@ public final class ClusterTokens implements AdminTokens {
             return current().stream().map(Announced::token).toList();
         }
 
+        /** That of a core node which has left is still listed, as expired, so that it can be deleted. */
         private List<Announced> current() {
-            Set<String> members = edges.get();
+            List<Member> present = members.get();
+            Set<String> ids = Members.ids(present);
+            Set<String> names = present.stream().map(Members::name).collect(Collectors.toSet());
             return byId.values().stream()
-                    .filter(one -> one.edge.isEmpty() || members.contains(one.edge))
+                    .filter(one -> one.edge.isEmpty() || ids.contains(one.edge))
+                    .map(one -> one.edge.isEmpty() && !names.contains(one.token.by()) ? expired(one) : one)
                     .toList();
+        }
+
+        private static Announced expired(Announced one) {
+            Token token = one.token;
+            return new Announced(
+                    one.edge,
+                    new Token(
+                            token.id(),
+                            token.name(),
+                            token.role(),
+                            token.created(),
+                            Optional.of(Instant.EPOCH),
+                            token.by(),
+                            Optional.empty(),
+                            token.part()),
+                    one.salt,
+                    one.hash);
         }
 
         /** Ids of the tokens expired at {@code now}. */

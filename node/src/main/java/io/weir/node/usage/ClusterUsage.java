@@ -220,6 +220,11 @@ public final class ClusterUsage implements AutoCloseable {
         compactSoon();
     }
 
+    /** See {@link CursorPull#catchUp}. */
+    public CompletionStage<?> catchUp() {
+        return copies.catchUp();
+    }
+
     private boolean drain() {
         boolean counted = collector.hasCounted();
         if (counted) {

@@ -74,6 +74,12 @@ public final class ClusterTraffic implements TrafficService {
         return copies.handOver();
     }
 
+    /** See {@link CursorPull#catchUp}. */
+    public CompletionStage<?> catchUp() {
+        copies.start();
+        return copies.catchUp();
+    }
+
     private static Behavior<TrafficMessage> wire(VersionCallers own) {
         return Behaviors.receive(TrafficMessage.class)
                 .onMessage(TrafficMessage.Ask.class, ask -> {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class RejoinLoopTest {
@@ -45,6 +46,13 @@ class RejoinLoopTest {
 
         assertThat(ended).isZero();
         assertThat(events).containsExactly("first runs", "second runs", "second leaves");
+    }
+
+    @Test
+    void aNodeThatIsRemovedAgainAndAgainWaitsLongerEachTime() {
+        assertThat(IntStream.rangeClosed(1, 8)
+                        .mapToObj(removals -> RejoinLoop.pause(removals).toSeconds()))
+                .containsExactly(0L, 0L, 2L, 4L, 8L, 16L, 16L, 16L);
     }
 
     @Test

@@ -42,7 +42,7 @@ final class MembersLogTest {
             (name, time) -> {});
 
     private static ClusterView.Node node(String name, String address, String status, boolean reachable, boolean self) {
-        return new ClusterView.Node(name, address, status, reachable, self, false, true);
+        return new ClusterView.Node(name, address, status, reachable, self, false, true, "");
     }
 
     private List<String> after(boolean alone, ClusterView.Node... others) {

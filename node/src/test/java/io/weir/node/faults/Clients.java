@@ -91,6 +91,13 @@ final class Clients {
                 texts(body.path("missing"))));
     }
 
+    /** Not recorded. */
+    List<Host> voters(Host host) {
+        List<String> names =
+                body(admin(host, "GET", "/v1/cluster", "")).path("voters").findValuesAsText("name");
+        return Host.ALL.stream().filter(one -> names.contains(one.toString())).toList();
+    }
+
     Status status(Host host) {
         long at = history.now();
         boolean ready = admin(host, "GET", "/health/ready", "").status() == 200;

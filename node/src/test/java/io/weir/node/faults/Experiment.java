@@ -79,7 +79,11 @@ final class Experiment {
                 .skip(1)
                 .findFirst()
                 .map(minutes -> Schedule.of(seed, Duration.ofMinutes(Integer.parseInt(minutes))));
-        try (Run run = new Run(folder, schedule.map(Schedule::discovery).orElse(Discovery.SEEDS), ext4)) {
+        try (Run run = new Run(
+                folder,
+                schedule.map(Schedule::discovery).orElse(Discovery.SEEDS),
+                ext4,
+                name.equals(Scenario.NEW_CORES.toString()))) {
             try {
                 if (schedule.isPresent()) {
                     run.follow(schedule.get(), seed);

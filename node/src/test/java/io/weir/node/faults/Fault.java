@@ -34,7 +34,9 @@ record Fault(Kind kind, List<Host> hosts, List<Host> others, int seconds) {
         ERASE_DISK,
         /** A new address. Only while the node is down. */
         MOVE,
-        STEP_CLOCK;
+        STEP_CLOCK,
+        /** No fault: the cluster has chosen these hosts as its core nodes. */
+        NEW_CORES;
 
         Fault of(List<Host> hosts) {
             return new Fault(this, hosts, List.of(), 0);

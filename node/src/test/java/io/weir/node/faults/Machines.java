@@ -50,7 +50,13 @@ final class Machines implements AutoCloseable {
 
     /** Starts all nodes, and waits until they are ready. */
     Machines(
-            Path folder, History history, Namespaces network, String configuration, Discovery discovery, boolean ext4) {
+            Path folder,
+            History history,
+            Namespaces network,
+            String configuration,
+            Discovery discovery,
+            boolean ext4,
+            boolean autoRoles) {
         this.folder = folder;
         this.history = history;
         this.network = network;
@@ -67,14 +73,16 @@ final class Machines implements AutoCloseable {
                                 "weir.cluster.discovery.service=" + SERVICE,
                                 "weir.shutdown.delay=0s",
                                 "JAVA_TOOL_OPTIONS=-Djdk.net.hosts.file=" + folder.resolve("hosts")));
+        settings.add("weir.cluster.replace-after=5s");
         for (Host host : Host.ALL) {
+            String role = host.isCore() ? "core" : "edge";
             Disk disk = new Disk(folder.resolve(host + "-disk"), ext4);
             disks.put(host, disk);
             setClock(host, 0);
             Stream.concat(
                             Stream.of(
                                     "weir.node.name=" + host,
-                                    "weir.node.role=" + (host.isCore() ? "core" : "edge"),
+                                    "weir.node.role=" + (autoRoles ? "auto" : role),
                                     "weir.node.data-dir=" + disk.folder().resolve("data")),
                             clockVariables(host).stream())
                     .forEach(setting -> settings.add(host.index() + ":" + setting));
@@ -136,6 +144,7 @@ final class Machines implements AutoCloseable {
                 publishAddresses();
             }
             case STEP_CLOCK -> hosts.forEach(host -> setClock(host, fault.seconds()));
+            case NEW_CORES -> {}
         }
         if (afterwards) {
             history.add(new Injected(history.now(), fault));

@@ -12,11 +12,13 @@ import io.weir.policy.api.testkit.Await;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -43,8 +45,8 @@ final class Run implements AutoCloseable {
     private final AtomicBoolean closed = new AtomicBoolean();
     private final List<CompletableFuture<?>> observers = new ArrayList<>();
 
-    Run(Path folder, Discovery discovery, boolean ext4) throws IOException {
-        machines = new Machines(folder, history, network, backends.configuration(), discovery, ext4);
+    Run(Path folder, Discovery discovery, boolean ext4, boolean autoRoles) throws IOException {
+        machines = new Machines(folder, history, network, backends.configuration(), discovery, ext4, autoRoles);
         // The history begins with a whole cluster.
         Clients unrecorded = new Clients(machines, new History());
         for (Host host : Host.ALL) {
@@ -108,6 +110,17 @@ final class Run implements AutoCloseable {
 
     void awaitStatus(Host host, Predicate<Status> condition) {
         patiently(() -> condition.test(clients.status(host)));
+    }
+
+    /** Waits until the cluster has three voters, none of them among the given hosts, and records them. */
+    List<Host> awaitCores(Host observer, List<Host> without) {
+        AtomicReference<List<Host>> cores = new AtomicReference<>(List.of());
+        Await.until(() -> "three voters instead of " + cores.get(), () -> {
+            cores.set(clients.voters(observer));
+            return cores.get().size() == Host.CORES.size() && Collections.disjoint(cores.get(), without);
+        });
+        machines.apply(Kind.NEW_CORES.of(cores.get()));
+        return cores.get();
     }
 
     /** Repeats a change until it is acknowledged. */

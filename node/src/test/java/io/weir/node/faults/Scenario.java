@@ -8,6 +8,7 @@ import static io.weir.node.faults.Fault.Kind.FILL_DISK;
 import static io.weir.node.faults.Fault.Kind.FREE_DISK;
 import static io.weir.node.faults.Fault.Kind.HEAL;
 import static io.weir.node.faults.Fault.Kind.KILL;
+import static io.weir.node.faults.Fault.Kind.POWER_CUT;
 import static io.weir.node.faults.Fault.Kind.STOP;
 import static io.weir.node.faults.Host.C1;
 import static io.weir.node.faults.Host.C2;
@@ -86,6 +87,23 @@ enum Scenario {
             run.clients.change(C1, ADD, "one");
             run.clients.change(C2, ADD, "two");
             run.machines.apply(FREE_DISK.of(C3));
+        }
+    },
+
+    /** The cluster chooses the roles. Under traffic, each of its first core nodes is lost, is replaced, and returns as an edge node. */
+    NEW_CORES {
+        @Override
+        void play(Run run) {
+            List<Host> first = run.awaitCores(C1, List.of());
+            Host observer = Fault.rest(first).get(0);
+            Workload workload = run.startWorkload(1);
+            for (Host lost : first) {
+                run.change(lost, ADD, "of-" + lost);
+                run.machines.apply(POWER_CUT.of(lost));
+                run.awaitCores(observer, List.of(lost));
+                run.start(lost);
+            }
+            workload.stop();
         }
     },
 

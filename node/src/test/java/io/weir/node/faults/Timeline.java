@@ -26,30 +26,42 @@ final class Timeline {
     private static final long ALWAYS = Long.MIN_VALUE / 2;
 
     /** @param cuts pairs of hosts. TCP needs both directions, so a cut in one direction counts as a whole one */
-    record State(Set<Host> down, Set<Host> frozen, Set<Set<Host>> cuts, Set<Host> full, Set<Host> wrongClock) {
-        static final State WHOLE = new State(Set.of(), Set.of(), Set.of(), Set.of(), Set.of());
+    record State(
+            Set<Host> down,
+            Set<Host> frozen,
+            Set<Set<Host>> cuts,
+            Set<Host> full,
+            Set<Host> wrongClock,
+            List<Host> cores) {
+        static final State WHOLE = new State(Set.of(), Set.of(), Set.of(), Set.of(), Set.of(), Host.CORES);
 
         State after(Fault fault) {
             List<Host> hosts = fault.hosts();
             return switch (fault.kind()) {
                 case KILL, POWER_CUT, STOP ->
-                    new State(plus(down, hosts), minus(frozen, hosts), cuts, full, wrongClock);
-                case START -> new State(minus(down, hosts), frozen, cuts, full, wrongClock);
-                case FREEZE -> new State(down, plus(frozen, hosts), cuts, full, wrongClock);
-                case THAW -> new State(down, minus(frozen, hosts), cuts, full, wrongClock);
-                case CUT, CUT_ONE_WAY -> new State(down, frozen, plus(cuts, links(fault)), full, wrongClock);
-                case HEAL -> new State(down, frozen, Set.of(), full, wrongClock);
-                case FILL_DISK -> new State(down, frozen, cuts, plus(full, hosts), wrongClock);
-                case FREE_DISK, ERASE_DISK -> new State(down, frozen, cuts, minus(full, hosts), wrongClock);
+                    new State(plus(down, hosts), minus(frozen, hosts), cuts, full, wrongClock, cores);
+                case START -> new State(minus(down, hosts), frozen, cuts, full, wrongClock, cores);
+                case FREEZE -> new State(down, plus(frozen, hosts), cuts, full, wrongClock, cores);
+                case THAW -> new State(down, minus(frozen, hosts), cuts, full, wrongClock, cores);
+                case CUT, CUT_ONE_WAY -> new State(down, frozen, plus(cuts, links(fault)), full, wrongClock, cores);
+                case HEAL -> new State(down, frozen, Set.of(), full, wrongClock, cores);
+                case FILL_DISK -> new State(down, frozen, cuts, plus(full, hosts), wrongClock, cores);
+                case FREE_DISK, ERASE_DISK -> new State(down, frozen, cuts, minus(full, hosts), wrongClock, cores);
                 case STEP_CLOCK ->
                     new State(
                             down,
                             frozen,
                             cuts,
                             full,
-                            fault.seconds() == 0 ? minus(wrongClock, hosts) : plus(wrongClock, hosts));
+                            fault.seconds() == 0 ? minus(wrongClock, hosts) : plus(wrongClock, hosts),
+                            cores);
+                case NEW_CORES -> new State(down, frozen, cuts, full, wrongClock, hosts);
                 case MOVE, RESTART -> this;
             };
+        }
+
+        boolean isWhole() {
+            return after(Kind.NEW_CORES.of(Host.CORES)).equals(WHOLE);
         }
 
         boolean runs(Host host) {
@@ -61,9 +73,10 @@ final class Timeline {
          * as with one broken link: then the cluster may choose either side.
          */
         Set<Host> side(Host host) {
-            List<Host> cores = Host.CORES.stream().filter(this::runs).toList();
-            Set<Host> side = reached(host, cores);
-            boolean clear = side.stream().allMatch(core -> reached(core, cores).equals(side));
+            List<Host> running = cores.stream().filter(this::runs).toList();
+            Set<Host> side = reached(host, running);
+            boolean clear =
+                    side.stream().allMatch(core -> reached(core, running).equals(side));
             return runs(host) && clear ? side : Set.of();
         }
 
@@ -172,7 +185,7 @@ final class Timeline {
 
     /** Whether the host had the same majority of the core nodes on its side during the whole period. */
     boolean connected(Host host, long from, long to) {
-        List<Host> common = new ArrayList<>(Host.CORES);
+        List<Host> common = new ArrayList<>(Host.ALL);
         during(from, to).forEach(state -> common.retainAll(state.side(host)));
         return common.size() >= 2;
     }
@@ -190,7 +203,7 @@ final class Timeline {
     /** Whether each core node was down or not ready yet, at some moment of the period. */
     boolean hadNoCore(long from, long to) {
         return states.subMap(states.floorKey(from), true, to, true).entrySet().stream()
-                .anyMatch(state -> Host.CORES.stream()
+                .anyMatch(state -> state.getValue().cores().stream()
                         .allMatch(core -> state.getValue().down().contains(core)
                                 || readySince(core, Math.max(from, state.getKey()))
                                         .isEmpty()));
@@ -208,6 +221,6 @@ final class Timeline {
 
     /** Whether no fault was in effect during the period, nor for the time of a recovery before it. */
     boolean recovered(long from, long to) {
-        return !sometime(from - RECOVERY_MILLIS, to, state -> !state.equals(State.WHOLE));
+        return !sometime(from - RECOVERY_MILLIS, to, state -> !state.isWhole());
     }
 }

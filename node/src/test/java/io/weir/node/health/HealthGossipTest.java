@@ -27,9 +27,10 @@ class HealthGossipTest {
     private void start(int cores, int edges) {
         for (int i = 0; i < cores + edges; i++) {
             String name = (i < cores ? "core-" : "edge-") + i;
+            boolean isCore = i < cores;
             nodes.put(
                     name,
-                    new HealthGossip(name, name, i < cores, (to, message) -> underWay.add(new Sent(to, message))));
+                    new HealthGossip(name, name, () -> isCore, (to, message) -> underWay.add(new Sent(to, message))));
         }
         nodes.forEach((name, node) -> {
             Map<String, HealthGossip.Peer> peers = new HashMap<>();

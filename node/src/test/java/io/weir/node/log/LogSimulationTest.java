@@ -120,7 +120,7 @@ class LogSimulationTest {
         world.add("successor" + world.nextNumber(), true, World.REALM);
     }
 
-    private static void disturb(World world) {
+    static void disturb(World world) {
         List<Fault> faults = new ArrayList<>(List.of(world.any(List.of(Fault.values()))));
         Stream.of(Fault.values()).filter(fault -> world.random.nextBoolean()).forEach(faults::add);
         int calm = world.any(List.of(3, 10, 25));
@@ -181,7 +181,7 @@ class LogSimulationTest {
     }
 
     /** A settled cluster sends one heartbeat a second to each follower, and its reply. */
-    private static void requireQuiet(World world) {
+    static void requireQuiet(World world) {
         world.run(5_000);
         List<Frame> frames = new ArrayList<>();
         world.drops = (to, frame) -> !frames.add(frame);

@@ -10,13 +10,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** A simulated core or edge node. It uses the log as a real node does, with a rough model of the membership. */
 final class Machine {
     final String name;
-    final boolean core;
+    boolean core;
     /** Only machines of one realm become members of one cluster of actor systems. */
     final String realm;
 
@@ -62,6 +63,7 @@ final class Machine {
         if (!runs()) {
             world.trace(name + " starts at " + address);
             disk.powered = true;
+            core = world.roles == null ? core : disk.bytes.length > 0;
             run = new Run();
             run.begin();
         }
@@ -127,6 +129,7 @@ final class Machine {
 
         Position position = Position.NONE;
         boolean stopping;
+        Peer.Candidacy candidacy = world.roles == null ? Peer.Candidacy.ANY_SEAT : Peer.Candidacy.NONE;
         private final long clockOffset = world.random.nextInt();
         private @Nullable LogServer server;
         private @Nullable LogStatus status;
@@ -139,14 +142,28 @@ final class Machine {
                     Checks.SET,
                     texts -> texts.forEach((id, text) -> copy.compute(id, (key, old) -> text.isEmpty() ? null : text)));
             if (core) {
-                try {
-                    server = new LogServer(this, serverLoop, this, disk, world.random, world.snapshotEvery);
-                } catch (IOException e) {
-                    throw new UncheckedIOException(e);
-                }
-                serverLoop.execute(server::start);
+                openLog();
             }
             serverLoop.schedule(this::gossip, 0);
+        }
+
+        void openLog() {
+            core = true;
+            try {
+                server = new LogServer(this, serverLoop, this, disk, world.random, world.snapshotEvery);
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+            serverLoop.execute(server::start);
+        }
+
+        /** The core nodes that are members here. */
+        Set<Long> fellows() {
+            return members.keySet();
+        }
+
+        boolean hasHome() {
+            return home != null;
         }
 
         boolean isCurrent() {
@@ -174,6 +191,9 @@ final class Machine {
                     .toList();
             if (core) {
                 join(reached);
+                if (world.roles != null) {
+                    world.roles.tick(Machine.this);
+                }
             } else if (home != null && reached.contains(home)) {
                 if (home.run().client.position().digest() != client.position().digest()) {
                     client.sync();
@@ -199,7 +219,8 @@ final class Machine {
                     incarnation,
                     presence.member() || leads() || !reached.isEmpty(),
                     2 * present > voters.size(),
-                    false);
+                    false,
+                    candidacy);
             if (!next.equals(presence) || !now.equals(members)) {
                 presence = next;
                 members = now;

@@ -32,6 +32,11 @@ class VoterPlanTest {
             a b c:away c2                    | REMOVE c
             a b c c2:away                    | none
             a b c:gone d:new                 | REMOVE c
+            a b:new:undecided                | none
+            a b c:away d:new:for-c           | REMOVE c
+            a b c d:new:for-c                | ADMIT d
+            a b c:away d:for-c               | REMOVE c
+            a b d:for-c c:away               | none
             a b c:leaving                    | none
             a b:stopping                     | none
             a b:leaving                      | REMOVE b
@@ -85,7 +90,12 @@ class VoterPlanTest {
                     .findFirst()
                     .orElse(Peer.Phase.RUNNING);
             long stored = is.contains("new") ? 0 : is.contains("behind") ? 9 : 10;
-            Peer.Presence presence = new Peer.Presence(0, true, true, true);
+            Peer.Presence presence = new Peer.Presence(
+                    0,
+                    true,
+                    true,
+                    true,
+                    new Peer.Candidacy(!is.contains("undecided"), is.contains("for-c") ? "c" : ""));
             Peer peer =
                     new Peer(node, id.id(), id.name(), History.NONE, presence, phase, Peer.Role.FOLLOWER, stored, 0);
             heard.add(new VoterPlan.Heard(peer, !is.contains("away"), !is.contains("foreign")));

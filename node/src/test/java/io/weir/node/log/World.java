@@ -13,6 +13,7 @@ import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** Simulated time, network and machines, on one thread. All chance comes from the seed. */
 final class World {
@@ -37,6 +38,10 @@ final class World {
     BiPredicate<Machine, Frame> drops = (to, frame) -> false;
 
     Predicate<Machine> isSeed = machine -> true;
+
+    /** Null while each machine keeps its role. */
+    @Nullable
+    Roles roles;
 
     private final PriorityQueue<Event> events =
             new PriorityQueue<>(Comparator.comparingLong(Event::millis).thenComparingLong(Event::number));
@@ -166,7 +171,7 @@ final class World {
         }
     }
 
-    private void endFaults() {
+    void endFaults() {
         trace("all faults end");
         cut.clear();
         drops = (to, frame) -> false;

@@ -10,6 +10,7 @@ import io.weir.node.admin.FakeCertificates;
 import io.weir.node.admin.FakeNode;
 import io.weir.node.certificates.CertificateService;
 import io.weir.node.certificates.decide.ExpiryLevel;
+import io.weir.node.cluster.Voters;
 import io.weir.node.health.HealthService;
 import io.weir.node.state.NodeResources;
 import io.weir.policy.api.testkit.Await;
@@ -26,6 +27,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -188,6 +190,47 @@ class StatusResourceTest {
         assertThat(load.path("cpuMillis").asLong()).isPositive();
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "up, 0",
+        "up up, 0",
+        "up up up, 1",
+        "up up away, 0",
+        "up up full, 0",
+        "up away away,",
+        "up up up up up, 2"
+    })
+    void saysHowManyMoreFailuresTheClusterSurvives(String states, @Nullable Integer failures) {
+        List<ClusterReport.Voter> voters = Stream.of(states.split(" "))
+                .map(state -> new ClusterReport.Voter(
+                        "n", !state.equals("away"), false, state.equals("full") ? Voters.CANNOT_WRITE + "full" : ""))
+                .toList();
+        ClusterReport cluster = new ClusterReport("", false, true, true, List.of(), List.of(), List.of(), voters);
+
+        assertThat(Findings.survivedFailures(cluster)).isEqualTo(Optional.ofNullable(failures));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "core:a core:a edge:b, true",
+        "core:a core:b edge:c, false",
+        "core:a core:a edge:a, false",
+        "core:a core:a edge:, false",
+        "core: core: edge:b, false"
+    })
+    void warnsIfAllCoreNodesShareAZoneWhileOthersExist(String nodes, boolean warns) {
+        List<ClusterReport.Member> members = Stream.of(nodes.split(" "))
+                .map(node -> node.split(":"))
+                .map(node -> new ClusterReport.Member(
+                        "n", "", node[0], "up", true, false, false, 1L, null, node.length > 1 ? node[1] : null))
+                .toList();
+        ClusterReport cluster = new ClusterReport("", false, true, true, members, List.of(), List.of(), List.of());
+
+        assertThat(Findings.ofCluster(cluster, Map.of()))
+                .map(finding -> finding.kind() + " " + finding.name())
+                .isEqualTo(warns ? List.of("zone a") : List.of());
+    }
+
     @Test
     void reportsNodes() {
         ClusterReport cluster = new ClusterReport(
@@ -196,11 +239,11 @@ class StatusResourceTest {
                 false,
                 true,
                 List.of(
-                        new ClusterReport.Member("a", "", "core", "up", true, true, true, 2L, null),
-                        new ClusterReport.Member("b", "", "core", "up", false, false, false, null, null),
-                        new ClusterReport.Member("c", "", "core", "up", true, false, false, 1L, null),
-                        new ClusterReport.Member("d", "", "core", "up", true, false, false, 2L, null),
-                        new ClusterReport.Member("g", "", "core", "up", true, false, false, null, null)),
+                        new ClusterReport.Member("a", "", "core", "up", true, true, true, 2L, null, null),
+                        new ClusterReport.Member("b", "", "core", "up", false, false, false, null, null, null),
+                        new ClusterReport.Member("c", "", "core", "up", true, false, false, 1L, null, null),
+                        new ClusterReport.Member("d", "", "core", "up", true, false, false, 2L, null, null),
+                        new ClusterReport.Member("g", "", "core", "up", true, false, false, null, null, null)),
                 List.of("e"),
                 List.of(),
                 List.of(

@@ -75,16 +75,17 @@ class ClusterTokensTest {
             ClusterTokens one = ClusterTokens.start(cluster.system(0));
             ClusterTokens other = ClusterTokens.start(cluster.system(1));
             Await.until(() -> "both have caught up", () -> one.caughtUp() && other.caughtUp());
+            String name = cluster.name(0);
             String first = "the-first-token-of-node-1";
             String second = "the-second-token-of-node-1";
             Instant now = Instant.now();
-            one.announce("gateway-1", digest(first));
+            one.announce(name, digest(first));
             Await.until(() -> "it is known", () -> other.find(first, now).isPresent());
             assertThat(other.list()).singleElement().satisfies(token -> {
-                assertThat(token.id()).isEqualTo("node-gateway-1");
+                assertThat(token.id()).isEqualTo("node-" + name);
                 assertThat(token.name()).isEqualTo("admin");
                 assertThat(token.role()).isEqualTo(AdminRole.ADMIN);
-                assertThat(token.by()).isEqualTo("gateway-1");
+                assertThat(token.by()).isEqualTo(name);
             });
             assertThat(other.find(second, now)).isEmpty();
             assertThat(other.find("", now)).isEmpty();
@@ -93,15 +94,33 @@ class ClusterTokensTest {
                     .as("its node has announced it no more")
                     .isEmpty();
 
-            one.announce("gateway-1", digest(second));
+            one.announce(name, digest(second));
             Await.until(() -> "it is replaced", () -> other.find(second, now).isPresent());
             assertThat(other.find(first, now)).isEmpty();
 
-            assertThat(done(other.revoke("node-gateway-1")).stored()).isTrue();
+            assertThat(done(other.revoke("node-" + name)).stored()).isTrue();
             Await.until(
                     () -> "it has ended",
                     () -> one.find(second, now).isEmpty()
                             && other.find(second, now).isEmpty());
+        }
+    }
+
+    @Test
+    void tokenOfACoreNodeEndsWithItsMembership() {
+        List<ClusterTokens> nodes = new ArrayList<>();
+        try (InProcessCluster cluster =
+                InProcessCluster.of(3, directory, system -> nodes.add(ClusterTokens.start(system)))) {
+            ClusterTokens other = nodes.get(0);
+            nodes.get(2).announce(cluster.name(2), digest("of the third"));
+            Await.until(() -> "it is valid", () -> other.find("of the third", Instant.now())
+                    .isPresent());
+
+            cluster.kill(2);
+
+            Await.until(() -> "it has ended", () -> other.find("of the third", Instant.now())
+                    .isEmpty());
+            assertThat(other.expired("of the third", Instant.now())).isPresent();
         }
     }
 

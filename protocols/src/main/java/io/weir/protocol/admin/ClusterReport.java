@@ -44,6 +44,7 @@ public record ClusterReport(
      * @param status {@code joining}, {@code up}, {@code leaving}, {@code exiting} or {@code down}
      * @param revision its live revision; absent if it did not reply
      * @param healthView a 16-digit hex hash of its endpoint health; absent if not reported
+     * @param zone absent if it has none
      */
     @JsonInclude(JsonInclude.Include.NON_NULL)
     public record Member(
@@ -55,5 +56,6 @@ public record ClusterReport(
             boolean self,
             boolean leader,
             @Nullable Long revision,
-            @Nullable String healthView) {}
+            @Nullable String healthView,
+            @Nullable String zone) {}
 }

@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
  * @param problems what is wrong now, critical ones first
  * @param lastMinute null if usage cannot be read now
  * @param rollouts those that are running
+ * @param survivesFailures how many more core nodes may fail before the majority ends; null without a majority
  */
 public record StatusReport(
         String node,
@@ -18,10 +19,11 @@ public record StatusReport(
         List<ClusterReport.Member> members,
         List<Finding> problems,
         @Nullable LastMinute lastMinute,
-        List<RolloutsReport.Rollout> rollouts) {
+        List<RolloutsReport.Rollout> rollouts,
+        @Nullable Integer survivesFailures) {
     /**
      * @param severity {@code critical} or {@code warning}
-     * @param kind {@code upstream}, {@code endpoint}, {@code revision}, {@code node}, {@code certificate}, {@code alert}, {@code confirmation}, {@code rollout} or {@code error}
+     * @param kind {@code upstream}, {@code endpoint}, {@code revision}, {@code node}, {@code zone}, {@code certificate}, {@code alert}, {@code confirmation}, {@code rollout} or {@code error}
      * @param name of the object; for an error, of its route
      * @param text {@code STATE} or {@code STATE: REASON}, worded to follow the name
      * @param since RFC 3339; empty if unknown

@@ -156,13 +156,14 @@ final class ReplayAgent {
     }
 
     /**
-     * Requests from before this node was up may have been admitted by a majority that excluded it. Later ones count it,
+     * Requests from before this node was up as a core node may have been admitted by a majority that excluded it. Later ones count it,
      * because a member comes up only after all others have seen it join.
      */
     private void awaitMembership() {
         if (!member) {
             marks.begin(seconds());
-            member = Members.of(system).isUp();
+            Members members = Members.of(system);
+            member = members.isCore() && members.isUp();
         }
     }
 

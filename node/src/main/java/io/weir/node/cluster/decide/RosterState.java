@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -254,7 +255,13 @@ public final class RosterState {
 
     private void updateView() {
         List<Node> now = new ArrayList<>(cores.nodes);
-        entries.values().forEach(entry -> now.add(entry.edge));
+        // A node that is being promoted has an entry until it votes.
+        Set<Id> promoted = cores.nodes.stream().map(Id::of).collect(Collectors.toSet());
+        entries.forEach((id, entry) -> {
+            if (!promoted.contains(id)) {
+                now.add(entry.edge);
+            }
+        });
         if (now.equals(nodes) && Objects.equals(cores.leader, leader)) {
             return;
         }

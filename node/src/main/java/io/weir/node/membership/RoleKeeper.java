@@ -1,0 +1,246 @@
+package io.weir.node.membership;
+
+import io.weir.config.formation.NodeSettings;
+import io.weir.node.cluster.ClusterLog;
+import io.weir.node.cluster.CoreLog;
+import io.weir.node.cluster.DurableDataAge;
+import io.weir.node.cluster.Members;
+import io.weir.node.cluster.Periodic;
+import io.weir.node.cluster.decide.CorePlan;
+import io.weir.node.cluster.decide.Seating;
+import io.weir.node.log.LogStatus;
+import io.weir.node.log.Peer;
+import io.weir.node.membership.RoleWire.Question;
+import io.weir.node.membership.RoleWire.Reply;
+import io.weir.node.membership.RoleWire.Verdict;
+import io.weir.node.support.OnDemandTask;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.cluster.Member;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Replies to the {@link Contacts} of other nodes. On the leader of the log it also gives them their roles, and promotes edge nodes, as
+ * the {@link Seating} decides. Confined to one actor.
+ */
+final class RoleKeeper {
+    private static final Logger LOG = LoggerFactory.getLogger(RoleKeeper.class);
+
+    /** Also the time in which nodes that are stopped together have all said so. */
+    private static final Duration INTERVAL = Duration.ofMillis(500);
+
+    /** Longer than the time between two questions of a node. */
+    private static final long QUESTION_NANOS = Duration.ofSeconds(3).toNanos();
+
+    private final ActorSystem<?> system;
+    private final RoleWire wire;
+    private final ActorRef<Runnable> actor;
+    private final Supplier<String> knownCluster;
+    private final Seating seating;
+    private final OnDemandTask timer;
+
+    /** The questions that have had no final reply, by their senders. */
+    private final Map<String, Asked> open = new LinkedHashMap<>();
+
+    private final CompletableFuture<Void> relieved = new CompletableFuture<>();
+    private BiFunction<String, String, CompletionStage<Boolean>> promotion =
+            (name, succeeds) -> CompletableFuture.completedFuture(false);
+
+    private boolean stopping;
+
+    private record Asked(Question question, long atNanos) {}
+
+    RoleKeeper(
+            ActorSystem<?> system,
+            NodeSettings.Cluster settings,
+            RoleWire wire,
+            ActorRef<Runnable> actor,
+            Supplier<String> knownCluster) {
+        this.system = system;
+        this.wire = wire;
+        this.actor = actor;
+        this.knownCluster = knownCluster;
+        seating = new Seating(settings.cores(), settings.replaceAfter());
+        timer = Periodic.onDemand(system, "roles", INTERVAL, () -> {
+            actor.tell(() -> update(true));
+            return false;
+        });
+    }
+
+    /** Any thread. */
+    void start() {
+        Members.onChange(system, () -> actor.tell(() -> update(false)));
+        CoreLog.get(system).onChange(status -> actor.tell(() -> update(false)));
+    }
+
+    /** Any thread. Sets the call that promotes a member, with the name of the voter that it succeeds. */
+    void promoteBy(BiFunction<String, String, CompletionStage<Boolean>> call) {
+        actor.tell(() -> promotion = call);
+    }
+
+    /** Any thread. Completes when no other node is about to take over from this one. Call after the stop has been announced. */
+    CompletionStage<Void> handOver() {
+        actor.tell(() -> {
+            stopping = true;
+            Members members = Members.of(system);
+            CorePlan plan = plan(members, List.of());
+            if (!members.isCore()
+                    || plan.candidates().isEmpty() && plan.newcomers().isEmpty()) {
+                relieved.complete(null);
+            } else {
+                update(false);
+            }
+        });
+        return relieved.copy();
+    }
+
+    void onQuestion(Question question) {
+        if (question.cluster().isEmpty() || question.cluster().equals(cluster())) {
+            open.put(question.from(), new Asked(question, System.nanoTime()));
+            update(false);
+            if (open.containsKey(question.from())) {
+                boolean hasLog = status().filter(LogStatus::hasLog).isPresent();
+                wire.reply(
+                        question.from(),
+                        new Reply(wire.self(), false, hasLog, hasLog ? List.of(wire.self()) : List.of(), null));
+            }
+        }
+    }
+
+    private String cluster() {
+        String live = status().map(log -> log.self().history())
+                .orElseGet(() -> ClusterLog.get(system).position().history())
+                .cluster();
+        return live.isEmpty() ? knownCluster.get() : live;
+    }
+
+    private Optional<LogStatus> status() {
+        return CoreLog.get(system).status();
+    }
+
+    /** @param due the timer has run out, so edge nodes may be promoted */
+    private void update(boolean due) {
+        Members members = Members.of(system);
+        long now = System.nanoTime();
+        open.values().removeIf(asked -> now - asked.atNanos() > QUESTION_NANOS);
+        if (!members.isUp() || members.isIsolated()) {
+            seating.forget();
+            relieve();
+            return;
+        }
+        Map<String, Verdict> verdicts = members.isCore() ? decide(members, due) : Map.of();
+        List<String> cores = members.active().stream()
+                .filter(Members::isCore)
+                .map(core -> core.address().toString())
+                .toList();
+        boolean founded = ClusterLog.get(system).position().history().exists();
+        open.keySet()
+                .forEach(node -> wire.reply(node, new Reply(wire.self(), true, founded, cores, verdicts.get(node))));
+        open.clear();
+    }
+
+    private void relieve() {
+        if (stopping) {
+            relieved.complete(null);
+        }
+    }
+
+    /** The verdicts for the open questions, by their senders. */
+    private Map<String, Verdict> decide(Members members, boolean due) {
+        Map<String, CorePlan.Candidate> applicants = new HashMap<>();
+        open.forEach((node, asked) -> {
+            RoleWire.Applicant one = asked.question().applicant();
+            if (one != null) {
+                applicants.put(node, new CorePlan.Candidate(one.name(), one.zone(), one.standing()));
+            }
+        });
+        if (isBeforeLog(members)) {
+            relieve();
+            return applicants.keySet().stream().collect(Collectors.toMap(node -> node, node -> Verdict.CORE));
+        }
+        List<CorePlan.Candidate> asking = List.copyOf(applicants.values());
+        CorePlan plan = plan(members, asking);
+        if (due && !plan.handsOver()) {
+            relieve();
+        }
+        boolean decides = decides(members);
+        if (stopping && !relieved.isDone() || decides && plan.mayChange()) {
+            timer.wake();
+        }
+        if (!decides || !due && asking.isEmpty()) {
+            return Map.of();
+        }
+        for (CorePlan.Appointment next : seating.appoint(asking, System.nanoTime())) {
+            if (!asking.contains(next.node())) {
+                promote(next);
+            }
+        }
+        Map<String, Verdict> verdicts = new HashMap<>();
+        applicants.forEach((node, applicant) -> verdicts.put(
+                node,
+                seating.seatOf(applicant.name())
+                        .map(succeeds -> new Verdict(true, succeeds))
+                        .orElse(Verdict.EDGE)));
+        return verdicts;
+    }
+
+    /** The state of release 0.3.0 is still in its own stores, and moving it needs a majority of the seeds as core nodes. */
+    private boolean isBeforeLog(Members members) {
+        return !CoreLog.get(system).knowsCluster()
+                && members.all().stream()
+                        .anyMatch(member -> !member.hasRole(Members.LOG_ROLE) || DurableDataAge.hasData(member));
+    }
+
+    private boolean decides(Members members) {
+        return CoreLog.get(system).knowsCluster()
+                ? status().filter(log -> log.self().role() == Peer.Role.LEADER && log.votes())
+                        .isPresent()
+                : members.oldestActiveCore().filter(members::isSelf).isPresent();
+    }
+
+    private void promote(CorePlan.Appointment appointment) {
+        String name = appointment.node().name();
+        LOG.info(
+                "{} is promoted to a core node{}",
+                name,
+                appointment.succeeds().isEmpty() ? "" : ", in place of " + appointment.succeeds());
+        promotion.apply(name, appointment.succeeds()).whenComplete((accepted, failure) -> {
+            // After a timeout it may have accepted.
+            if (Boolean.FALSE.equals(accepted)) {
+                LOG.info("{} is starting or stopping, and stays an edge node", name);
+                actor.tell(() -> seating.declined(name, System.nanoTime()));
+            }
+        });
+    }
+
+    private CorePlan plan(Members members, List<CorePlan.Candidate> asking) {
+        seating.observe(
+                status(),
+                nodes(members.voters().stream().filter(members.expected()::contains)),
+                nodes(members.edges().stream()
+                        .filter(edge -> edge.hasRole(Members.AUTO_ROLE) && members.isReachable(edge))),
+                System.nanoTime());
+        return seating.plan(asking, System.nanoTime());
+    }
+
+    private static List<Seating.Node> nodes(Stream<Member> members) {
+        return members.map(member -> new Seating.Node(
+                        Members.name(member),
+                        Members.zone(member),
+                        member.uniqueAddress().longUid()))
+                .toList();
+    }
+}

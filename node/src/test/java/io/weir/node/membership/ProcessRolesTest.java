@@ -1,0 +1,143 @@
+package io.weir.node.membership;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.weir.node.testkit.Answer;
+import io.weir.node.testkit.ClusterSlot;
+import io.weir.node.testkit.KeepAliveClient;
+import io.weir.node.testkit.ProcessCluster;
+import io.weir.policy.api.testkit.Await;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Three nodes with the same settings, of which the first is the only seed. The cluster wants one core node. */
+@ExtendWith(ClusterSlot.class)
+class ProcessRolesTest {
+    private static final int REQUESTS = 5;
+    private static final String DOCUMENT =
+            """
+            weir: 1
+            listeners:
+              - { name: public, address: "127.0.0.1:@PORT@" }
+            policies:
+              - { name: limit, rate-limit: { key: "header:X-Client", rate: 1000/s, burst: 1000 } }
+            routes:
+              - { name: change, match: { path: /change }, respond: { body: "@CHANGE@" } }
+              - { name: counted, match: { path: /counted }, respond: { body: ok } }
+              - { name: limit, match: { path: /limit }, policies: [limit], respond: { body: ok } }
+            """;
+
+    @SuppressWarnings("NullAway.Init")
+    private ProcessCluster cluster;
+
+    @TempDir
+    private Path folder;
+
+    @Test
+    void theRoleOfCoreNodeMovesOnAndTheOthersFindIt() throws IOException {
+        try (ProcessCluster started = ProcessCluster.start(
+                folder, 3, DOCUMENT, "weir.cluster.cores=1", "weir.cluster.seeds=127.0.0.1:@CLUSTER@")) {
+            cluster = started;
+            awaitRoles(0, "node-0 core, node-1 edge, node-2 edge");
+            IntStream.range(0, REQUESTS).forEach(i -> get(0, "/counted"));
+
+            theOnlyCoreNodeHandsOverWhenItStops();
+            aNodeFindsTheClusterWithoutItsSeed();
+            theFormerCoreNodeReturnsAsAnEdgeNode();
+            anEdgeNodeAdmitsAnEmptyNode();
+            aSeedThatWasAnEdgeNodeFoundsNoSecondCluster();
+        }
+    }
+
+    private void theOnlyCoreNodeHandsOverWhenItStops() throws IOException {
+        try (KeepAliveClient kept = client(1)) {
+            assertThat(kept.get("/limit", "X-Client: a\r\n").status()).isEqualTo(200);
+
+            cluster.node(0).terminate();
+
+            awaitRoles(1, "node-1 core, node-2 edge");
+            assertThat(kept.get("/limit", "X-Client: a\r\n").status()).isEqualTo(200);
+        }
+        Await.until(
+                () -> "a change",
+                () -> cluster.tryPut(1, DOCUMENT.replace("@CHANGE@", "after")).statusCode() == 200);
+        assertThat(json(1, "/v1/cluster").path("voters").findValuesAsText("name"))
+                .containsExactly("node-1");
+        assertThat(json(1, "/v1/usage?route=counted").at("/total/requests").asInt())
+                .isEqualTo(REQUESTS);
+    }
+
+    private void aNodeFindsTheClusterWithoutItsSeed() {
+        cluster.node(2).terminate();
+        cluster.startAgain(2);
+        awaitRoles(2, "node-1 core, node-2 edge");
+    }
+
+    private void theFormerCoreNodeReturnsAsAnEdgeNode() {
+        cluster.startAgain(0);
+        awaitRoles(0, "node-0 edge, node-1 core, node-2 edge");
+        assertThat(get(0, "/change").body()).isEqualTo("after");
+    }
+
+    private void anEdgeNodeAdmitsAnEmptyNode() throws IOException {
+        cluster.node(2).terminate();
+        Files.move(folder.resolve("node-2"), folder.resolve("lost"));
+        cluster.startAgain(2);
+        awaitRoles(2, "node-0 edge, node-1 core, node-2 edge");
+    }
+
+    private void aSeedThatWasAnEdgeNodeFoundsNoSecondCluster() {
+        List.of(2, 0, 1).forEach(node -> cluster.node(node).close());
+        cluster.startUnready(0);
+        Await.until(() -> "it waits", () -> cluster.readiness(0).contains("has not joined"));
+        cluster.startAgain(1);
+        cluster.awaitReady(0);
+        awaitRoles(0, "node-0 edge, node-1 core");
+        assertThat(get(0, "/change").body()).isEqualTo("after");
+    }
+
+    private void awaitRoles(int node, String expected) {
+        Await.until(
+                () -> expected + " instead of " + roles(node), () -> roles(node).equals(expected));
+    }
+
+    private String roles(int node) {
+        return json(node, "/v1/cluster")
+                .path("members")
+                .valueStream()
+                .map(member ->
+                        member.path("name").asText() + " " + member.path("role").asText())
+                .sorted()
+                .collect(Collectors.joining(", "));
+    }
+
+    private JsonNode json(int node, String path) {
+        try {
+            return new ObjectMapper().readTree(cluster.get(node, path));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private Answer get(int node, String path) {
+        try (KeepAliveClient client = client(node)) {
+            return client.get(path, "");
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private KeepAliveClient client(int node) throws IOException {
+        return new KeepAliveClient(cluster.dataPort(node));
+    }
+}
