@@ -490,11 +490,13 @@ public final class LogServer {
                         peers.all().stream().map(Peer::address))
                 .flatMap(addresses -> addresses)
                 .distinct()
+                .filter(address -> !peers.isInTouch(address))
                 .forEach(address -> greet(address, true));
     }
 
     private void greet(String address, boolean asks) {
         if (!address.equals(network.self())) {
+            peers.greeted(address);
             Frame.Seen you = peers.seen(peers.at(address).map(Peer::id).orElse(""));
             Group group = store.voter()
                     .filter(Voter::leads)

@@ -1,5 +1,6 @@
 package io.weir.node.log;
 
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -12,7 +13,13 @@ final class Peers {
 
     private static final long FORGET_MILLIS = 600_000;
 
+    /** For each peer beyond two, a search leaves a peer alone for this long. All would otherwise ask all, twice a second. */
+    private static final long REST_MILLIS = 250;
+
+    private static final long MAX_REST_MILLIS = 1_200;
+
     private final Loop loop;
+    private final Map<String, Long> greetedMillis = new HashMap<>();
     private final Map<String, Word> byId = new LinkedHashMap<>();
 
     /**
@@ -61,8 +68,22 @@ final class Peers {
                 && one.role() == other.role();
     }
 
+    void greeted(String address) {
+        greetedMillis.put(address, loop.millis());
+    }
+
+    /** Whether the node there and this one have both spoken lately. */
+    boolean isInTouch(String address) {
+        long since = loop.millis() - Math.min(MAX_REST_MILLIS, REST_MILLIS * (alive().size() - 2));
+        return greetedMillis.getOrDefault(address, Long.MIN_VALUE) > since
+                && byId.values().stream()
+                        .anyMatch(word ->
+                                !word.displaced() && word.peer().address().equals(address) && word.atMillis() > since);
+    }
+
     /** Forgets nodes that have long been silent, unless they are in the group. */
     void prune(Group group) {
+        greetedMillis.values().removeIf(millis -> loop.millis() - millis > MAX_REST_MILLIS);
         byId.values()
                 .removeIf(word -> loop.millis() - word.atMillis() > FORGET_MILLIS
                         && !group.has(word.peer().id()));

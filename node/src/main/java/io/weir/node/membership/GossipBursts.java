@@ -18,7 +18,8 @@ import org.apache.pekko.cluster.ddata.Replicator;
 
 /**
  * Adds rounds of gossip and of notifications for some seconds after each change of the membership. Pekko has fixed rates for both,
- * which {@code pekko.conf} sets for an idle cluster. Thread-safe.
+ * which {@code pekko.conf} sets for an idle cluster. Each round causes events on other nodes, which prolong their bursts. So the
+ * rounds are further apart in a larger cluster, or they would take the CPU that its heartbeats need. Thread-safe.
  */
 public final class GossipBursts implements Extension {
     private static final Duration INTERVAL = Duration.ofMillis(100);
@@ -29,6 +30,7 @@ public final class GossipBursts implements Extension {
     private static final int SLOW = 5;
     private static final int STEPS = 60;
 
+    private final ActorSystem<?> system;
     private final Cluster cluster;
     private final List<ActorSelection> replicators;
     private final AtomicInteger sinceChange = new AtomicInteger();
@@ -50,6 +52,7 @@ public final class GossipBursts implements Extension {
     }
 
     private GossipBursts(ActorSystem<?> system) {
+        this.system = system;
         cluster = Cluster.get(system);
         replicators = PrivateActors.replicators(system);
         OnDemandTask burst = Periodic.onDemand(system, "gossip-burst", INTERVAL, this::step);
@@ -59,13 +62,22 @@ public final class GossipBursts implements Extension {
         });
     }
 
+    /** The steps from one round to the next. */
+    private static int stride(int cores) {
+        return Math.max(1, cores - 2);
+    }
+
     private boolean step() {
         int since = sinceChange.incrementAndGet();
-        boolean slow = ++step % SLOW == 0;
         if (cluster.isTerminated()) {
             return false;
         }
-        if (slow || since <= FAST_STEPS) {
+        int stride = stride(Members.of(system).cores().size());
+        if (++step % stride != 0) {
+            return since < STEPS;
+        }
+        boolean slow = step / stride % SLOW == 0;
+        if (slow || since <= FAST_STEPS * stride) {
             PrivateActors.gossipMembers(cluster);
         }
         if (slow) {
