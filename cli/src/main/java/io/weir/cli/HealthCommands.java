@@ -93,7 +93,7 @@ final class HealthCommands {
             terminal.print("");
             Kind.NODES.table().print(call, status.path("members"), Kind.NODES::isBad);
             JsonNode spare = status.path("survivesFailures");
-            if (spare.isInt() && status.path("members").size() > 1) {
+            if (spare.isNumber() && status.path("members").size() > 1) {
                 terminal.print(
                         spare.asInt() == 0
                                 ? "The cluster survives no further failure of a core node."

@@ -19,7 +19,7 @@ enum Kind {
             "node",
             "cluster",
             "members",
-            "NODE=name role status reachable revision leader address | HEALTH-VIEW=healthView",
+            "NODE=name role status reachable revision leader address | zone HEALTH-VIEW=healthView",
             "name"),
     ROUTES(
             "route",

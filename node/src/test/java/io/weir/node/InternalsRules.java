@@ -53,8 +53,9 @@ final class InternalsRules {
     /** They open members of the JDK and of JSONata. */
     private static final Pattern MAY_OPEN = Pattern.compile(".*\\.(SlabAllocator|CostMeter)(\\$.*)?");
 
-    /** They select Weir's own actors, and the replicator by its documented name. */
-    private static final Pattern MAY_SELECT = Pattern.compile(".*\\.(EdgeLink|SeedBootstrap|LogNetwork)(\\$.*)?");
+    /** They select Weir's own actors, and the replicator and the guardian of sharding by their documented names. */
+    private static final Pattern MAY_SELECT =
+            Pattern.compile(".*\\.(EdgeLink|SeedBootstrap|LogNetwork|RoleWire)(\\$.*)?");
 
     private InternalsRules() {}
 

@@ -334,6 +334,24 @@ class NodeSettingsReaderTest {
                 .isEqualTo("WEIR_CLUSTER_DISCOVERY_FORM_AFTER");
     }
 
+    @Test
+    void theClusterChoosesThreeCoreNodesByDefault() throws SettingsException {
+        NodeSettings settings = read(List.of(), Map.of());
+        assertThat(settings.role()).isEqualTo(NodeSettings.Role.AUTO);
+        assertThat(settings.cluster().cores()).isEqualTo(3);
+        assertThat(settings.cluster().replaceAfter()).hasMinutes(1);
+
+        NodeSettings.Cluster other = read(
+                        List.of(), Map.of("WEIR_CLUSTER_CORES", "5", "WEIR_CLUSTER_REPLACE_AFTER", "10m"))
+                .cluster();
+        assertThat(other.cores()).isEqualTo(5);
+        assertThat(other.replaceAfter()).hasMinutes(10);
+        assertThat(problems(List.of("weir.cluster.cores=0", "weir.cluster.replace-after=1s"), Map.of()))
+                .satisfiesExactlyInAnyOrder(
+                        problem -> assertThat(problem).contains("weir.cluster.cores", "1 to 9"),
+                        problem -> assertThat(problem).contains("weir.cluster.replace-after", "from 5s"));
+    }
+
     private static NodeSettings read(List<String> sets, Map<String, String> environment) throws SettingsException {
         return NodeSettingsReader.read(new SettingSources(Optional.empty(), sets, environment, "box-1.local"));
     }

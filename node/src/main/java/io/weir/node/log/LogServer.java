@@ -179,7 +179,7 @@ public final class LogServer {
         if (group != null && from.history().equals(store.history()) && store.isReplacedBy(group, hello.term())) {
             leadersGroup = group;
             if (!group.has(store.id()) && store.stored() > 0 && phase == Peer.Phase.RUNNING) {
-                LOG.info("this node is no voter any more, and asks to become one again");
+                LOG.info("this node is no voter any more, and gives up its log");
                 restart(from.history());
             }
             news = true;

@@ -6,6 +6,7 @@ import io.weir.node.cluster.ClusterLog;
 import io.weir.node.cluster.CoreLog;
 import io.weir.node.cluster.Members;
 import io.weir.node.cluster.Periodic;
+import io.weir.node.log.LogStatus;
 import io.weir.node.membership.DnsDiscovery.DnsNames;
 import io.weir.node.membership.RoleWire.Applicant;
 import io.weir.node.membership.RoleWire.Question;
@@ -71,8 +72,7 @@ final class Contacts {
             return false;
         });
         storing = Periodic.onDemandBlocking(system, "known-cores", INTERVAL, this::store);
-        ClusterLog.get(system)
-                .onSearch(voter -> actor.tell(() -> onReply(new Reply(voter, false, true, List.of(voter), null))));
+        ClusterLog.get(system).onSearch(this::onSearch);
     }
 
     /** Any thread. Further calls do nothing. */
@@ -81,6 +81,7 @@ final class Contacts {
             if (!begun) {
                 begun = true;
                 Members.onChange(system, this::onMembers);
+                CoreLog.get(system).onChange(this::onLog);
                 ClusterLog.get(system).whenCaughtUp().thenRun(this::onMembers);
                 search();
             }
@@ -145,6 +146,17 @@ final class Contacts {
         } else if (current().addsTo(known)) {
             storing.wakeAfter(Duration.ZERO);
         }
+    }
+
+    /** An empty core node that is the only seed hears of its cluster only when that looks for it. */
+    private void onLog(LogStatus status) {
+        if (!status.hasLog() && referred.isEmpty()) {
+            status.alive().stream().filter(peer -> peer.history().exists()).forEach(voter -> onSearch(voter.address()));
+        }
+    }
+
+    private void onSearch(String voter) {
+        actor.tell(() -> onReply(new Reply(voter, false, true, List.of(voter), null)));
     }
 
     private boolean lacksMajority() {

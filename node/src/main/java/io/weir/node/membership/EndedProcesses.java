@@ -48,6 +48,7 @@ final class EndedProcesses {
     private final ActorRef<Runnable> actor;
     private final Map<Member, PortWatch> watched = new HashMap<>();
     private final Set<Member> ended = new HashSet<>();
+    private final Set<Member> reported = new HashSet<>();
     private final Set<Member> settled = new HashSet<>();
     private ReachabilityReports reports = ReachabilityReports.NONE;
     private boolean stopped;
@@ -60,7 +61,12 @@ final class EndedProcesses {
 
     static void watch(ActorSystem<?> system) {
         EndedProcesses own = new EndedProcesses(system);
-        Members.onChange(system, () -> own.actor.tell(own::follow));
+        Members.onChange(
+                system,
+                () -> own.actor.tell(() -> {
+                    own.follow();
+                    own.reportEnded();
+                }));
         Members.onEvent(
                 system,
                 "weir-ended-reports",
@@ -99,27 +105,30 @@ final class EndedProcesses {
         watched.values().forEach(PortWatch::close);
     }
 
-    private void onEnded(Member watchedAs) {
-        // It may have become a core node since.
-        Member member = Members.of(system).all().stream()
-                .filter(watchedAs::equals)
-                .findFirst()
-                .orElse(watchedAs);
+    private void onEnded(Member member) {
         ended.add(member);
         publish();
-        if (isActiveCore(member)) {
-            reportUnreachable(member.address());
-            LOG.info("the process of {} has ended", Members.name(member));
-            SystemActors.later(system, actor, SETTLE, () -> {
-                settled.add(member);
-                down();
-            });
-        }
+        reportEnded();
         SystemActors.later(system, actor, REMEMBER, () -> forget(member));
+    }
+
+    /** Also after each change of the members, because an edge node can end while it joins the core nodes. */
+    private void reportEnded() {
+        for (Member member : Members.of(system).cores()) {
+            if (ended.contains(member) && isActiveCore(member) && reported.add(member)) {
+                reportUnreachable(member.address());
+                LOG.info("the process of {} has ended", Members.name(member));
+                SystemActors.later(system, actor, SETTLE, () -> {
+                    settled.add(member);
+                    down();
+                });
+            }
+        }
     }
 
     private synchronized void forget(Member member) {
         ended.remove(member);
+        reported.remove(member);
         settled.remove(member);
         watched.remove(member);
         publish();

@@ -103,7 +103,7 @@ final class Joining {
         NodeSettings.Cluster cluster = settings.cluster();
         boolean alone = !known.exists()
                 && settings.profile() != Profile.KUBERNETES
-                && cluster.seeds().stream().allMatch(cluster.address()::equals);
+                && cluster.seeds().isEmpty();
         return switch (settings.role()) {
             case CORE -> true;
             case EDGE -> false;

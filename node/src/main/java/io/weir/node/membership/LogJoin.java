@@ -50,6 +50,9 @@ final class LogJoin {
     private OptionalLong rivalsSince = OptionalLong.empty();
     private boolean forced;
     private String joining = "";
+    /** A node that has been removed is about to start over, and waits for nobody. */
+    private boolean wasMember;
+
     private boolean warned;
     private boolean ending;
 
@@ -64,6 +67,7 @@ final class LogJoin {
     void onStatus(LogStatus status) {
         Members members = Members.of(system);
         members.cores().forEach(core -> fellowMembers.add(core.uniqueAddress().longUid()));
+        wasMember = wasMember || members.isServing();
         long now = System.nanoTime();
         if (status.self().role() != Peer.Role.LEADER) {
             lastWithoutLeadNanos = now;
@@ -75,6 +79,7 @@ final class LogJoin {
                 startOver(rivals.get(0));
             }
         } else if (status.hasLog()
+                && !wasMember
                 && members.self().status().equals(MemberStatus.removed())
                 && status.self().phase() == Peer.Phase.RUNNING) {
             search(status);
@@ -159,7 +164,9 @@ final class LogJoin {
             return "the disk: the log cannot be written (" + status.failure() + ")";
         }
         return "a majority of the voters" + (away.isEmpty() ? "" : ": no reply from " + String.join(", ", away))
-                + (lasts ? ". If they are lost for good, start this node with --form-cluster" : "");
+                + (lasts
+                        ? ". If they are lost for good, start the one that ran last with --form-cluster; what only they have is then lost"
+                        : "");
     }
 
     private void report(String reason, boolean logs) {

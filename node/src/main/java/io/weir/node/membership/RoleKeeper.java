@@ -6,8 +6,8 @@ import io.weir.node.cluster.CoreLog;
 import io.weir.node.cluster.DurableDataAge;
 import io.weir.node.cluster.Members;
 import io.weir.node.cluster.Periodic;
+import io.weir.node.cluster.Seating;
 import io.weir.node.cluster.decide.CorePlan;
-import io.weir.node.cluster.decide.Seating;
 import io.weir.node.log.LogStatus;
 import io.weir.node.log.Peer;
 import io.weir.node.membership.RoleWire.Question;
@@ -147,9 +147,14 @@ final class RoleKeeper {
                 .map(core -> core.address().toString())
                 .toList();
         boolean founded = ClusterLog.get(system).position().history().exists();
-        open.keySet()
-                .forEach(node -> wire.reply(node, new Reply(wire.self(), true, founded, cores, verdicts.get(node))));
-        open.clear();
+        // A founder is the leader in a moment, and can then choose among all that have asked.
+        boolean keepsApplicants = members.isCore() && cores.size() == 1 && verdicts.isEmpty();
+        Map.copyOf(open).forEach((node, asked) -> {
+            if (!keepsApplicants || asked.question().applicant() == null) {
+                open.remove(node);
+                wire.reply(node, new Reply(wire.self(), true, founded, cores, verdicts.get(node)));
+            }
+        });
     }
 
     private void relieve() {

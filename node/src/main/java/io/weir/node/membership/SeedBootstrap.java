@@ -318,9 +318,7 @@ final class SeedBootstrap extends AbstractBehavior<SeedBootstrap.Command> {
                 || known.containsValue(ClusterFormation.Seed.OLDER)) {
             join();
         }
-        switch (others.isEmpty()
-                ? ClusterFormation.Step.FORM
-                : ClusterFormation.step(self, seeds, known, waited, formAfter)) {
+        switch (ClusterFormation.step(self, seeds, known, waited, formAfter)) {
             case FORM -> form();
             case ASK_FOR_VOTES -> askForVotes(now);
             case WAIT -> warn(known, waited);
@@ -455,6 +453,10 @@ final class SeedBootstrap extends AbstractBehavior<SeedBootstrap.Command> {
             boolean patient = waited.compareTo(formAfter) >= 0;
             if (!seeds.contains(self) || heard.containsValue(Seed.MEMBER) || heard.containsValue(Seed.SLOW)) {
                 return Step.WAIT;
+            }
+            if (seeds.stream().allMatch(self::equals)) {
+                // It has nobody to ask. But if it has lost its disk, the leader of its cluster looks for it every 2 s.
+                return waited.compareTo(formAfter.dividedBy(2)) >= 0 ? Step.FORM : Step.WAIT;
             }
             if (heard.containsValue(Seed.OLDER)) {
                 return seeds.get(0).equals(self) && patient ? Step.FORM : Step.WAIT;

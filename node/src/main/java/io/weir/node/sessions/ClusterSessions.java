@@ -45,6 +45,7 @@ import org.jspecify.annotations.Nullable;
 /** Cluster-wide learned sessions: a local cache in front of authoritative sharded owners. */
 public final class ClusterSessions implements SessionService, SessionQuery {
     private static final Duration SAVE_EVERY = Duration.ofMinutes(1);
+    private static final Duration SAVE_SUPPLIED = Duration.ofMillis(500);
     private static final Duration REPORT_USE = Duration.ofSeconds(1);
     private static final Duration EXPIRE = Duration.ofSeconds(5);
     private static final Duration SUPPLY_AGAIN = Duration.ofSeconds(5);
@@ -96,6 +97,7 @@ public final class ClusterSessions implements SessionService, SessionQuery {
         cache = new SessionCache(MAX_CACHED, Periodic.onDemand(system, "session-use", REPORT_USE, this::onUse)::wake);
         owned = new OwnedSessions(expiring::wake);
         copies = new SessionCopies(calls, cache, file);
+        copies.onSupplied = () -> saving.wakeAfter(SAVE_SUPPLIED);
         arbiter = new SessionArbiter(system, () -> agents);
 
         Services.subscribe(system, SessionAgent.KEY, found -> agents = SessionNodes.of(found, Members.of(system)));

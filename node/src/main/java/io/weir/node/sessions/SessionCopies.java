@@ -64,6 +64,9 @@ final class SessionCopies {
     /** The ids of the core nodes that have got this node's copies, or are getting them. */
     private final Set<String> supplied = ConcurrentHashMap.newKeySet();
 
+    /** Runs when this node has got sessions from before its start. They may be older than any file of a core node. */
+    volatile Runnable onSupplied = () -> {};
+
     SessionCopies(NodeCalls calls, SessionCache cache, SessionFile file) {
         this.calls = calls;
         this.cache = cache;
@@ -74,6 +77,7 @@ final class SessionCopies {
                         new Reply(local(new SessionKey(request.upstream(), request.key())))));
         calls.serve(SUPPLY, supply -> {
             supply.sessions().forEach(this::adopt);
+            onSupplied.run();
             return CompletableFuture.completedFuture(true);
         });
     }

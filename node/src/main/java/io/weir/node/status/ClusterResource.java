@@ -77,7 +77,8 @@ public final class ClusterResource implements AdminExtension {
                         .map(voter -> voter.present()
                                 ? CompletableFuture.completedFuture(Removal.RUNNING)
                                 : ports.cluster().removeVoter(name))
-                        .orElseGet(() -> CompletableFuture.completedFuture(Removal.UNKNOWN)))
+                        .orElseGet(() -> CompletableFuture.completedFuture(
+                                runsAsEdge(name) ? Removal.RUNNING : Removal.UNKNOWN)))
                 .thenCompose(removal -> {
                     if (removal == Removal.RUNNING) {
                         throw AdminException.of(
@@ -92,6 +93,11 @@ public final class ClusterResource implements AdminExtension {
                     call.attempt().changed(List.of("node " + name + ": has ended"));
                     return get(call);
                 });
+    }
+
+    private boolean runsAsEdge(String name) {
+        return ports.cluster().members().stream()
+                .anyMatch(member -> member.name().equals(name) && !member.core() && member.reachable());
     }
 
     ClusterReport report(Map<String, Long> reported, List<String> cutOff, List<ClusterReport.Voter> voters) {

@@ -188,7 +188,7 @@ final class Findings {
     }
 
     private static String stillVotes(String name) {
-        return "still counts as a voter. Start it, or run weir delete node " + name;
+        return "still counts as a voter until it is replaced. Start it, or run weir delete node " + name;
     }
 
     /** The nodes that use more than three quarters of something. From seven eighths they may reject new requests. */

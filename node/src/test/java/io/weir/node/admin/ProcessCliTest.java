@@ -192,6 +192,7 @@ class ProcessCliTest {
         assertThat(run(1, "get endpoints --only-bad -o name").out).isEqualTo("app/" + one.address() + "\n");
         assertThat(run(Set.of(0, 1), "drain app/" + two.address()).err).contains("app has no healthy endpoint left");
         awaitOutput("status", "all endpoints drained");
+        awaitOutput("status", "The cluster survives the failure of 1 more core node\\.");
         change("undrain app/" + two.address());
         change("undrain app/" + one.address());
         awaitBackends("one", "two");

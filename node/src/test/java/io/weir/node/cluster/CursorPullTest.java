@@ -177,6 +177,19 @@ class CursorPullTest {
     }
 
     @Test
+    void aPromotedNodeHasAllWhenItHasCaughtUpAndFailsWithoutAnotherCoreNode() {
+        Node core = new Node("a");
+        for (int i = 0; i < 100; i++) {
+            core.produce("item " + i);
+        }
+        assertThat(core.pull.catchUp()).isCompletedExceptionally();
+
+        Node promoted = new Node("b");
+        assertThat(promoted.pull.catchUp()).isCompleted();
+        assertThat(promoted.items).isEqualTo(core.items);
+    }
+
+    @Test
     void aLongBacklogIsPulledInSeveralRounds() {
         Node core = new Node("a");
         Node edge = new Node("edge");

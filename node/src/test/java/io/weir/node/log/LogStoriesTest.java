@@ -293,6 +293,32 @@ class LogStoriesTest {
     }
 
     @Test
+    void edgeNodeConfirmsAChangeWithinASecondWhileItsHomeIsFrozen() {
+        story(3, world -> {
+            Machine edge = world.machines.get(3);
+            await(world, () -> edge.run().hasHome());
+            Machine home = world.cores().stream()
+                    .filter(core -> core.run().followers().contains(edge.address))
+                    .findFirst()
+                    .orElseThrow();
+            home.freeze(LONG_MILLIS);
+            Machine other = world.cores().stream()
+                    .filter(core -> !core.equals(home))
+                    .findFirst()
+                    .orElseThrow();
+            assertThat(writes(world, other)).isTrue();
+            world.run(100);
+
+            CompletableFuture<?> confirmed =
+                    other.run().client.await(edge.address, other.run().position, Duration.ofSeconds(1));
+
+            await(world, confirmed::isDone);
+            assertThat(confirmed).isCompleted();
+            world.checks.hasAll(edge.run());
+        });
+    }
+
+    @Test
     void commandThatCannotBeEncodedFailsAlone() {
         story(1, world -> {
             Machine machine = world.leader();

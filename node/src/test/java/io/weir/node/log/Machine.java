@@ -283,6 +283,14 @@ final class Machine {
         }
 
         @Override
+        public Optional<String> otherServer() {
+            List<Machine> others = world.running().stream()
+                    .filter(other -> !core && !other.equals(home))
+                    .toList();
+            return others.isEmpty() ? Optional.empty() : Optional.of(world.any(others).address);
+        }
+
+        @Override
         public Collection<String> followers() {
             return world.machines.stream()
                     .filter(other -> other.runs() && Machine.this.equals(other.run().home))

@@ -1,7 +1,7 @@
 package io.weir.node.log;
 
+import io.weir.node.cluster.Seating;
 import io.weir.node.cluster.decide.CorePlan;
-import io.weir.node.cluster.decide.Seating;
 import java.time.Duration;
 import java.util.IdentityHashMap;
 import java.util.List;

@@ -49,6 +49,8 @@ class ClusterFormationTest {
             delimiter = '|',
             textBlock =
                     """
+            x   | 4  | WAIT          | the only seed waits for a cluster that may look for it
+            x   | 5  | FORM          | but not for long
             xww | 0  | ASK_FOR_VOTES | all are there: the first forms the cluster at once
             wxw | 0  | WAIT          | the others join it
             xws | 9  | WAIT          | the third may be slow, or in a cluster
@@ -63,7 +65,6 @@ class ClusterFormationTest {
             xwe | 10 | FORM          | also with others that wait
             xes | 99 | WAIT          | one that is silent may be in a cluster
             exe | 99 | WAIT          | another seed waits: the first may start and do the same
-            x   | 0  | ASK_FOR_VOTES | of a cluster of one
             sxm | 99 | WAIT          | there is a cluster
             xlw | 99 | WAIT          | a seed that has only stopped replying may have formed a cluster
             lxw | 99 | WAIT          | also if the others are a majority

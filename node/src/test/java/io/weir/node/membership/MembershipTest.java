@@ -132,6 +132,7 @@ class MembershipTest {
     @Test
     void aNodeWithoutSeedsIsAClusterOfOne() throws Exception {
         Membership only = join(settings("only", Profile.LOCAL, 0, List.of()));
+        Await.until(() -> "it leads", () -> only.view().members().get(0).leader());
 
         assertThat(only.view().up()).isTrue();
         assertThat(Cluster.get(only.system()).selfMember().getRoles())

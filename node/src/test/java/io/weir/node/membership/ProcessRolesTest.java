@@ -46,9 +46,16 @@ class ProcessRolesTest {
     @Test
     void theRoleOfCoreNodeMovesOnAndTheOthersFindIt() throws IOException {
         try (ProcessCluster started = ProcessCluster.start(
-                folder, 3, DOCUMENT, "weir.cluster.cores=1", "weir.cluster.seeds=127.0.0.1:@CLUSTER@")) {
+                folder,
+                3,
+                DOCUMENT,
+                "weir.cluster.cores=1",
+                "weir.cluster.discovery.form-after=0s",
+                "weir.cluster.seeds=127.0.0.1:@CLUSTER@")) {
             cluster = started;
             awaitRoles(0, "node-0 core, node-1 edge, node-2 edge");
+            assertThat(cluster.delete(0, "/v1/cluster/cut-off/node-1").statusCode())
+                    .isEqualTo(409);
             IntStream.range(0, REQUESTS).forEach(i -> get(0, "/counted"));
 
             theOnlyCoreNodeHandsOverWhenItStops();
@@ -56,6 +63,7 @@ class ProcessRolesTest {
             theFormerCoreNodeReturnsAsAnEdgeNode();
             anEdgeNodeAdmitsAnEmptyNode();
             aSeedThatWasAnEdgeNodeFoundsNoSecondCluster();
+            theClusterFindsItsOnlySeedWhenThatHasLostItsDisk();
         }
     }
 
@@ -102,6 +110,15 @@ class ProcessRolesTest {
         Await.until(() -> "it waits", () -> cluster.readiness(0).contains("has not joined"));
         cluster.startAgain(1);
         cluster.awaitReady(0);
+        awaitRoles(0, "node-0 edge, node-1 core");
+        assertThat(get(0, "/change").body()).isEqualTo("after");
+    }
+
+    private void theClusterFindsItsOnlySeedWhenThatHasLostItsDisk() throws IOException {
+        cluster.node(0).kill();
+        Files.move(folder.resolve("node-0"), folder.resolve("lost-too"));
+        cluster.set("weir.cluster.discovery.form-after=10m");
+        cluster.startAgain(0);
         awaitRoles(0, "node-0 edge, node-1 core");
         assertThat(get(0, "/change").body()).isEqualTo("after");
     }

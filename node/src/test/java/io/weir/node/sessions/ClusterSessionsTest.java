@@ -160,10 +160,9 @@ class ClusterSessionsTest {
                 assign(first, padding + i, "a:" + i, null);
             }
             cluster.grow();
-            ClusterSessions second = start(cluster, 1, directory);
+            start(cluster, 1, directory);
 
             Await.until(() -> "its file has them all", () -> {
-                second.save();
                 SessionFile file = SessionFile.open(directory.resolve("sessions-1"));
                 return IntStream.range(0, SESSIONS).allMatch(i -> {
                     SessionCopies.Copy copy = file.find(new SessionKey("u", padding + i), System.currentTimeMillis());

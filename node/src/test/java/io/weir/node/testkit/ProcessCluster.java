@@ -55,7 +55,7 @@ public final class ProcessCluster implements AutoCloseable {
 
     private ProcessCluster(Path folder, int size, boolean tls, String... more) {
         this.tls = tls;
-        this.more = List.of(more);
+        this.more = new CopyOnWriteArrayList<>(more);
         this.folder = folder;
         this.base = Ports.freeDemoBase();
         // Like that of the listeners they must still be free when a node starts again: the system gives them to nobody.
@@ -91,6 +91,11 @@ public final class ProcessCluster implements AutoCloseable {
         nodes.get(node).terminate();
         install(node);
         startAgain(node);
+    }
+
+    /** Adds a setting for later starts. */
+    public void set(String setting) {
+        more.add(setting);
     }
 
     /** The node's next start uses the classes under test. */
@@ -215,6 +220,9 @@ public final class ProcessCluster implements AutoCloseable {
                 "weir.cluster.port=" + clusterPorts.get(node),
                 "weir.cluster.secret-file=" + folder.resolve("secret"),
                 "weir.cluster.seeds=" + seeds));
+        if (clusterPorts.size() == 1) {
+            settings.add("weir.cluster.discovery.form-after=0s");
+        }
         List<String> wrapper = new ArrayList<>(network == null ? List.of() : network.enter(node));
         if (Files.exists(folder.resolve("weir.yaml"))) {
             settings.add("weir.node.document=" + folder.resolve("weir.yaml"));

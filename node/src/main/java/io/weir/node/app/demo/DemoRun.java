@@ -100,6 +100,9 @@ final class DemoRun implements AutoCloseable {
                 // Set on every node, because relative paths resolve against the configuration file.
                 "weir.node.document=" + folder.resolve("weir.yaml"),
                 "weir.access-log.output=" + folder.resolve("access-" + node + ".log")));
+        if (plan.nodes() == 1) {
+            settings.add("weir.cluster.discovery.form-after=0s");
+        }
         List<String> arguments = new ArrayList<>(List.of("node"));
         settings.forEach(setting -> arguments.addAll(List.of("--set", setting)));
         return arguments;

@@ -53,6 +53,7 @@ public final class LoadShedder {
     private long windowStart;
     private long servedInWindow;
     private long maxLagInWindow;
+    private long starvedInWindow;
     /** Requests a second. Without shedding, those of the last window. */
     private double capacity;
 
@@ -113,6 +114,11 @@ public final class LoadShedder {
         }
     }
 
+    /** The loop has waited this long for a processor. Its code has not been compiled meanwhile, so the warm-up lasts longer. */
+    public void onStarved(long nanos) {
+        starvedInWindow += nanos;
+    }
+
     /** One turn alone, which may be a pause of the process, is never enough. */
     private long debtOf(long lag) {
         return Math.min(lag, maxLag * 3 / 2);
@@ -120,7 +126,7 @@ public final class LoadShedder {
 
     private void endWindow(long now) {
         if (servedInWindow >= MIN_SERVED_TO_WARM_UP || maxLagInWindow >= TARGET_LAG) {
-            warmUp = Math.max(0, warmUp - (now - windowStart));
+            warmUp = Math.max(0, warmUp - Math.max(0, now - windowStart - starvedInWindow));
         }
         double throughput = throughput(now);
         if (!shedding) {
@@ -138,6 +144,7 @@ public final class LoadShedder {
         windowStart = now;
         servedInWindow = 0;
         maxLagInWindow = 0;
+        starvedInWindow = 0;
     }
 
     private double throughput(long now) {

@@ -97,7 +97,9 @@ public final class LoopContext {
         timer.postpone(Math.max(0, now - dueAt - LATE_NANOS));
 
         long cpu = cpuNanos();
-        shedder.onTick(now, Math.max(0, lag(now, cpu)));
+        long lag = lag(now, cpu);
+        shedder.onStarved(now - dueAt - lag);
+        shedder.onTick(now, Math.max(0, lag));
         cpuAtTick = cpu;
         if (shedder.isShedding() && overloadWarnings.tryAcquire()) {
             LOG.warn(

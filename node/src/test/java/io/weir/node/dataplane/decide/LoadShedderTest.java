@@ -124,6 +124,20 @@ class LoadShedderTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"0, true", "3400, false"})
+    void theWarmUpLastsLongerBesideBusyProcesses(long starvedMillis, boolean sheds) {
+        LoadShedder shedder = new LoadShedder(500 * MILLI, 8 * SECOND, 0);
+        for (long now = 4 * SECOND; now <= 32 * SECOND; now += 4 * SECOND) {
+            shedder.onStarved(starvedMillis * MILLI);
+            shedder.onTick(now, 600 * MILLI);
+            for (int request = 0; request < 100; request++) {
+                shedder.admitsRequest(now, 600 * MILLI, Importance.NORMAL);
+            }
+        }
+        assertThat(shedder.isShedding()).isEqualTo(sheds);
+    }
+
+    @ParameterizedTest
     @CsvSource({
         "3, 100, 10, false",
         "3, 5, 10, false",

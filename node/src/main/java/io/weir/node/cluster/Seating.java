@@ -1,5 +1,6 @@
-package io.weir.node.cluster.decide;
+package io.weir.node.cluster;
 
+import io.weir.node.cluster.decide.CorePlan;
 import io.weir.node.cluster.decide.CorePlan.Appointment;
 import io.weir.node.cluster.decide.CorePlan.Candidate;
 import io.weir.node.cluster.decide.CorePlan.Newcomer;
@@ -104,7 +105,9 @@ public final class Seating {
 
     private boolean isOver(String name, Granted one, long now) {
         if (!cores.contains(name)) {
-            return one.joined() || now - one.atNanos() > JOIN_NANOS;
+            Standing standing = one.appointment().node().standing();
+            boolean wasEdge = standing == Standing.STABLE || standing == Standing.RECENT;
+            return one.joined() || wasEdge && !edgeSince.containsKey(name) || now - one.atNanos() > JOIN_NANOS;
         }
         return voters.containsKey(name) && !voters.containsKey(one.appointment().succeeds());
     }

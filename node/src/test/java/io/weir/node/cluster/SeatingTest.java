@@ -1,0 +1,58 @@
+package io.weir.node.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.weir.node.cluster.decide.CorePlan.Candidate;
+import io.weir.node.cluster.decide.CorePlan.Standing;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** A cluster that wants two core nodes and has one. {@code RoleSimulationTest} has the cases with voters. */
+class SeatingTest {
+    private final Seating seating = new Seating(2, Duration.ofMinutes(1));
+
+    @Test
+    void promotesOneEdgeNodeWhenItHasBeenThereForAWhile() {
+        assertThat(appointed(0, "x", "y")).isEmpty();
+        assertThat(appointed(5, "x", "y")).containsExactly("x");
+        assertThat(appointed(30, "x", "y")).isEmpty();
+    }
+
+    @Test
+    void takesTheNextAtOnceIfTheChosenOneVanishesOrDeclines() {
+        appointed(0, "x", "y", "z");
+        assertThat(appointed(5, "x", "y", "z")).containsExactly("x");
+        assertThat(appointed(6, "y", "z")).containsExactly("y");
+
+        seating.declined("y", nanos(6));
+        assertThat(appointed(7, "y", "z")).containsExactly("z");
+    }
+
+    @Test
+    void keepsTheSeatOfAStartingNodeUntilItIsOverdue() {
+        appointed(0, "x");
+        seating.appoint(List.of(new Candidate("new", "", Standing.STARTING)), 0);
+        assertThat(seating.seatOf("new")).isPresent();
+
+        assertThat(appointed(40, "x")).isEmpty();
+        assertThat(appointed(50, "x")).containsExactly("x");
+    }
+
+    private List<String> appointed(int second, String... edges) {
+        seating.observe(
+                Optional.empty(),
+                List.of(new Seating.Node("core", "", 1)),
+                Stream.of(edges).map(name -> new Seating.Node(name, "", 2)).toList(),
+                nanos(second));
+        return seating.appoint(List.of(), nanos(second)).stream()
+                .map(appointment -> appointment.node().name())
+                .toList();
+    }
+
+    private static long nanos(int seconds) {
+        return Duration.ofSeconds(seconds).toNanos();
+    }
+}
