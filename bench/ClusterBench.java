@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 final class ClusterBench {
     static final List<String> ROWS = List.of(
             "start", "share", "keys", "idle", "change", "freeze", "kill", "failover", "update", "grow",
-            "single", "start9", "start25", "idle25");
+            "single", "start9", "start25", "idle25", "replace", "replace-kill", "cores7", "busy");
 
     /** Rate and burst of the limit that is exceeded. */
     private static final int RATE = 50;
@@ -24,7 +24,10 @@ final class ClusterBench {
 
     private static final int CHANGES = 60;
     private static final int FAILOVERS = 5;
-    private static final int GROW_SECONDS = 8;
+    private static final int GROW_SECONDS = 10;
+    private static final int KILL_EVERY_SECONDS = 120;
+    private static final int BUSY_PROCESSES = 40;
+    private static final int BUSY_SECONDS = 300;
     private static final int QUIET_SECONDS = 60;
     private static final int IDLE_SECONDS = 15;
     private static final long SECOND = 1_000_000_000L;
@@ -50,6 +53,10 @@ final class ClusterBench {
             attempt(() -> single(lab), "single");
             attempt(() -> nine(lab), "start9");
             attempt(() -> twentyFive(lab), "start25", "idle25");
+            attempt(() -> replace(lab, "replace", true), "replace");
+            attempt(() -> replace(lab, "replace-kill", false), "replace-kill");
+            attempt(() -> sevenCores(lab), "cores7");
+            attempt(() -> busy(lab), "busy");
         }
         report.write("-cluster");
         System.exit(missed ? 1 : 0);
@@ -107,6 +114,73 @@ final class ClusterBench {
         try (Fleet fleet = new Fleet(lab)) {
             atMost("start25", "25 nodes started at once: ready after", 120, fleet.add(25, 150).seconds(), "s");
             step(() -> idleEdges(lab, fleet), "idle25");
+        }
+    }
+
+    /** Each new node has the nodes that run at its start as its seeds. No command is given. */
+    private void replace(Lab lab, String row, boolean inOrder) throws IOException, InterruptedException {
+        try (Fleet fleet = new Fleet(lab)) {
+            fleet.add(5, 120);
+            List<String> consumers = new ArrayList<>();
+            PacedLoad load = trickle(new PacedLoad(), fleet);
+            for (Fleet.Node old : List.copyOf(fleet.nodes)) {
+                long begun = System.nanoTime();
+                fleet.seeds = fleet.serving.stream().map(node -> node.index).toList();
+                fleet.add(1, 120);
+                if (old.addConsumer("of-" + old.name)) {
+                    consumers.add("of-" + old.name);
+                }
+                fleet.end(old, inOrder);
+                // After the last one, the cluster only needs to have removed it.
+                long seconds = inOrder ? 0 : fleet.nodes.size() == 10 ? 10 : KILL_EVERY_SECONDS;
+                Thread.sleep(Math.max(0, (begun + seconds * SECOND - System.nanoTime()) / 1_000_000));
+            }
+            List<PacedLoad.Result> results = load.stop();
+            Fleet.Node last = fleet.serving.get(0);
+            int kept = 0;
+            for (String consumer : consumers) {
+                kept += last.hasConsumer(consumer) ? 1 : 0;
+            }
+            String how = inOrder ? "in order" : "by kill -9";
+            atLeast(row, "5 nodes replaced " + how + ": changes acknowledged and kept", 100, 100.0 * kept / 5);
+            atLeast(row, "a further change is acknowledged", 100, last.addConsumer() ? 100 : 0);
+            note(row, "requests that the usage report has", 100.0 * last.requests() / results.size(), "%");
+            failures(row, "that time", results);
+        }
+    }
+
+    private void sevenCores(Lab lab) throws IOException, InterruptedException {
+        try (Fleet fleet = new Fleet(lab, "weir-cluster.yaml", "", List.of("node.role=core"))) {
+            atMost("cores7", "7 core nodes started at once: ready after", 90, fleet.add(7, 150).seconds(), "s");
+            Thread.sleep(10_000);
+            atMost("cores7", "nodes that are removed", 0, fleet.removals(), "");
+        }
+    }
+
+    /** Each node is restarted at the beginning of a third of the time. */
+    private void busy(Lab lab) throws IOException, InterruptedException {
+        List<Process> busy = new ArrayList<>();
+        try (Fleet fleet = new Fleet(lab)) {
+            fleet.add(3, 120);
+            PacedLoad load = trickle(new PacedLoad(), fleet);
+            while (busy.size() < BUSY_PROCESSES) {
+                busy.add(lab.spawn("busy", "sh", "-c", "while :; do :; done"));
+            }
+            List<Double> seconds = new ArrayList<>();
+            long begun = System.nanoTime();
+            for (Fleet.Node node : fleet.nodes) {
+                fleet.end(node, true);
+                seconds.add(fleet.start(List.of(node), 300).seconds());
+                long end = begun + (node.index + 1) * BUSY_SECONDS / Fleet.CORES * SECOND;
+                Thread.sleep(Math.max(0, (end - System.nanoTime()) / 1_000_000));
+            }
+            List<PacedLoad.Result> results = load.stop();
+            String what = "beside " + BUSY_PROCESSES + " busy processes";
+            atMost("busy", "nodes that are removed " + what, 0, fleet.removals(), "");
+            note("busy", "slowest restart", Collections.max(seconds), "s");
+            failures("busy", "that time", results);
+        } finally {
+            busy.forEach(Process::destroyForcibly);
         }
     }
 
@@ -400,10 +474,7 @@ final class ClusterBench {
     private void update(Fleet fleet) throws IOException, InterruptedException {
         PacedLoad load = trickle(new PacedLoad(), fleet);
         for (Fleet.Node node : fleet.nodes) {
-            fleet.serving.remove(node);
-            Thread.sleep(300);
-            node.process.destroy();
-            node.process.waitFor();
+            fleet.end(node, true);
             fleet.start(List.of(node), 120);
         }
         Thread.sleep(2000);
@@ -430,7 +501,10 @@ final class ClusterBench {
         String what = "one node after the other up to " + fleet.nodes.size();
         atMost("grow", what + ": slowest", GROW_SECONDS, seconds.stream().max(Double::compare).orElseThrow(), "s");
         note("grow", what + ": median", Lab.median(seconds), "s");
-        failures("grow", "that time", load.stop());
+        while (fleet.serving.size() > Fleet.CORES) {
+            fleet.end(fleet.serving.get(fleet.serving.size() - 1), true);
+        }
+        failures("grow", "that time, and back to 3", load.stop());
     }
 
     private void failures(String row, String during, List<PacedLoad.Result> results) {

@@ -13,7 +13,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** The processes of one cluster, started by the launcher. The first three are core nodes and seeds, the others edge nodes. */
+/** The processes of one cluster, started by the launcher. The first three are the seeds, and the cluster chooses the roles. */
 final class Fleet implements AutoCloseable {
     static final int CORES = 3;
     private static final int MAX_NODES = 25;
@@ -23,6 +23,9 @@ final class Fleet implements AutoCloseable {
     final List<Node> nodes = new ArrayList<>();
     /** The nodes that a load balancer would use. */
     final List<Node> serving = new CopyOnWriteArrayList<>();
+
+    /** The indexes of the seeds of nodes that start from now on. */
+    List<Integer> seeds = IntStream.range(0, CORES).boxed().toList();
 
     private final Lab lab;
     private final int basePort = freePorts(3 * MAX_NODES);
@@ -81,6 +84,27 @@ final class Fleet implements AutoCloseable {
         return new Start((System.nanoTime() - begun) / 1e9, cpuSeconds);
     }
 
+    /** Takes the node out of the load balancer, and ends it. */
+    void end(Node node, boolean inOrder) throws InterruptedException {
+        serving.remove(node);
+        Thread.sleep(300);
+        if (inOrder) {
+            node.process.destroy();
+        } else {
+            node.process.destroyForcibly();
+        }
+        node.process.waitFor();
+    }
+
+    /** How often a node has been removed by the others and has joined again. */
+    long removals() throws IOException {
+        long count = 0;
+        for (Node node : nodes) {
+            count += node.removals();
+        }
+        return count;
+    }
+
     /** The leader of the replicated log. */
     Node leader() throws IOException {
         for (Node node : serving) {
@@ -130,6 +154,7 @@ final class Fleet implements AutoCloseable {
         final int index;
         final String name;
         Process process;
+        private long earlierRemovals;
 
         private Node(int index) {
             this.index = index;
@@ -140,7 +165,16 @@ final class Fleet implements AutoCloseable {
             return basePort + index;
         }
 
+        private long removals() throws IOException {
+            return earlierRemovals
+                    + Files.readString(lab.work.resolve(name + ".out"))
+                            .lines()
+                            .filter(line -> line.contains("was removed from the cluster while"))
+                            .count();
+        }
+
         private void spawn() throws IOException {
+            earlierRemovals = process == null ? 0 : removals();
             List<String> settings = new ArrayList<>(List.of(
                     "node.name=" + name,
                     "node.data-dir=" + lab.work.resolve(name),
@@ -148,13 +182,10 @@ final class Fleet implements AutoCloseable {
                     "node.port-offset=" + index,
                     "admin.port=" + (port() + ADMIN_PORTS),
                     "cluster.port=" + (port() + CLUSTER_PORTS),
-                    IntStream.range(0, CORES)
-                            .mapToObj(seed -> "\"127.0.0.1:" + (basePort + CLUSTER_PORTS + seed) + "\"")
+                    seeds.stream()
+                            .map(seed -> "\"127.0.0.1:" + (basePort + CLUSTER_PORTS + seed) + "\"")
                             .collect(Collectors.joining(",", "cluster.seeds=[", "]"))));
             settings.addAll(more);
-            if (index >= CORES) {
-                settings.add("node.role=edge");
-            }
             List<String> command = new ArrayList<>(List.of(lab.options.launcher(), "node"));
             settings.forEach(setting -> command.addAll(List.of("--set", "weir." + setting)));
             process = lab.spawn(name, javaOptions, command.toArray(String[]::new));
@@ -166,9 +197,7 @@ final class Fleet implements AutoCloseable {
 
         /** Whether this node has the other among its reachable members that are up. */
         boolean seesUp(Node other) throws IOException {
-            for (JsonNode member : new ObjectMapper()
-                    .readTree(get("/v1/cluster", token()).lines().skip(1).collect(Collectors.joining()))
-                    .path("members")) {
+            for (JsonNode member : json("/v1/cluster").path("members")) {
                 if (member.path("name").asText().equals(other.name)) {
                     return member.path("reachable").asBoolean()
                             && member.path("status").asText().equals("up");
@@ -217,8 +246,24 @@ final class Fleet implements AutoCloseable {
 
         /** A small change of the configuration. False if it is not acknowledged. */
         boolean addConsumer() throws IOException {
-            String name = "consumer-" + System.nanoTime();
-            return call("/v1/config/consumers/" + name, token(), "{}".getBytes()).startsWith("20");
+            return addConsumer("consumer-" + System.nanoTime());
+        }
+
+        boolean addConsumer(String consumer) throws IOException {
+            return call("/v1/config/consumers/" + consumer, token(), "{}".getBytes()).startsWith("20");
+        }
+
+        boolean hasConsumer(String consumer) throws IOException {
+            return get("/v1/config/consumers/" + consumer, token()).startsWith("200");
+        }
+
+        /** Of the whole cluster, as its usage report has them. */
+        long requests() throws IOException {
+            return json("/v1/usage").at("/total/requests").asLong();
+        }
+
+        private JsonNode json(String path) throws IOException {
+            return new ObjectMapper().readTree(get(path, token()).lines().skip(1).collect(Collectors.joining()));
         }
 
         private String token() throws IOException {

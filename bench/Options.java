@@ -43,7 +43,9 @@ record Options(
                 share, freeze, kill      share of an exceeded limit: after a start, around a failure
                 keys                     CPU with a limit on 20,000 clients
                 idle, idle25             CPU and messages a minute after the last request
-                update, grow             a rolling restart; adding nodes up to 25 (--quick: 6)
+                update, grow             a rolling restart; adding nodes up to 25 and back (--quick: 6)
+                replace, replace-kill    all of 5 nodes are replaced: in order; by kill -9, two minutes apart
+                cores7, busy             7 core nodes at once; a rolling restart beside 40 busy processes
               overload           3 nodes, 3 HAProxy and 3 nginx instances; the exit status is 1 if Weir misses a target
                 errors, fast-failure     one server fails a third of its requests; all of them, at once
                 slow                     one server is 20 times slower
