@@ -53,9 +53,6 @@ public final class Services {
         private final ActorSystem<?> system;
         private final ServiceKey<T> key;
         private final Consumer<Set<ActorRef<T>>> listener;
-        /** Also those that have become core nodes. */
-        private final Set<Member> edges = new HashSet<>();
-
         private Set<ActorRef<T>> listed = Set.of();
         private Set<ActorRef<T>> published = Set.of();
 
@@ -72,18 +69,14 @@ public final class Services {
 
         synchronized void publish() {
             Members members = Members.of(system);
-            edges.retainAll(members.all());
-            edges.addAll(members.edges());
-            boolean wasEdge = edges.contains(members.self());
             Set<ActorRef<T>> all = new HashSet<>(listed);
             Set<Address> found = listed.stream()
                     .map(service -> service.path().address())
                     .map(address -> address.hasGlobalScope() ? address : system.address())
                     .collect(Collectors.toSet());
             for (Member member : members.serving()) {
-                // A node that has just been promoted is not listed yet, and has no listing.
-                boolean byName = wasEdge || edges.contains(member);
-                if (byName && !found.contains(member.address()) && members.isReachable(member)) {
+                // The listing of a core node comes by gossip, seconds after the node is up.
+                if (!found.contains(member.address()) && members.isReachable(member)) {
                     all.add(SystemActors.on(system, member.address(), name(key)));
                 }
             }

@@ -102,7 +102,9 @@ final class Contacts {
 
     /** Any thread. Whether this node has belonged to a cluster or has heard of one. It then must not found one. */
     boolean knowsCluster() {
-        return clusterExists || CoreLog.get(system).knowsCluster();
+        return clusterExists
+                || CoreLog.get(system).knowsCluster()
+                || ClusterLog.get(system).position().history().exists();
     }
 
     /** Any thread. The id of the cluster in which this node has been; may be empty. */

@@ -31,6 +31,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
 import org.apache.pekko.actor.Cancellable;
@@ -88,16 +89,17 @@ public final class ClusterSessions implements SessionService, SessionQuery {
         this.system = system;
         this.calls = calls;
         this.idleMillis = idleMillis;
-        saving = Periodic.onDemandBlocking(system, "session-file", SAVE_EVERY, () -> {
+        BooleanSupplier saveOnce = () -> {
             save();
             return false;
-        });
+        };
+        saving = Periodic.onDemandBlocking(system, "session-file", SAVE_EVERY, saveOnce);
         expiring = Periodic.onDemand(system, "session-expiry", EXPIRE, this::expire);
         supplying = Periodic.onDemand(system, "session-supply", SUPPLY_AGAIN, this::supply);
         cache = new SessionCache(MAX_CACHED, Periodic.onDemand(system, "session-use", REPORT_USE, this::onUse)::wake);
         owned = new OwnedSessions(expiring::wake);
         copies = new SessionCopies(calls, cache, file);
-        copies.onSupplied = () -> saving.wakeAfter(SAVE_SUPPLIED);
+        copies.onSupplied = Periodic.onDemandBlocking(system, "session-file-supplied", SAVE_SUPPLIED, saveOnce)::wake;
         arbiter = new SessionArbiter(system, () -> agents);
 
         Services.subscribe(system, SessionAgent.KEY, found -> agents = SessionNodes.of(found, Members.of(system)));

@@ -18,7 +18,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -114,13 +113,14 @@ final class Run implements AutoCloseable {
 
     /** Waits until the cluster has three voters, none of them among the given hosts, and records them. */
     List<Host> awaitCores(Host observer, List<Host> without) {
-        AtomicReference<List<Host>> cores = new AtomicReference<>(List.of());
-        Await.until(() -> "three voters instead of " + cores.get(), () -> {
-            cores.set(clients.voters(observer));
-            return cores.get().size() == Host.CORES.size() && Collections.disjoint(cores.get(), without);
+        List<Host> cores = new ArrayList<>();
+        Await.until(() -> "three voters instead of " + cores, () -> {
+            cores.clear();
+            cores.addAll(clients.voters(observer));
+            return cores.size() == Host.CORES.size() && Collections.disjoint(cores, without);
         });
-        machines.apply(Kind.NEW_CORES.of(cores.get()));
-        return cores.get();
+        machines.apply(Kind.NEW_CORES.of(List.copyOf(cores)));
+        return cores;
     }
 
     /** Repeats a change until it is acknowledged. */

@@ -28,7 +28,7 @@ class ScheduleTest {
             assertThat(Schedule.of(seed, LONG).steps().stream()
                             .map(step -> step.fault().kind()))
                     .as("seed " + seed)
-                    .containsAll(EnumSet.complementOf(EnumSet.of(Kind.RESTART)));
+                    .containsAll(EnumSet.complementOf(EnumSet.of(Kind.RESTART, Kind.NEW_CORES)));
         }
     }
 

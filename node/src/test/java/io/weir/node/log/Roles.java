@@ -3,7 +3,7 @@ package io.weir.node.log;
 import io.weir.node.cluster.Seating;
 import io.weir.node.cluster.decide.CorePlan;
 import java.time.Duration;
-import java.util.IdentityHashMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -15,7 +15,7 @@ final class Roles {
     static final Duration REPLACE_AFTER = Duration.ofSeconds(5);
 
     private final World world;
-    private final Map<Machine.Run, Seating> seatings = new IdentityHashMap<>();
+    private final Map<Machine.Run, Seating> seatings = new HashMap<>();
 
     Roles(World world) {
         this.world = world;

@@ -122,14 +122,16 @@ class ClusterSessionsTest {
             calls.serve(
                     SessionCopies.FIND, request -> CompletableFuture.completedFuture(new SessionCopies.Reply(null)));
         })) {
-            AtomicReference<SessionNodes> agents = new AtomicReference<>(SessionNodes.NONE);
+            List<SessionNodes> agents = new ArrayList<>();
             for (int i = 0; i < 2; i++) {
                 ActorSystem<?> system = cluster.system(i);
-                AtomicReference<SessionNodes> known = i == 0 ? agents : new AtomicReference<>(SessionNodes.NONE);
-                Services.subscribe(
-                        system, SessionAgent.KEY, found -> known.set(SessionNodes.of(found, Members.of(system))));
-                Await.until(
-                        () -> "both agents are known", () -> known.get().cores().size() == 2);
+                CompletableFuture<SessionNodes> both = new CompletableFuture<>();
+                Services.subscribe(system, SessionAgent.KEY, found -> {
+                    if (found.size() == 2) {
+                        both.complete(SessionNodes.of(found, Members.of(system)));
+                    }
+                });
+                agents.add(both.join());
             }
             // An owner that starts later would collect the choice from the cache.
             int partition = new SessionKey("u", "k").partition();
@@ -141,7 +143,7 @@ class ClusterSessionsTest {
             assign(nodes.get(0), neighbour, "a:1", null);
             Await.until(() -> "the owner runs", () -> count(nodes.get(0)) == 1);
 
-            new SessionArbiter(cluster.system(0), agents::get)
+            new SessionArbiter(cluster.system(0), () -> agents.get(0))
                     .choose(new SessionMessage.Session("u", "k", "first:1", 60_000))
                     .toCompletableFuture()
                     .join();
