@@ -152,9 +152,9 @@ final class Joining {
                     if (verdict.isDone()) {
                         return false;
                     }
-                    if (!contacts.knownCluster().isEmpty() && !warned.getAndSet(true)) {
+                    if (contacts.knowsCluster() && !warned.getAndSet(true)) {
                         LOG.warn(
-                                "this node has been an edge node, and waits for a majority of the core nodes. If they are all"
+                                "this node waits for a majority of the core nodes to give it a role. If all of them are"
                                         + " lost for good, start it with --form-cluster and restore a backup");
                     }
                     if (settings.profile() != Profile.KUBERNETES) {

@@ -12,6 +12,7 @@ import io.weir.node.testkit.WireMessage;
 import io.weir.policy.api.testkit.Await;
 import java.net.InetSocketAddress;
 import java.net.http.HttpResponse;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -125,6 +126,24 @@ class ProcessUpdateTest {
                 assertThat(clients.lost()).isEmpty();
                 assertThat(clients.answered()).isPositive();
             }
+        }
+    }
+
+    @Test
+    void anEmptyNodeBecomesACoreNodeBesideTheOldRelease(@TempDir Path folder) throws Exception {
+        String configuration = CONFIGURATION.formatted("127.0.0.1:1", "127.0.0.1:2");
+        try (ProcessCluster cluster =
+                ProcessCluster.startRelease(folder, 2, configuration, PreviousRelease.V0_3_0.classPath())) {
+            cluster.node(1).terminate();
+            Files.move(folder.resolve("node-1"), folder.resolve("lost"));
+            cluster.install(1);
+            cluster.set("weir.cluster.cores=1");
+
+            cluster.startAgain(1);
+
+            assertThat(cluster.get(1, "/v1/cluster"))
+                    .contains("node-0", "node-1")
+                    .doesNotContain("edge");
         }
     }
 
