@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Three nodes with the same settings, of which the first is the only seed. The cluster wants one core node. */
+/** Three nodes with the same settings, in a cluster that wants fewer core nodes. */
 @ExtendWith(ClusterSlot.class)
 class ProcessRolesTest {
     private static final int REQUESTS = 5;
@@ -43,6 +43,33 @@ class ProcessRolesTest {
     @TempDir
     private Path folder;
 
+    @Test
+    void nodesBehindADiscoveryServiceGetTheirRolesToo() throws IOException {
+        Path hosts = Files.writeString(
+                folder.resolve("hosts"),
+                "127.0.0.1 localhost\n127.0.0.1 weir.test\n127.0.0.2 weir.test\n127.0.0.3 weir.test\n");
+        try (ProcessCluster started = ProcessCluster.start(
+                folder,
+                3,
+                DOCUMENT,
+                "JAVA_TOOL_OPTIONS=-Djdk.net.hosts.file=" + hosts,
+                "weir.profile=kubernetes",
+                "weir.cluster.cores=2",
+                "weir.cluster.seeds=[]",
+                "weir.cluster.discovery.service=weir.test",
+                "weir.cluster.discovery.form-after=1s",
+                "weir.cluster.tls.allow-plaintext=true",
+                "weir.cluster.port=@CLUSTER@",
+                "weir.cluster.peer-port=0",
+                "1:weir.cluster.address=127.0.0.2",
+                "2:weir.cluster.address=127.0.0.3")) {
+            cluster = started;
+            Await.until(() -> "two core nodes in " + roles(2), () -> roles(2).matches(
+                            "node-0 core, (node-1 core, node-2 edge|node-1 edge, node-2 core)"));
+        }
+    }
+
+    /** The first node is the only seed. */
     @Test
     void theRoleOfCoreNodeMovesOnAndTheOthersFindIt() throws IOException {
         try (ProcessCluster started = ProcessCluster.start(
